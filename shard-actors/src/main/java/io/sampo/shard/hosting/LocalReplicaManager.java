@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -44,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * wanted -> queued -> opening -> running -> (engine failed) -> stopping -> queued ...
  *                        |          |-> (idle) -> closing -> closed -> (request) -> queued ...
  *                        |          \-> (unwanted) -> stopping -> removed
- *                        \-> set aside -> (recovery begins) -> removed -> queued ...
+ *                        \-> set aside -> (a source confirms) -> removed -> queued ...
  * </pre>
  */
 public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaManager.Command> {
@@ -109,6 +111,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
 
     record Retry(ReplicaId id) implements Event {}
 
+    /** The result of {@link Setup#isReplaceable}. */
+    record Checked(ReplicaId id, boolean isReplaceable) implements Event {}
+
     record OfResidency(ResidencyController.Message message) implements Event {}
   }
 
@@ -117,6 +122,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
    *
    * @param recoveryMode if present, the reason why no replica is opened
    * @param memoryPressure returns true while closing replicas would relieve the heap
+   * @param isReplaceable tests whether the files of a replica that is set aside may be deleted
    */
   public record Setup(
       EngineFactory engines,
@@ -128,7 +134,8 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       Executor smallApplies,
       Executor applies,
       ResidencySettings residency,
-      BooleanSupplier memoryPressure) {}
+      BooleanSupplier memoryPressure,
+      Function<ReplicaId, CompletionStage<Boolean>> isReplaceable) {}
 
   private final Setup setup;
   private final ReplicaLifecycleTracker hosted = new ReplicaLifecycleTracker();
@@ -188,6 +195,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       case Event.Closed closed -> onClosed(closed);
       case Event.Removed removed -> onRemoved(removed);
       case Event.Retry retry -> onRetry(retry);
+      case Event.Checked checked -> onChecked(checked);
     }
     if (!shutdown.hasBegun()) {
       residency.advance();
@@ -323,6 +331,13 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
         && !shutdown.hasBegun()) {
       replica.retry();
       opener.request(replica);
+    }
+  }
+
+  private void onChecked(Event.Checked checked) {
+    var replica = hosted.get(checked.id());
+    if (replica != null && replica.stage() == Stage.LEFT_OUT && !shutdown.hasBegun()) {
+      remover.checked(replica, checked.isReplaceable());
     }
   }
 

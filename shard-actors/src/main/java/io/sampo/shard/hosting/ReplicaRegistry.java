@@ -50,6 +50,10 @@ public final class ReplicaRegistry {
   private final Map<ReplicaId, Long> incarnations = new ConcurrentHashMap<>();
 
   private volatile Map<ReplicaId, Long> minIncarnations = Map.of();
+
+  /** The replicas whose files are outdated although their incarnation is current. */
+  private final Set<ReplicaId> outdated = ConcurrentHashMap.newKeySet();
+
   private final LongAdder activity = new LongAdder();
 
   private final WriteBackpressure backlog;
@@ -151,10 +155,16 @@ public final class ReplicaRegistry {
     minIncarnations = Map.copyOf(minimums);
   }
 
-  /** Returns true if the replica's files belong to an earlier incarnation of its shard. */
+  /** Treats a replica's files like those of an earlier incarnation, until they are deleted. */
+  public void outdate(ReplicaId id) {
+    outdated.add(id);
+  }
+
+  /** Returns true if the replica's files belong to an earlier incarnation, or are outdated. */
   public boolean isSuperseded(ReplicaId id) {
     var minimum = minIncarnations.get(id);
-    return minimum != null && incarnations.getOrDefault(id, minimum) < minimum;
+    return (minimum != null && incarnations.getOrDefault(id, minimum) < minimum)
+        || outdated.contains(id);
   }
 
   long incarnation(ReplicaId id) {
@@ -329,6 +339,7 @@ public final class ReplicaRegistry {
     leftOut.remove(id);
     var _ = unregister(id);
     incarnations.remove(id);
+    outdated.remove(id);
     resident.remove(id);
   }
 }

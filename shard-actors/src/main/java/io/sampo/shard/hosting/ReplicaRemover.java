@@ -48,7 +48,7 @@ record ReplicaRemover(
 
   /**
    * Takes the replica out of service: it rejects all requests with {@code why}. Its damaged files
-   * are removed only when it is being recovered from another replica or a snapshot.
+   * are removed only when it is being recovered from a replica that responds, or a snapshot.
    */
   void setAside(ReplicaLifecycleState replica, String why) {
     var desired = replica.desired();
@@ -56,10 +56,13 @@ record ReplicaRemover(
       replica.supersede(setup.registry().incarnation(desired.id()));
     }
     if (setup.recoveryMode().isEmpty() && replica.mayClear()) {
-      replica.clear();
-      context.getLog().info("Recreating the replica in {}", desired.folder());
-      remove(replica);
-      return;
+      var check = setup.isReplaceable().apply(desired.id()).toCompletableFuture();
+      if (check.getNow(false)) {
+        recreate(replica);
+        return;
+      }
+      context.pipeToSelf(
+          check, (result, failure) -> new Event.Checked(desired.id(), failure == null && result));
     }
     replica.enter(Stage.LEFT_OUT);
     var known = setup.registry().find(desired.id()).flatMap(ReplicaStatus::damage);
@@ -69,6 +72,25 @@ record ReplicaRemover(
       context.getLog().atLevel(level).log("Not opening replica {}: {}", desired.folder(), why);
     }
     setup.registry().setAside(desired.id(), new DamagedReplicaPlaceholder(desired.state(), why));
+  }
+
+  /** Recreates a replica that is set aside if its files are replaceable, or else checks again. */
+  void checked(ReplicaLifecycleState replica, boolean isReplaceable) {
+    if (!replica.mayClear()) {
+      return;
+    }
+    if (isReplaceable) {
+      recreate(replica);
+    } else {
+      retryLater(replica);
+      replica.enter(Stage.LEFT_OUT);
+    }
+  }
+
+  private void recreate(ReplicaLifecycleState replica) {
+    replica.clear();
+    context.getLog().info("Recreating the replica in {}", replica.desired().folder());
+    remove(replica);
   }
 
   void retryLater(ReplicaLifecycleState replica) {

@@ -62,6 +62,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
@@ -118,6 +119,9 @@ class LocalReplicaManagerTest {
   private final ExecutorService pool = Executors.newFixedThreadPool(3);
   private ExecutorService smallApplies = new ChainedExecutor("small-applies", 2);
   private ActorRef<LocalReplicaManager.Command> host = kit.system().ignoreRef();
+
+  private volatile Supplier<CompletableFuture<Boolean>> isReplaceable =
+      () -> CompletableFuture.completedFuture(true);
 
   @BeforeEach
   void start() {
@@ -215,7 +219,8 @@ class LocalReplicaManagerTest {
                     smallApplies,
                     pool,
                     ResidencySettings.UNLIMITED,
-                    () -> false)));
+                    () -> false,
+                    _ -> isReplaceable.get())));
   }
 
   @Test
@@ -749,6 +754,39 @@ class LocalReplicaManagerTest {
       assertThat(removed).hasSize(round);
       assertThat(handle().log().versionVector()).isEqualTo(VersionVector.NONE);
     }
+  }
+
+  @Test
+  void damagedFilesStayUntilTheSourceOfTheirRecoveryResponds() {
+    var checks = new CopyOnWriteArrayList<CompletableFuture<Boolean>>();
+    isReplaceable =
+        () -> {
+          checks.add(new CompletableFuture<>());
+          return checks.getLast();
+        };
+    openFails = new StorageFailure.Lost(Path.of("rows"), "missing");
+    await(wantIn(ReplicaState.RECOVERY));
+
+    checks.getFirst().complete(false);
+    eventually(() -> checks.size() > 1);
+    assertThat(removed).isEmpty();
+
+    eventually(() -> {
+      checks.getLast().complete(true);
+      return !removed.isEmpty();
+    });
+  }
+
+  @Test
+  void anOutdatedReplicaIsWithheldAndStartsEmptyInItsRecovery() {
+    await(wantIn(ReplicaState.DEAD));
+
+    registry.outdate(ID);
+    assertThat(handle().damage()).isPresent();
+    wantIn(ReplicaState.RECOVERY);
+
+    eventually(() -> registry.find(ID).filter(ReplicaHandle::isOpen).isPresent());
+    assertThat(removed).hasSize(1);
   }
 
   @Test

@@ -107,6 +107,7 @@ record CollectionAndPointApis(
                 routes,
                 commands,
                 peers,
+                data.probe(),
                 infos,
                 new SchemaWaiter(
                     catalog, self, replicas, others, peers, scheduler, executors.management()),

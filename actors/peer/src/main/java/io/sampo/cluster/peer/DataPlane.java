@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -11,12 +12,15 @@ import io.sampo.cluster.data.hosting.CollectionFolderMigration;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
 import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
+import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
+import io.sampo.cluster.data.hosting.OrphanSweeper;
 import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.hosting.UnusedDataFinder;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
@@ -44,6 +48,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.segment.EngineSettings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -81,6 +86,9 @@ final class DataPlane {
   private final ShardFolders folders;
   private final CollectionInfoFileWriter copies;
   private final ReplicaClient client;
+  private final InSyncReplicaProbe probe;
+  private final DeferredReplicaDeleter departing;
+  private final OrphanSweeper orphans;
   private final ReplicationComponents replication;
   private final ActorRef<LocalReplicaManager.Command> host;
   private final DefaultLocalReplicaFileStore files;
@@ -122,6 +130,19 @@ final class DataPlane {
             executors.chores(),
             settings.scheduler());
     client = plane.client(self, executors.gathers());
+    probe = new InSyncReplicaProbe(catalog::state, registry, client, plane.peers(), self);
+    departing =
+        new DeferredReplicaDeleter(
+            registry, client, plane.peers(), self, settings.scheduler(), executors.chores());
+    orphans =
+        new OrphanSweeper(
+            disk,
+            folders,
+            copies,
+            new PekkoWalTruncator(system),
+            catalog::state,
+            this::hasCurrentCatalog,
+            id -> registry.find(id).isPresent());
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
     replication = newReplication(sets, committed);
@@ -156,7 +177,8 @@ final class DataPlane {
             idle.watching(executors.smallApplies()),
             idle.watching(executors.applies()),
             settings.residency(),
-            settings.memory().spiller()::exceedsLowWatermark);
+            settings.memory().spiller()::exceedsLowWatermark,
+            probe::isReplaceable);
     host = system.systemActorOf(LocalReplicaManager.create(setup), "replica-host", Props.empty());
     files =
         new DefaultLocalReplicaFileStore(
@@ -260,9 +282,6 @@ final class DataPlane {
    */
   void openShards(CompletableFuture<Void> loaded) {
     retention.markComplete();
-    var departing =
-        new DeferredReplicaDeleter(
-            registry, client, plane.peers(), self, settings.scheduler(), executors.chores());
     var desired =
         new ReplicaAssignmentPublisher(
             catalog,
@@ -296,6 +315,21 @@ final class DataPlane {
     desired.publish(loaded);
     copies.refresh();
     reporter.reportAll();
+    orphans.start(settings.scheduler(), executors.chores());
+  }
+
+  /** Returns the shard files that this peer keeps although it does not serve them. Blocks. */
+  List<UnusedData> unusedData() {
+    return UnusedDataFinder.find(folders, catalog.state(), departing.kept());
+  }
+
+  InSyncReplicaProbe probe() {
+    return probe;
+  }
+
+  private boolean hasCurrentCatalog() {
+    var peers = plane.peers();
+    return peers.isUpToDate() && peers.receivesMetadataUpdates() && !peers.isRemoved();
   }
 
   private boolean mayCompareVectors() {

@@ -642,6 +642,7 @@ public final class LocalNode {
             requests,
             resources,
             apis.routes()::readLatencies,
+            data::unusedData,
             settings.nanoTime(),
             executors.management()));
   }

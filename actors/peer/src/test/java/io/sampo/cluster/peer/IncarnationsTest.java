@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests restores, promotions and vanished files on three in-process peers that all hold one shard.
+ * Tests restores, promotions, drops and vanished files on three in-process peers that all hold one
+ * shard.
  */
 @Timeout(240)
 class IncarnationsTest {
@@ -135,6 +137,41 @@ class IncarnationsTest {
     restart(2);
 
     awaitPoints(100);
+  }
+
+  @Test
+  void aPeerThatHasJustStoppedDoesNotCountAsACopy() {
+    execute(new CatalogCommand.DropReplica(entry(1).uuid(), SHARD, peer(1).id()));
+    Polling.await(() -> !Files.exists(shardFolder(1)));
+    stop(3);
+
+    assertThatThrownBy(() -> change(new ReplicaChangeRequest.Drop(SHARD, peer(2).id())))
+        .hasMessageContaining("Peer 2 has the last reachable in-sync replica");
+    assertThat(entry(1).stateAt(peer(2).id(), SHARD)).contains(ReplicaState.ACTIVE);
+  }
+
+  @Test
+  void aDroppedReplicaIsKeptAndPromotedOnceTheOthersAreLost() {
+    execute(new CatalogCommand.DropReplica(entry(1).uuid(), SHARD, peer(1).id()));
+    Polling.await(() -> !Files.exists(shardFolder(1)));
+    stop(3);
+    execute(new CatalogCommand.DropReplica(entry(1).uuid(), SHARD, peer(3).id()));
+    stop(2);
+    restart(3);
+    Polling.await(() -> replicas(1).size() == 2 && replicas(1).getFirst().isLost());
+    get(peer(1).node().cluster().removePeer(peer(2).id(), true, TestNode.PATIENCE));
+    stop(3);
+    restart(3);
+    Polling.await(() -> replicas(1).stream().anyMatch(ReplicaPromotionApi.Replica::isOpen));
+    Polling.await(() -> peer(1).node().metadataPlane().peers().isUpToDate());
+
+    get(peer(1).node().promotions().promote("c", SHARD, peer(3).id(), TestNode.PATIENCE));
+
+    awaitPoints(100);
+  }
+
+  private void change(ReplicaChangeRequest request) {
+    get(peer(1).node().collections().changeShards("c", request, TestNode.PATIENCE));
   }
 
   @Test

@@ -175,7 +175,8 @@ final class SimulatedPeerProcess {
             peer.id(),
             OptimizersConfig.UNSET,
             replicas::want,
-            new DeferredReplicaDeleter(registry, client, departed(), peer.id(), process, process),
+            new DeferredReplicaDeleter(
+                registry, departing(client), view, peer.id(), process, process),
             replica -> peer.disk().logged(replica.id()).isPresent());
   }
 
@@ -308,14 +309,15 @@ final class SimulatedPeerProcess {
         : new TombstoneRetention(sets, view);
   }
 
-  /**
-   * Returns the view used for dropped replicas. To disable their retention, it reports peers as
-   * removed, since a removed peer retains nothing.
-   */
-  private ClusterMembershipView departed() {
+  /** Without the mechanism, a dropped replica believes at once that others have its writes. */
+  private ReplicaClient departing(ReplicaClient client) {
     return lacks(SafetyMechanism.DEPARTURE)
-        ? SafetyMechanism.change(ClusterMembershipView.class, view, "isRemoved", (_, _) -> true)
-        : view;
+        ? SafetyMechanism.change(
+            ReplicaClient.class,
+            client,
+            "requestCatchUp",
+            (_, _) -> CompletableFuture.completedFuture(true))
+        : client;
   }
 
   void start() {

@@ -136,7 +136,7 @@ final class DrainCommand extends ClientCommand {
       throw CommandFailure.failed(
           "The peer is down and has the only copy of shards of: "
               + TerminalTextFormatter.list(check.stranded()),
-          "Restart the peer. If its data is lost, delete these collections, drain it, and restore them from a backup.");
+          "Restart the peer. If its data is lost, run 'sampo promote-replica' where 'sampo status' offers it. Otherwise delete these collections, drain it, and restore them from a backup.");
     }
   }
 

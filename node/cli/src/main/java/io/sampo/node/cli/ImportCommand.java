@@ -37,7 +37,7 @@ final class ImportCommand extends ClientCommand {
       paramLabel = "SOURCE",
       converter = NonEmptyNameConverter.class,
       description =
-          "The REST address of Qdrant or Sampo, a snapshot, or the storage folder of a stopped Qdrant. It is only read; the target is --url.")
+          "The REST address of Qdrant or Sampo, a snapshot, the storage folder of a stopped Qdrant, or a folder in a peer's orphans/. It is only read; the target is --url.")
   private String source = "";
 
   @Parameters(

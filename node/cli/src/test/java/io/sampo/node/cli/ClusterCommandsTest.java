@@ -73,6 +73,58 @@ class ClusterCommandsTest {
     assertThat(report.path("health").asText()).isEqualTo(health);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "123 | 1:Active | {'auto': 'plan', 'steps': [{'collection': 'c', 'automatic': false}]} | Send PUT /cluster/plan",
+        "123 | 1:Active | {'auto': 'off'} | Send PUT /cluster/plan",
+        "123 | 1:Active | {'auto': 'plan', 'steps': [{'collection': 'c', 'automatic': true}]} | Replicas recover",
+        "123 | 1:Active | {'auto': 'on'} | Replicas recover",
+        "123 | 1:Active 2:Dead | {} | Replicas recover",
+        "12 | 1:Dead 3:Active | {} | Bring the replicas back. Otherwise run 'sampo promote-replica c 0'",
+        "12 | 3:Active | {} | Bring the replicas back. Otherwise remove the peers",
+        "123 | 1:Dead | {} | No replica is in sync, so run 'sampo promote-replica c 0'",
+        "123 | `` | {} | No replica is in sync, so restore the collection"
+      })
+  void statusAdvisesWhatRestoresTheReplicas(String up, String replicas, String plan, String advice)
+      throws Exception {
+    server.results("GET /cluster/plan", plan);
+    cluster(up, replicas);
+
+    assertThat(run("status").out()).contains(advice);
+  }
+
+  @Test
+  void statusExpectsNoReplicasOnListeners() throws Exception {
+    cluster("123", "1:Active");
+    server.results(
+        "GET /cluster/overview",
+        "{'peers': [{'peer_id': 2, 'listener': true}, {'peer_id': 3, 'listener': true}]}");
+
+    run("status").assertExit(0);
+  }
+
+  @Test
+  void statusListsTheFilesThatPeersKeep() throws Exception {
+    cluster("123", "");
+    server.results(
+        "GET /cluster/overview",
+        "{'peers': [{'peer_id': 2, 'unused_data': ["
+            + "{'kind': 'dropped', 'path': '/s/collections/c/0', 'collection': 'c', 'shard_id': 0},"
+            + "{'kind': 'orphan', 'path': '/s/orphans/x', 'collection': 'd'},"
+            + "{'kind': 'former', 'path': '/s/former/1'}]}]}");
+
+    assertThat(run("status").out())
+        .contains(
+            "No replica is in sync, so run 'sampo promote-replica c 0'",
+            "Peer 2 keeps its dropped replica of shard 0 of 'c' in /s/collections/c/0",
+            "run 'sampo import /s/orphans/x'",
+            "Peer 2 keeps data from before it joined the cluster in /s/former/1");
+    assertThat(run("status c").out()).doesNotContain("/s/orphans", "/s/former");
+  }
+
   @Test
   void statusMarksClosedReplicas() throws Exception {
     cluster("123", "1:Active 3:Active");

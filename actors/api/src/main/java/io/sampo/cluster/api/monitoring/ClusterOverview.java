@@ -38,7 +38,12 @@ public record ClusterOverview(
       boolean listener,
       @Nullable Double readLatencySec,
       boolean slow,
-      @Nullable Resources resources) {}
+      @Nullable Resources resources,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<UnusedData> unusedData) {
+    public Peer {
+      unusedData = unusedData == null ? List.of() : List.copyOf(unusedData);
+    }
+  }
 
   /** The resource usage of a peer. A size is 0 if it is unknown. */
   public record Resources(

@@ -159,10 +159,14 @@ public final class CatalogStateMachine {
 
   private static CatalogCommandDecision removePeer(CatalogState state, PeerId peer, boolean force) {
     boolean holds = state.hostingPeers().contains(peer.value());
-    return holds && !force
-        ? CatalogCommandDecision.reject(
-            new Rejection.BadRequest("Cannot remove peer " + peer + " as there are shards on it"))
-        : CatalogCommandDecision.accept(true, new PeerRemoved(state.index() + 1, peer.value()));
+    if (holds && !force) {
+      return CatalogCommandDecision.reject(
+          new Rejection.BadRequest("Cannot remove peer " + peer + " as there are shards on it"));
+    }
+    var events = new ArrayList<CatalogEvent>();
+    events.add(new PeerRemoved(state.index() + 1, peer.value()));
+    TransferRules.failTargetsOf(state, peer, events);
+    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
   private static CatalogCommandDecision create(

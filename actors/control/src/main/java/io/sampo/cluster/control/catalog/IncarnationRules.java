@@ -46,12 +46,12 @@ public final class IncarnationRules {
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
+  /**
+   * Makes the files on {@code peer} the shard's only Active replica. They may be those of a dropped
+   * replica, which the catalog does not list, so the sender must have seen that they are open.
+   */
   static CatalogCommandDecision promote(
       CatalogState state, CollectionEntry entry, ShardId shard, PeerId peer, List<PeerId> lost) {
-    var own = entry.stateAt(peer, shard).orElse(null);
-    if (own == null) {
-      return TransferRules.reject("Peer %s has no replica of shard %s".formatted(peer, shard));
-    }
     for (var replica : TransferRules.set(entry, shard).states().entrySet()) {
       if (isInSync(replica.getValue()) && !lost.contains(replica.getKey())) {
         return TransferRules.reject(

@@ -67,8 +67,8 @@ public final class LastReplicaRule {
     String sourceIsDown() {
       return ("Cannot copy shard %s of %s to peer %s, whose replica may be the last copy: the source"
               + " on peer %s is unreachable. Start that peer, or copy from another one. If it is"
-              + " gone for good, run 'sampo drain %s'")
-          .formatted(shard, collection, to, from, from);
+              + " gone for good, follow the advice of 'sampo status'")
+          .formatted(shard, collection, to, from);
     }
   }
 

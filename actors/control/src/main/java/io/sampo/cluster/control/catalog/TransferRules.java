@@ -59,13 +59,7 @@ final class TransferRules {
       List<CatalogEvent> events) {
     events.add(new TransferAborted(next(state, events), entry.name(), transfer.number()));
     if (transfer.replaces()) {
-      events.add(
-          new ReplicaStateSet(
-              next(state, events),
-              entry.name(),
-              transfer.shard(),
-              transfer.to(),
-              ReplicaState.DEAD));
+      events.add(targetIsDead(next(state, events), entry, transfer));
     }
   }
 
@@ -114,13 +108,46 @@ final class TransferRules {
       return reject("Peer %s has the last source of shard %s".formatted(start.to(), shard));
     }
     var target = entry.stateAt(start.to(), shard);
-    if (!start.sync() && target.filter(ReplicaState::isActive).isPresent()) {
-      // A copy would add nothing, and leave no replica in sync if the source failed meanwhile.
-      return ReplicaCommandRules.drop(
-          state, new CatalogCommand.DropReplica(entry.uuid(), shard, start.from()));
+    if (target.filter(ReplicaState::isActive).isPresent()) {
+      return startOverInSyncReplica(state, entry, start);
     }
     return CatalogCommandDecision.accept(
         true, started(state.index() + 1, entry, start, !start.sync() && target.isPresent()));
+  }
+
+  /** The source may fail at any moment, so the target must never be without a whole copy. */
+  private static CatalogCommandDecision startOverInSyncReplica(
+      CatalogState state, CollectionEntry entry, StartTransfer start) {
+    if (!start.sync()) {
+      return ReplicaCommandRules.drop(
+          state, new CatalogCommand.DropReplica(entry.uuid(), start.shard(), start.from()));
+    }
+    // A stream of records begins by emptying the target, while files are replaced atomically.
+    var method =
+        start.method() == TransferMethod.STREAM_RECORDS ? TransferMethod.SNAPSHOT : start.method();
+    var copy =
+        new StartTransfer(entry.uuid(), start.shard(), start.from(), start.to(), true, method);
+    return CatalogCommandDecision.accept(true, started(state.index() + 1, entry, copy, false));
+  }
+
+  /**
+   * Adds the events that mark the targets of a removed peer's transfers Dead. Its removal ends
+   * these transfers, and nothing else would recover or activate their targets.
+   */
+  static void failTargetsOf(CatalogState state, PeerId removed, List<CatalogEvent> events) {
+    for (var entry : state.busyCollections()) {
+      for (var transfer : entry.transfers()) {
+        if (transfer.from() == removed.value() && transfer.toShard() == null) {
+          events.add(targetIsDead(next(state, events), entry, transfer));
+        }
+      }
+    }
+  }
+
+  private static CatalogEvent targetIsDead(
+      long index, CollectionEntry entry, TransferEntry transfer) {
+    return new ReplicaStateSet(
+        index, entry.name(), transfer.shard(), transfer.to(), ReplicaState.DEAD);
   }
 
   /** Starts a transfer that copies the points matching a filter into another shard. */

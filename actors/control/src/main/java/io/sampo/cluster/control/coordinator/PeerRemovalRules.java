@@ -9,6 +9,7 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,15 +41,14 @@ public final class PeerRemovalRules {
    */
   public static CatalogCommandDecision guard(
       CatalogState catalog, PeerRegistry peers, boolean staged, CatalogCommandDecision decision) {
-    if (decision.events().size() == 1
+    if (!decision.events().isEmpty()
         && decision.events().getFirst() instanceof CatalogEvent.PeerRemoved(var index, var peer)) {
       if (peers.staying().equals(Set.of(new PeerId(peer)))) {
         return reject(lastPeer(peers));
       }
-      var started = new CatalogEvent.PeerRemovalStarted(index, peer);
-      return staged
-          ? new CatalogCommandDecision(List.of(started), true, Optional.empty())
-          : decision;
+      var events = new ArrayList<>(decision.events());
+      events.set(0, new CatalogEvent.PeerRemovalStarted(index, peer));
+      return staged ? new CatalogCommandDecision(events, true, Optional.empty()) : decision;
     }
     return newHostOutside(catalog, peers, decision.events())
         .map(peer ->

@@ -94,7 +94,14 @@ class IncarnationRulesTest {
     assertThat(entry(state).shards().get(0)).isEqualTo(Map.of(1L, DEAD, 2L, ACTIVE, 3L, DEAD));
     assertThat(keeping(state, 0)).containsExactly(2L);
     assertThat(error(state, promote(3, 1))).contains("in-sync replica on peer 2");
-    assertThat(error(state, promote(4, 2))).contains("Peer 4 has no replica");
+  }
+
+  @Test
+  void aDroppedReplicaCanBePromoted() {
+    var state = after(CatalogFixtures.with(List.of(Map.of(1L, ACTIVE)), List.of()), promote(4, 1));
+
+    assertThat(entry(state).shards().get(0)).isEqualTo(Map.of(1L, DEAD, 4L, ACTIVE));
+    assertThat(entry(state).epochsOf(new ShardId(0)).minIncarnation(new PeerId(4))).isZero();
   }
 
   @Test

@@ -36,7 +36,7 @@ class LastReplicaRuleTest {
         assertThat(rejection(shard(Map.of(1L, ACTIVE, 2L, target)), transfer(1, 2, sync), 1))
             .get()
             .asString()
-            .contains("the source on peer 1 is unreachable", "sampo drain 1");
+            .contains("the source on peer 1 is unreachable", "Start that peer");
       }
     }
     var recovery = new CatalogCommand.RecoverReplica(COLLECTION_ID, SHARD, peer(1), peer(2), null);
@@ -118,7 +118,11 @@ class LastReplicaRuleTest {
       long number = running.number();
       all.add(new CatalogCommand.AbortTransfer(COLLECTION_ID, number, "why"));
       all.add(new CatalogCommand.ReplaceTransfer(COLLECTION_ID, number, running.method()));
-      all.add(new CatalogCommand.FinishTransfer(COLLECTION_ID, number));
+      all.add(
+          new CatalogCommand.Batch(
+              List.of(
+                  new CatalogCommand.OpenTransfer(COLLECTION_ID, number),
+                  new CatalogCommand.FinishTransfer(COLLECTION_ID, number))));
     }
     return all;
   }

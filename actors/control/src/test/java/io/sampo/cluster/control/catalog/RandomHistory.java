@@ -108,7 +108,11 @@ public final class RandomHistory {
       case 4, 5 ->
           new CatalogCommand.StartTransfer(
               id, shard, peer, peer(), random.nextBoolean(), TransferMethod.STREAM_RECORDS);
-      case 6 -> new CatalogCommand.FinishTransfer(id, transfer);
+      case 6 ->
+          new CatalogCommand.Batch(
+              List.of(
+                  new CatalogCommand.OpenTransfer(id, transfer),
+                  new CatalogCommand.FinishTransfer(id, transfer)));
       case 7 -> new CatalogCommand.AbortTransfer(id, transfer, "test");
       case 8 -> new CatalogCommand.DropReplica(id, shard, peer);
       case 9 ->

@@ -67,6 +67,20 @@ class TransferRulesTest {
   }
 
   @Test
+  void anInSyncReplicaIsNotEmptiedForACopy() {
+    assertThat(entry(after(TWO, copy(1, 2))).transfers())
+        .extracting(TransferEntry::method)
+        .containsExactly(TransferMethod.SNAPSHOT);
+  }
+
+  @Test
+  void theTargetIsDeadOnceTheSourceIsRemovedByForce() {
+    var state = after(after(TWO, move(1, 3)), new CatalogCommand.RemovePeer(new PeerId(1), true));
+
+    assertThat(replicas(state)).isEqualTo(Map.of(2L, ACTIVE, 3L, DEAD));
+  }
+
+  @Test
   void anAbortedMoveLeavesAReplicaThatExistedBefore() {
     var stale = Map.of(1L, ACTIVE, 2L, DEAD);
     var begun = after(with(List.of(stale), List.of()), move(1, 2));

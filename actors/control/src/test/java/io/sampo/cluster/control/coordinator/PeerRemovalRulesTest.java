@@ -13,8 +13,11 @@ import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.TransferMethod;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +49,24 @@ class PeerRemovalRulesTest {
     assertThat(state.catalog().hostingPeers()).isEmpty();
     assertThat(state.peers().isLeaving(HOST)).isTrue();
     assertThat(state.peers().uriOf(MemberId.of(HOST, 0))).isPresent();
+  }
+
+  @Test
+  void theForcedRemovalOfASourceIsStagedTooAndFailsItsTarget() {
+    var create = MetadataFixtures.collection("c", null);
+    var shard = new ShardId(0);
+    execute(create);
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            create.uuid(), List.of(shard), HOST, ReplicaState.INITIALIZING, ReplicaState.ACTIVE));
+    execute(
+        new CatalogCommand.StartTransfer(
+            create.uuid(), shard, HOST, OTHER, true, TransferMethod.SNAPSHOT));
+
+    execute(new RemovePeer(HOST, true));
+
+    assertThat(state.peers().isLeaving(HOST)).isTrue();
+    assertThat(state.catalog().require("c").stateAt(OTHER, shard)).contains(ReplicaState.DEAD);
   }
 
   @Test

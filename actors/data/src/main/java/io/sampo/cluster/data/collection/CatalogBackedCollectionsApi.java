@@ -16,6 +16,7 @@ import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.ring.ReplicaPlacement;
+import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.cluster.data.read.ScatterGather;
 import io.sampo.cluster.data.routing.ReadRetryPolicy;
 import io.sampo.cluster.data.routing.RoutingTable;
@@ -83,6 +84,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       RoutingTable routes,
       MetadataCommandClient commands,
       ClusterMembershipView peers,
+      InSyncReplicaProbe probe,
       CollectionInfoCollector infos,
       SchemaWaiter schemas,
       ActorRef<LocalReplicaManager.Command> host,
@@ -371,16 +373,18 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       String collection, ReplicaChangeRequest change, @Nullable Duration timeout) {
     return about(
         collection,
-        entry ->
-            dependencies
-                .commands()
-                .execute(
-                    ReplicaChangeCommandFactory.command(
-                        entry,
-                        change.withDefaultMethod(dependencies.transfers().method()),
-                        dependencies.peers().known(),
-                        dependencies.filters()),
-                    timeout));
+        entry -> {
+          var command =
+              ReplicaChangeCommandFactory.command(
+                  entry,
+                  change.withDefaultMethod(dependencies.transfers().method()),
+                  dependencies.peers().known(),
+                  dependencies.peers()::isAlive,
+                  dependencies.filters());
+          return ReplicaChangeCheck.run(
+                  dependencies.catalog().state(), command, dependencies.probe())
+              .thenCompose(_ -> dependencies.commands().execute(command, timeout));
+        });
   }
 
   @Override

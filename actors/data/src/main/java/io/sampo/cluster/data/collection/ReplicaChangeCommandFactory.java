@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the coordinator command for a shard transfer or replica drop. Has no side effects. */
@@ -33,10 +34,11 @@ final class ReplicaChangeCommandFactory {
       CollectionEntry entry,
       ReplicaChangeRequest change,
       List<PeerId> known,
+      Predicate<PeerId> alive,
       Function<Filter, String> filters) {
     return switch (change) {
       case ReplicaChangeRequest.Transfer transfer -> start(entry, transfer, known);
-      case ReplicaChangeRequest.CopyPoints copy -> copy(entry, copy, filters);
+      case ReplicaChangeRequest.CopyPoints copy -> copy(entry, copy, alive, filters);
       case ReplicaChangeRequest.Abort(var route) ->
           new CatalogCommand.AbortTransfer(
               entry.uuid(), runningTransfer(entry, route).number(), "user request");
@@ -79,6 +81,7 @@ final class ReplicaChangeCommandFactory {
   private static CatalogCommand copy(
       CollectionEntry entry,
       ReplicaChangeRequest.CopyPoints copy,
+      Predicate<PeerId> alive,
       Function<Filter, String> filters) {
     var from = shards(entry, copy.from());
     var to = shards(entry, copy.to());
@@ -98,7 +101,9 @@ final class ReplicaChangeCommandFactory {
     var sources =
         entry
             .holders(source, ReplicaState::mayBeSource)
-            .sorted(Comparator.comparing((PeerId peer) -> !peer.equals(target)))
+            .sorted(
+                Comparator.comparing((PeerId peer) -> !alive.test(peer))
+                    .thenComparing(peer -> !peer.equals(target)))
             .toList();
     if (sources.isEmpty()) {
       throw rejected("Shard %s has no active replica".formatted(source));

@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -42,8 +43,8 @@ import org.slf4j.LoggerFactory;
  * folders, so that deleted ones are not recreated. Thread-safe.
  */
 public final class CollectionInfoFileWriter {
-  static final String CONFIG = "config.json";
-  static final String KEY_MAPPING = "shard_key_mapping.json";
+  public static final String CONFIG = "config.json";
+  public static final String KEY_MAPPING = "shard_key_mapping.json";
   static final String REPLICA_STATE = "replica_state.json";
 
   private static final Logger LOG = LoggerFactory.getLogger(CollectionInfoFileWriter.class);
@@ -121,6 +122,20 @@ public final class CollectionInfoFileWriter {
     new ShardFolderOwnerMarker(disk, folders).claim(shard, collection);
 
     pending.add(new ReplicaId(collection, ShardFolders.shardOf(shard)));
+  }
+
+  /**
+   * Moves the folder of a shard that the catalog lacks to {@code orphans/}. Returns false if the
+   * folder is gone, or another collection has claimed it.
+   */
+  synchronized boolean moveAside(Path shard, UUID collection, boolean mayReturn) {
+    var owners = new ShardFolderOwnerMarker(disk, folders);
+    if (!owners.owner(shard).equals(Optional.of(collection))) {
+      return false;
+    }
+    owners.moveAside(shard, collection, mayReturn);
+    remove(shard);
+    return true;
   }
 
   /**

@@ -25,16 +25,24 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delays the deletion of a moved or dropped local replica until another replica has all its
- * operations, because it may hold the only copy of a write. Meanwhile the replica stays open in the
- * Dead state and accepts no writes. This also covers replicas that were removed while the process
- * was down. A replica of an earlier incarnation of its shard, or of a standby, is deleted at once.
- * Thread-safe.
+ * Delays the deletion of a moved or dropped local replica, because it may hold the only copy of a
+ * write, or of the shard. Meanwhile the replica stays open in the Dead state, accepts no writes,
+ * and can be promoted. This also covers replicas that were removed while the process was down.
+ *
+ * <p>The replica is deleted only when one of these holds, however long that takes:
+ *
+ * <ol>
+ *   <li>Its shard was deleted, or is in a later incarnation: the user has given up these data.
+ *   <li>An in-sync replica has fetched all its writes.
+ *   <li>Its writes must not or cannot be handed over, and an in-sync replica has confirmed that it
+ *       holds the shard.
+ * </ol>
+ *
+ * <p>A peer that was removed from its cluster deletes nothing. Thread-safe.
  */
 public final class DeferredReplicaDeleter {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredReplicaDeleter.class);
@@ -45,34 +53,45 @@ public final class DeferredReplicaDeleter {
   private static final Duration RESHARDING_PAUSE = Duration.ofMillis(300);
 
   /**
-   * If a removed replica's last write is older than this, its data is deleted without being copied
-   * to another replica. Tombstones expire after ten minutes, so copying older data could resurrect
-   * deleted points.
+   * If a removed replica's last write is older than this, its writes are not copied to another
+   * replica. Tombstones expire after ten minutes, so copying older data could resurrect deleted
+   * points.
    */
   private static final Duration MAX_IDLE_TIME = Duration.ofMinutes(8);
 
-  /**
-   * Maximum attempts to sync a removed replica to a peer, about a minute in total. After that, the
-   * replica is deleted anyway.
-   */
-  private static final int MAX_ATTEMPTS = 1200;
+  /** After about a minute of attempts, the replica counts as kept, and is retried slowly. */
+  private static final int QUICK_ATTEMPTS = 1200;
+
+  private static final Duration SLOW_POLL = Duration.ofSeconds(1);
 
   private final ReplicaRegistry replicas;
   private final ReplicaClient client;
   private final ClusterMembershipView peers;
   private final PeerId self;
+  private final InSyncReplicaProbe probe;
   private final Scheduler scheduler;
   private final Executor executor;
   private final Map<ReplicaId, Leaving> leaving = new HashMap<>();
 
   private CatalogState state = CatalogState.EMPTY;
 
-  /**
-   * A removed replica that stays open until another replica has all its operations.
-   *
-   * @param since the catalog index at which it was removed
-   */
-  private record Leaving(LocalReplicaAssignment replica, long since) {}
+  /** A removed replica that stays open. The deleter's lock guards its mutable fields. */
+  private static final class Leaving {
+    final LocalReplicaAssignment replica;
+
+    /** The catalog index at which it was removed. */
+    final long since;
+
+    int attempts;
+
+    /** True once a current catalog has shown that its writes must never reach another replica. */
+    boolean isOutdated;
+
+    Leaving(LocalReplicaAssignment replica, long since) {
+      this.replica = replica;
+      this.since = since;
+    }
+  }
 
   /** Creates the tracker; {@code executor} sends removed replicas' writes to other peers. */
   public DeferredReplicaDeleter(
@@ -86,6 +105,7 @@ public final class DeferredReplicaDeleter {
     this.client = client;
     this.peers = peers;
     this.self = self;
+    this.probe = new InSyncReplicaProbe(this::state, replicas, client, peers, self);
     this.scheduler = scheduler;
     this.executor = executor;
   }
@@ -100,76 +120,115 @@ public final class DeferredReplicaDeleter {
   synchronized List<LocalReplicaAssignment> retain(
       List<LocalReplicaAssignment> unassigned, CatalogState now, Runnable over) {
     state = now;
-    leaving.keySet().removeIf(id -> now.stateAt(self, id).isPresent() || complete(id).isEmpty());
+    leaving.values().removeIf(this::endsWithCatalog);
     for (var gone : unassigned) {
       var id = gone.id();
-      // A write that only this replica of a standby has is a failed merge, which may be outdated.
-      boolean follows = StandbyRules.writerTerm(now, id.collection()) != 0;
-      if (!complete(id).isEmpty() && !peers.isRemoved() && !follows) {
-
+      if (exists(id)) {
         var dead =
             new LocalReplicaAssignment(id, gone.folder(), gone.config(), ReplicaState.DEAD, false);
-        leaving.put(id, new Leaving(dead, now.index()));
-        later(id, 1, over);
+        var leaves = new Leaving(dead, now.index());
+        leaving.put(id, leaves);
+        later(leaves, over);
       }
     }
-
-    return leaving.values().stream().map(Leaving::replica).toList();
+    return leaving.values().stream().map(leaves -> leaves.replica).toList();
   }
 
-  /** Returns the other peers with an Active replica; empty if the shard was deleted. */
-  private synchronized List<PeerId> complete(ReplicaId id) {
-    return entry(id).stream()
-        .map(CollectionEntry::shards)
-        .flatMap(shards -> shards.getOrDefault(id.shard().value(), Map.of()).entrySet().stream())
-        .filter(replica -> replica.getValue().isActive() && replica.getKey() != self.value())
-        .map(replica -> new PeerId(replica.getKey()))
+  /** Returns true if the replica's shard was deleted, or the replica is assigned here again. */
+  private boolean endsWithCatalog(Leaving leaves) {
+    var id = leaves.replica.id();
+    if (leaves.isOutdated && entry(id).filter(now -> now.isFilled(id.shard(), self)).isPresent()) {
+      replicas.outdate(id); // a transfer would begin by merging its writes into the source
+    }
+    return !exists(id) || state.stateAt(self, id).isPresent();
+  }
+
+  private boolean exists(ReplicaId id) {
+    return entry(id).filter(entry -> entry.hasShard(id.shard())).isPresent();
+  }
+
+  /** Returns the replicas that no other peer is about to take over. */
+  public synchronized List<LocalReplicaAssignment> kept() {
+    return leaving.values().stream()
+        .filter(leaves ->
+            isLate(leaves) || holders(leaves.replica.id()).stream().noneMatch(peers::isAlive))
+        .map(leaves -> leaves.replica)
         .toList();
   }
 
-  private synchronized @Nullable Leaving leaving(ReplicaId id) {
-    return leaving.get(id);
+  private synchronized CatalogState state() {
+    return state;
   }
 
-  private void later(ReplicaId id, int attempt, Runnable over) {
-    scheduler.later(POLL, executor, () -> attemptDrain(id, attempt, over));
+  private List<PeerId> holders(ReplicaId id) {
+    return probe.holders(state(), id);
   }
 
-  private void attemptDrain(ReplicaId id, int attempt, Runnable over) {
-    var leaves = leaving(id);
-    if (leaves == null) {
+  private synchronized boolean isLate(Leaving leaves) {
+    return leaves.attempts > QUICK_ATTEMPTS;
+  }
+
+  private synchronized boolean isCurrent(Leaving leaves) {
+    return leaves.equals(leaving.get(leaves.replica.id()));
+  }
+
+  private synchronized void later(Leaving leaves, Runnable over) {
+    leaves.attempts = Math.min(leaves.attempts, QUICK_ATTEMPTS) + 1;
+    scheduler.later(isLate(leaves) ? SLOW_POLL : POLL, executor, () -> attempt(leaves, over));
+  }
+
+  private void attempt(Leaving leaves, Runnable over) {
+    if (!isCurrent(leaves) || peers.isRemoved()) {
       return;
     }
-    if (replicas.isSuperseded(id)) {
-      end(id, over);
-      return;
-    }
-    var here = replicas.find(id).filter(ReplicaStatus::isOpen);
-    if (attempt == MAX_ATTEMPTS) {
-      LOG.warn(
-          "Removing the local replica of shard {} of collection {}, although no other peer confirmed that it has all of its writes",
-          id.shard(),
-          entry(id).map(CollectionEntry::name).orElse("(deleted)"));
-      end(id, over);
-      return;
-    }
-    if (here.isEmpty() || here.get().state() != ReplicaState.DEAD) {
-      // Wait: the replica is still opening, or may still accept a write.
-      later(id, attempt + 1, over);
-      return;
-    }
-    here.get()
-        .log()
-        .position()
-        .whenComplete((now, failure) -> {
-          if (failure != null) {
-            later(id, attempt + 1, over);
-          } else if (isTooOldToSync(now)) {
-            end(id, over);
+    mayDelete(leaves)
+        .whenComplete((may, failure) -> {
+          if (failure == null && may) {
+            end(leaves, over);
           } else {
-            handOver(leaves, attempt, over);
+            warnIfKept(leaves);
+            later(leaves, over);
           }
         });
+  }
+
+  private synchronized void warnIfKept(Leaving leaves) {
+    if (leaves.attempts == QUICK_ATTEMPTS) {
+      LOG.warn(
+          "Keeping the dropped replica in {}, because no other peer has confirmed that it holds the shard. See 'sampo status'",
+          leaves.replica.folder());
+    }
+  }
+
+  private CompletionStage<Boolean> mayDelete(Leaving leaves) {
+    var id = leaves.replica.id();
+    if (replicas.isSuperseded(id)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    // A write that only this replica of a standby has is a failed merge, which may be outdated.
+    if (StandbyRules.writerTerm(state(), id.collection()) != 0) {
+      return withoutHandOver(leaves);
+    }
+    var here = replicas.find(id).filter(ReplicaStatus::isOpen);
+    if (here.isEmpty() || here.get().state() != ReplicaState.DEAD) {
+      // The replica is still opening, may still accept a write, or cannot be opened.
+      return isLate(leaves) && replicas.find(id).flatMap(ReplicaStatus::damage).isPresent()
+          ? probe.isHeldElsewhere(id)
+          : CompletableFuture.completedFuture(false);
+    }
+    return here.get()
+        .log()
+        .position()
+        .thenCompose(now -> isTooOldToSync(now) ? withoutHandOver(leaves) : handOver(leaves));
+  }
+
+  private CompletionStage<Boolean> withoutHandOver(Leaving leaves) {
+    if (peers.isUpToDate()) {
+      synchronized (this) {
+        leaves.isOutdated = true;
+      }
+    }
+    return probe.isHeldElsewhere(leaves.replica.id());
   }
 
   private boolean isTooOldToSync(ReplicaPosition now) {
@@ -179,23 +238,17 @@ public final class DeferredReplicaDeleter {
     return last.plus(MAX_IDLE_TIME).isBefore(time);
   }
 
-  private void handOver(Leaving leaves, int attempt, Runnable over) {
-    var id = leaves.replica().id();
+  /** Completes with true if any in-sync replica has taken all writes of the removed one. */
+  private CompletionStage<Boolean> handOver(Leaving leaves) {
     var asked =
-        complete(id).stream()
+        holders(leaves.replica.id()).stream()
+            .filter(peer -> !isLate(leaves) || peers.isAlive(peer))
             .map(peer ->
                 handOver(leaves, peer)
                     .handle((all, failure) -> failure == null && all)
                     .toCompletableFuture())
             .toList();
-    Futures.all(asked)
-        .thenRun(() -> {
-          if (asked.stream().anyMatch(CompletableFuture::join)) {
-            end(id, over);
-          } else {
-            later(id, attempt + 1, over);
-          }
-        });
+    return Futures.all(asked).thenApply(_ -> asked.stream().anyMatch(CompletableFuture::join));
   }
 
   /**
@@ -203,13 +256,13 @@ public final class DeferredReplicaDeleter {
    * available, and merges all points otherwise. Completes with true when the copy is finished.
    */
   private CompletionStage<Boolean> handOver(Leaving leaves, PeerId to) {
-    var id = leaves.replica().id();
+    var id = leaves.replica.id();
     return client
         .requestCatchUp(to, id, REQUEST_TIMEOUT)
         .thenCompose(all ->
             all
                 ? CompletableFuture.completedFuture(true)
-                : client.join(to, id, leaves.since(), MERGE_TIMEOUT))
+                : client.join(to, id, leaves.since, MERGE_TIMEOUT))
         .thenCompose(all -> all ? clean(id, to) : CompletableFuture.completedFuture(false));
   }
 
@@ -232,9 +285,9 @@ public final class DeferredReplicaDeleter {
     return state.collection(id.collection());
   }
 
-  private void end(ReplicaId id, Runnable over) {
+  private void end(Leaving leaves, Runnable over) {
     synchronized (this) {
-      leaving.remove(id);
+      leaving.remove(leaves.replica.id(), leaves);
     }
     over.run();
   }

@@ -2,10 +2,14 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.io.StorageException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +24,8 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardFolderOwnerMarker.class);
 
   private static final String MARKER = "collection-";
+  private static final Pattern OWNER =
+      Pattern.compile(MARKER + "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   /**
    * Marks the collection as the owner of a shard folder. If the folder holds another collection's
@@ -31,7 +37,7 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
     if (disk.exists(folder.resolve(own))) {
       return;
     }
-    marker(folder).ifPresent(other -> moveAside(folder, other));
+    owner(folder).ifPresent(other -> moveAside(folder, other, true));
     var orphan = orphan(folder, own);
     if (!disk.exists(folder) && disk.exists(orphan)) {
       disk.createFolder(folder.resolveSibling(""));
@@ -56,22 +62,48 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
 
   private Optional<String> marker(Path folder) {
     return ImmutableFileOperations.isFolder(folder)
-        ? disk.list(folder).stream().filter(name -> name.startsWith(MARKER)).findFirst()
+        ? disk.list(folder).stream().filter(OWNER.asMatchPredicate()).findFirst()
         : Optional.empty();
   }
 
-  private void moveAside(Path folder, String marker) {
-    var orphan = orphan(folder, marker);
+  /** Returns the collection that owns a shard's folder, unless an older release has left it. */
+  Optional<UUID> owner(Path folder) {
+    return marker(folder).map(marker -> UUID.fromString(marker.substring(MARKER.length())));
+  }
+
+  /**
+   * Moves a shard's folder to {@code orphans/}, with copies of the files that describe it.
+   *
+   * @param mayReturn false if a later shard with its id must start empty
+   */
+  void moveAside(Path folder, UUID owner, boolean mayReturn) {
+    int copy = mayReturn ? 0 : 1;
+    while (disk.exists(orphan(folder, name(owner, copy)))) {
+      copy++;
+    }
+    var orphan = orphan(folder, name(owner, copy));
     disk.createFolder(orphan.resolveSibling(""));
+    disk.replace(
+        ShardFolders.nameFile(orphan.resolveSibling("")),
+        PortableFileNames.name(folder.resolveSibling("")).getBytes(StandardCharsets.UTF_8));
+    for (var name :
+        List.of(CollectionInfoFileWriter.CONFIG, CollectionInfoFileWriter.KEY_MAPPING)) {
+      if (disk.exists(folder.resolveSibling(name)) && !disk.exists(orphan.resolveSibling(name))) {
+        disk.replace(orphan.resolveSibling(name), disk.read(folder.resolveSibling(name)));
+      }
+    }
     ImmutableFileOperations.publish(folder, orphan);
     LOG.warn(
-        "{} held a shard of another collection of the same name. It was moved to {}; delete it if"
-            + " that collection was deleted",
+        "{} held a shard that the cluster's metadata lack. It was moved to {}. See 'sampo status'",
         folder,
         orphan);
   }
 
+  private static String name(UUID owner, int copy) {
+    return MARKER + owner + (copy == 0 ? "" : "-" + copy);
+  }
+
   private Path orphan(Path folder, String marker) {
-    return folders.storage().resolve("orphans").resolve(marker).resolve(folder.getFileName());
+    return folders.orphans().resolve(marker).resolve(folder.getFileName());
   }
 }

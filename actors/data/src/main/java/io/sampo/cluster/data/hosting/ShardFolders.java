@@ -2,17 +2,30 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.PortableFileNames;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.ShardId;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 
 /**
  * The folder layout of a node's shards: {@code collections/<folder>/<shard>}, where the folder is
  * the {@linkplain PortableFileNames#portable portable encoding} of the collection's name.
  */
 public record ShardFolders(Path storage) {
+  /** The file beside orphaned shards that has the name of their collection's former folder. */
+  private static final String NAME = "name.txt";
+
   Path collections() {
     return storage.resolve("collections");
+  }
+
+  /** Returns the folder of the shards that the catalog lacks. */
+  Path orphans() {
+    return storage.resolve("orphans");
   }
 
   /** Returns the file that shows that this peer has stored a replica. */
@@ -28,8 +41,40 @@ public record ShardFolders(Path storage) {
     return of(entry).resolve(shard.toString());
   }
 
+  /** Returns the folders in a folder, and none if it is deleted or cannot be read. */
+  static List<Path> subfolders(Path parent) {
+    try {
+      return ImmutableFileOperations.isFolder(parent)
+          ? PortableFileNames.children(parent).stream()
+              .filter(ImmutableFileOperations::isFolder)
+              .sorted()
+              .toList()
+          : List.of();
+    } catch (StorageException _) {
+      return List.of();
+    }
+  }
+
+  /** Returns the folders of the shards in a collection's folder. */
+  public static List<Path> shardsIn(Path collection) {
+    return subfolders(collection).stream()
+        .filter(folder -> String.valueOf(folder.getFileName()).matches("\\d{1,9}"))
+        .toList();
+  }
+
+  static Path nameFile(Path orphans) {
+    return orphans.resolve(NAME);
+  }
+
+  /** Returns the name of the collection whose shards a folder holds, as far as it is known. */
+  public static String collectionIn(Path folder) {
+    return ImmutableFileOperations.isFile(nameFile(folder))
+        ? new String(LocalDisk.INSTANCE.read(nameFile(folder)), StandardCharsets.UTF_8)
+        : PortableFileNames.name(folder);
+  }
+
   /** Returns the shard that a shard's folder belongs to. */
-  static ShardId shardOf(Path folder) {
+  public static ShardId shardOf(Path folder) {
     return new ShardId(Integer.parseUnsignedInt(String.valueOf(folder.getFileName())));
   }
 }

@@ -19,6 +19,8 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -113,12 +115,26 @@ public record ShardIncarnations(
                   .map(ReplicaContent::versionVector)
                   .reduce(VersionVector.NONE, VersionVector::with)
                   .size();
-          return entry.replicas(shard).entrySet().stream()
+          // While no in-sync replica works, the dropped ones that peers have kept count as Dead.
+          var states = new TreeMap<>(entry.replicas(shard));
+          if (contents.keySet().stream()
+              .noneMatch(peer -> isUsable(entry, shard, peer, contents))) {
+            contents.keySet().forEach(peer -> states.putIfAbsent(peer.value(), ReplicaState.DEAD));
+          }
+          return states.entrySet().stream()
               .map(one ->
                   describe(
                       one.getKey(), one.getValue(), contents.get(new PeerId(one.getKey())), known))
               .toList();
         });
+  }
+
+  private static boolean isUsable(
+      CollectionEntry entry, ShardId shard, PeerId peer, Map<PeerId, ReplicaContent> contents) {
+    var content = contents.get(peer);
+    return content != null
+        && content.damage() == null
+        && entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent();
   }
 
   /** Describes a replica; {@code known} counts the operations that any responding replica has. */

@@ -158,7 +158,7 @@ class ReplicaChangeCommandFactoryTest {
   }
 
   private static CatalogCommand plan(CollectionEntry entry, ReplicaChangeRequest change) {
-    return ReplicaChangeCommandFactory.command(entry, change, KNOWN, Filter::toString);
+    return ReplicaChangeCommandFactory.command(entry, change, KNOWN, _ -> true, Filter::toString);
   }
 
   private static TransferRoute way(int shard, long from, long to) {

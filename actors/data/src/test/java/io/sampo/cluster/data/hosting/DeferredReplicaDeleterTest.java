@@ -14,22 +14,35 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Tests the removal of replicas from peer 1, with no background tasks running. */
+/** Tests the removal of replicas from peer 1. */
 class DeferredReplicaDeleterTest {
   private static final PeerId SELF = new PeerId(1);
   private static final LocalReplicaAssignment REPLICA =
@@ -67,13 +80,20 @@ class DeferredReplicaDeleterTest {
   }
 
   @Test
-  void whatIsDeletedOrWasNeverCompleteElsewhereGoesAtOnce() {
+  void aReplicaOfADeletedShardGoesAtOnce() {
     assertThat(farewells.retain(List.of(REPLICA), CatalogState.EMPTY, () -> {})).isEmpty();
-    assertThat(retain(List.of(REPLICA), Map.of(2L, DEAD))).isEmpty();
+    retain(List.of(REPLICA), Map.of(2L, ACTIVE));
+    assertThat(farewells.retain(List.of(), CatalogState.EMPTY, () -> {})).isEmpty();
   }
 
   @Test
-  void aReplicaOfAStandbyHandsNothingOver() {
+  void aReplicaIsKeptWhileNoOtherIsInSync() {
+    assertThat(retain(List.of(REPLICA), Map.of(2L, DEAD))).hasSize(1);
+    assertThat(retain(List.of(), Map.of())).hasSize(1).isEqualTo(farewells.kept());
+  }
+
+  @Test
+  void aReplicaOfAStandbyHandsNothingOverAndGoesOnceAnotherIsConfirmed() {
     var link = new StandbyLink(new UUID(5, 5), "east", List.of(), 1, null, null);
     var role = new StandbyRole(link.id(), new UUID(6, 6), StandbyRole.State.FOLLOWING, 1);
     var follow = List.of(StandbyKey.LINK.set(link), StandbyKey.role(COLLECTION_ID).set(role));
@@ -82,7 +102,85 @@ class DeferredReplicaDeleterTest {
             with(List.of(Map.of(2L, ACTIVE)), List.of()),
             new CatalogCommand.ChangeStandby(null, null, 0, follow));
 
-    assertThat(farewells.retain(List.of(REPLICA), standby, () -> {})).isEmpty();
+    var tasks = new ManualTasks();
+    var holder = new Holder();
+    var deleter =
+        new DeferredReplicaDeleter(
+            RegistryFixture.empty(), holder.client(), allAlive(), SELF, tasks, Runnable::run);
+    var deleted = new AtomicBoolean();
+    deleter.retain(List.of(REPLICA), standby, () -> deleted.set(true));
+
+    tasks.run(2000);
+    assertThat(deleter.kept()).as("while the other replica fails").hasSize(1);
+    holder.index = standby.index() + 1;
+    tasks.run(1);
+    assertThat(deleted).as("while the other peer has a later catalog").isFalse();
+    holder.index = standby.index();
+    tasks.run(1);
+
+    assertThat(deleted).isTrue();
+    assertThat(holder.calls).containsOnly("version");
+  }
+
+  /** The replica on peer 2, which fails all requests until it has a catalog index. */
+  private static final class Holder {
+    final Set<String> calls = new HashSet<>();
+    long index = -1;
+
+    ReplicaClient client() {
+      return proxy(
+          ReplicaClient.class,
+          (_, method, _) -> {
+            calls.add(method.getName());
+            return index < 0
+                ? CompletableFuture.failedFuture(new TimeoutException())
+                : CompletableFuture.completedFuture(
+                    new ReplicaClient.ReplicaVersion(VersionVector.NONE, 0, index));
+          });
+    }
+  }
+
+  private static ClusterMembershipView allAlive() {
+    var alone = ClusterMembershipView.alone(SELF);
+    return proxy(
+        ClusterMembershipView.class,
+        (_, method, arguments) ->
+            method.getName().equals("isAlive") ? true : method.invoke(alone, arguments));
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  /** Runs delayed tasks in order, when the test says so. */
+  private static final class ManualTasks implements Scheduler {
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    void run(int count) {
+      for (int i = 0; i < count; i++) {
+        tasks.remove().run();
+      }
+    }
+
+    @Override
+    public long nanoTime() {
+      return 0;
+    }
+
+    @Override
+    public void later(Duration delay, Executor executor, Runnable task) {
+      tasks.add(task);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
+      return future;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      tasks.add(task);
+    }
   }
 
   private List<LocalReplicaAssignment> retain(

@@ -100,7 +100,7 @@ class ReplicaAssignmentPublisherTest {
                   && state
                       .collection(replica.id().collection())
                       .orElseThrow()
-                      .hasActive(replica.id().shard()));
+                      .hasShard(replica.id().shard()));
     }
   }
 

@@ -9,6 +9,7 @@ import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.api.monitoring.RequestRates;
+import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -84,6 +85,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
       RequestHistory requests,
       Supplier<PeerResources> resources,
       Supplier<List<PeerReadLatencyReport>> readLatencies,
+      Supplier<List<UnusedData>> unusedData,
       LongSupplier nanoTime,
       Executor executor) {}
 
@@ -135,7 +137,10 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
 
   private PeerStatsReport localReport() {
     return new PeerStatsReport(
-        dependencies.resources().get(), local.report(), dependencies.readLatencies().get());
+        dependencies.resources().get(),
+        local.report(),
+        dependencies.readLatencies().get(),
+        dependencies.unusedData().get().stream().map(PeerStatsReport.Unused::of).toList());
   }
 
   private CompletionStage<Survey> collectSurvey() {
@@ -205,7 +210,10 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
               traits.listener(),
               reads == null ? null : reads.nanos() / 1e9,
               reads != null && reads.slow(),
-              report == null ? null : report.resources().describe()));
+              report == null ? null : report.resources().describe(),
+              report == null
+                  ? List.of()
+                  : report.unused().stream().map(PeerStatsReport.Unused::describe).toList()));
     }
     return peers;
   }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.monitoring.overview;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.util.List;
@@ -19,7 +20,23 @@ import org.jspecify.annotations.Nullable;
 record PeerStatsReport(
     PeerResources resources,
     Map<UUID, Map<Integer, Replica>> replicas,
-    List<PeerReadLatencyReport> reads) {
+    List<PeerReadLatencyReport> reads,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Unused> unused) {
+  PeerStatsReport {
+    unused = unused == null ? List.of() : unused; // a peer of 0.4.0 reports none
+  }
+
+  /** The wire form of {@link UnusedData}. */
+  record Unused(String kind, String path, @Nullable String collection, @Nullable Integer shard) {
+    static Unused of(UnusedData data) {
+      return new Unused(data.kind(), data.path(), data.collection(), data.shardId());
+    }
+
+    UnusedData describe() {
+      return new UnusedData(kind, path, collection, shard);
+    }
+  }
+
   /**
    * The statistics of a replica.
    *

@@ -49,6 +49,7 @@ class CollectionOverviewBuilderTest {
     return new PeerStatsReport(
         new PeerResources(1, 0, unknown, unknown, unknown, 0, 0),
         Map.of(COLLECTION_ID, replicas),
+        List.of(),
         List.of());
   }
 

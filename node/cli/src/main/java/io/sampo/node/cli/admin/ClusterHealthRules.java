@@ -1,12 +1,15 @@
 package io.sampo.node.cli.admin;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
 import io.sampo.node.cli.admin.CollectionReplicaPlacement.Replica;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,60 +96,142 @@ final class ClusterHealthRules {
                 "Find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
   }
 
-  /** Returns the problem if a shard has no reachable replica that serves reads. */
+  /** Reports the files that a peer keeps without serving them. They cost only disk space. */
+  static Problem unusedData(long peer, UnusedData data) {
+    var path = data.path();
+    return switch (data.kind()) {
+      case UnusedData.DROPPED ->
+          new Problem(
+              Health.HEALTHY,
+              "Peer %s keeps its dropped replica of shard %s of '%s' in %s"
+                  .formatted(peer, data.shardId(), data.collection(), path),
+              "It is deleted once another peer has the shard in sync. If none does any more, run 'sampo promote-replica %s %s'"
+                  .formatted(data.collection(), data.shardId()));
+      case UnusedData.ORPHAN ->
+          new Problem(
+              Health.HEALTHY,
+              "Peer %s keeps shards of '%s' that the cluster's metadata lack in %s"
+                  .formatted(peer, data.collection(), path),
+              "To bring their points back, run 'sampo import %s' on its machine. Then delete that folder"
+                  .formatted(path));
+      default ->
+          new Problem(
+              Health.HEALTHY,
+              "Peer %s keeps data from before it joined the cluster in %s".formatted(peer, path),
+              "To read them, start a standalone node on that folder, and copy from it with 'sampo import'. Then delete the folder");
+    };
+  }
+
+  /**
+   * Returns the problem if a shard has no reachable replica that serves reads.
+   *
+   * @param kept the shards of which a running peer keeps a dropped replica
+   */
   static Optional<Problem> unavailableShards(
-      String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable) {
-    long available =
+      String name,
+      CollectionReplicaPlacement layout,
+      Predicate<Replica> reachable,
+      Set<Integer> kept) {
+    var available =
         shards(layout)
             .filter(shard ->
                 isBeingCreated(shard, layout)
                     || shard.stream().filter(reachable).anyMatch(Replica::servesReads))
-            .count();
-    return available >= layout.shardCount()
-        ? Optional.empty()
-        : Optional.of(
-            new Problem(
-                Health.UNAVAILABLE,
-                "Collection '%s' has no active replica for %s of %s shards"
-                    .formatted(name, layout.shardCount() - available, layout.shardCount()),
-                "Bring the replicas back, restore the collection from a backup, or run 'sampo promote-replica'"));
+            .map(shard -> shard.getFirst().shardId())
+            .collect(Collectors.toSet());
+    if (available.size() >= layout.shardCount()) {
+      return Optional.empty();
+    }
+    var stranded =
+        layout.replicas().stream().filter(one -> !available.contains(one.shardId())).toList();
+    var promotable =
+        Stream.concat(stranded.stream().filter(reachable).map(Replica::shardId), kept.stream())
+            .filter(shard -> !available.contains(shard))
+            .min(Comparator.naturalOrder());
+    var restore =
+        stranded.stream().anyMatch(Replica::servesReads)
+            ? "remove the peers that are gone for good with DELETE /cluster/peer/{id}?force=true, and restore the collection from a backup"
+            : "restore the collection from a backup or delete it";
+    var otherwise =
+        promotable
+            .map(shard ->
+                "run 'sampo promote-replica %s %s', which shows what it would lose, or %s"
+                    .formatted(name, shard, restore))
+            .orElse(restore);
+    return Optional.of(
+        new Problem(
+            Health.UNAVAILABLE,
+            "Collection '%s' has no active replica for %s of %s shards"
+                .formatted(name, layout.shardCount() - available.size(), layout.shardCount()),
+            stranded.stream().allMatch(reachable)
+                ? "No replica is in sync, so " + otherwise
+                : "Bring the replicas back. Otherwise " + otherwise));
   }
+
+  /**
+   * What a collection's number of replicas is measured against.
+   *
+   * @param hosts the peers that can take replicas, which excludes listeners and draining peers
+   * @param isPlanned true if the balancer adds replicas of the collection by itself
+   */
+  record Replication(int factor, Set<Long> hosts, boolean isPlanned) {}
 
   /** Reports a problem if a shard has a failed replica, or fewer in-sync replicas than wanted. */
   static Optional<Problem> missingReplicas(
-      String name, CollectionReplicaPlacement layout, Predicate<Replica> reachable, int wanted) {
-    long affected =
+      String name,
+      CollectionReplicaPlacement layout,
+      Predicate<Replica> reachable,
+      Replication wanted) {
+    var affected =
         shards(layout)
             .filter(shard ->
                 !isBeingCreated(shard, layout) && lacksReplicas(shard, layout, reachable, wanted))
-            .count();
-    return affected == 0
-        ? Optional.empty()
-        : Optional.of(
-            new Problem(
-                Health.DEGRADED,
-                "Collection '%s' lacks replicas for %s of %s shards"
-                    .formatted(name, affected, layout.shardCount()),
-                "Replicas recover when their peers are up. See 'sampo status --replicas'"));
+            .toList();
+    if (affected.isEmpty()) {
+      return Optional.empty();
+    }
+    // Recovery refills the replicas that a shard has, and adds none.
+    boolean needsOperator =
+        !wanted.isPlanned()
+            && layout.transfers().isEmpty()
+            && affected.stream()
+                .flatMap(List::stream)
+                .allMatch(replica -> reachable.test(replica) && isComplete(replica));
+    return Optional.of(
+        new Problem(
+            Health.DEGRADED,
+            "Collection '%s' lacks replicas for %s of %s shards"
+                .formatted(name, affected.size(), layout.shardCount()),
+            needsOperator
+                ? "Send PUT /cluster/plan with {\"auto\": \"on\"} to add them, or use replicate_shard for each, or lower replication_factor"
+                : "Replicas recover when their peers are up. See 'sampo status --replicas'"));
+  }
+
+  private static boolean isComplete(Replica replica) {
+    return replica.servesReads() || replica.state().equals("Listener");
   }
 
   private static boolean lacksReplicas(
       List<Replica> shard,
       CollectionReplicaPlacement layout,
       Predicate<Replica> reachable,
-      int wanted) {
+      Replication wanted) {
     if (shard.stream()
         .anyMatch(replica -> !reachable.test(replica) || replica.state().equals("Dead"))) {
       return true;
     }
-    long complete =
-        shard.stream()
-            .filter(replica -> replica.servesReads() || replica.state().equals("Listener"))
-            .count();
+    long complete = shard.stream().filter(ClusterHealthRules::isComplete).count();
     long kept = shard.stream().filter(replica -> !layout.isMoveTarget(replica)).count();
+    long possible =
+        Stream.concat(wanted.hosts().stream(), shard.stream().map(Replica::peerId))
+            .distinct()
+            .count();
     // The API does not report a shard key's replication factor. For shards with a key, compare with
     // the number of existing replicas instead.
-    return complete < (shard.getFirst().shardKey().isMissingNode() ? wanted : kept);
+    return complete
+        < (shard.getFirst().shardKey().isMissingNode()
+            ? Math.min(wanted.factor(), possible)
+            : kept);
   }
 
   /** Returns true for a shard that is not expected to serve yet. */

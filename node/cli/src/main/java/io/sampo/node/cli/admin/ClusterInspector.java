@@ -9,12 +9,14 @@ import io.sampo.node.cli.admin.ClusterReport.Problem;
 import io.sampo.node.cli.admin.CollectionReplicaPlacement.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Collects a {@link ClusterReport} from one node. A read-only API key is enough. */
 public final class ClusterInspector {
@@ -27,7 +29,11 @@ public final class ClusterInspector {
   private final RestClient client;
   private final Membership cluster;
   private final JsonNode peerTelemetry;
+  private final List<ClusterOverview.Peer> overview;
   private final Set<Long> learners;
+  private final Set<Long> draining;
+  private final Set<Long> hosts;
+  private final JsonNode plan;
   private final JsonNode issues;
   private final Set<String> issueIds;
   private final List<Problem> problems = new ArrayList<>();
@@ -40,20 +46,25 @@ public final class ClusterInspector {
         cluster.enabled()
             ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
             : MissingNode.getInstance();
-    learners = learners(client, peerTelemetry);
+    overview = overview(client).map(ClusterOverview::peers).orElse(List.of());
+    learners = peersWith(peer -> Boolean.FALSE.equals(peer.voter()));
+    plan = cluster.enabled() ? client.get("/cluster/plan") : MissingNode.getInstance();
+    draining =
+        plan.path("draining")
+            .valueStream()
+            .map(drain -> drain.path("peer_id").asLong())
+            .collect(Collectors.toSet());
+    hosts = new HashSet<>(cluster.peers().keySet());
+    hosts.removeAll(draining);
+    hosts.removeAll(peersWith(ClusterOverview.Peer::listener));
     issues = client.get("/issues").path("issues");
     issueIds = Set.copyOf(issues.findValuesAsText("id"));
   }
 
-  /** Returns the peers without a vote. Only the overview tells that of a peer that is down. */
-  private static Set<Long> learners(RestClient client, JsonNode peerTelemetry)
-      throws AdminException, InterruptedException {
-    if (peerTelemetry.valueStream().allMatch(peer -> peer.at("/details/is_voter").asBoolean())) {
-      return Set.of();
-    }
-    return overview(client).stream()
-        .flatMap(overview -> overview.peers().stream())
-        .filter(peer -> Boolean.FALSE.equals(peer.voter()))
+  /** Returns the peers that the overview lists with a property, even if they are down. */
+  private Set<Long> peersWith(Predicate<ClusterOverview.Peer> property) {
+    return overview.stream()
+        .filter(property)
         .map(ClusterOverview.Peer::peerId)
         .collect(Collectors.toSet());
   }
@@ -93,7 +104,6 @@ public final class ClusterInspector {
         }
       }
     }
-    var draining = cluster.enabled() ? PeerDrainClient.running(client).keySet() : Set.<Long>of();
     var peers = new ArrayList<ClusterReport.Peer>();
     cluster
         .peers()
@@ -112,6 +122,12 @@ public final class ClusterInspector {
         archive -> ClusterHealthRules.overdueArchive(archive).ifPresent(problems::add));
     archives.forEach(
         archive -> ClusterHealthRules.damagedArchive(archive).ifPresent(problems::add));
+    for (var peer : overview) {
+      peer.unusedData().stream()
+          .filter(data ->
+              named.isEmpty() || (data.collection() != null && named.contains(data.collection())))
+          .forEach(data -> problems.add(ClusterHealthRules.unusedData(peer.peerId(), data)));
+    }
     issues.forEach(issue -> problems.add(recommendation(issue)));
     return new ClusterReport(
         Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
@@ -153,19 +169,37 @@ public final class ClusterInspector {
     var layout = CollectionReplicaPlacement.read(client, name);
     Predicate<Replica> reachable = replica -> isReachable(name, replica);
     var found = new ArrayList<Problem>();
-    ClusterHealthRules.unavailableShards(name, layout, reachable).ifPresent(found::add);
+    ClusterHealthRules.unavailableShards(name, layout, reachable, keptShards(name))
+        .ifPresent(found::add);
     Long points = null;
     // Collection info is available only if every shard responds.
     if (found.isEmpty()) {
       var info = info(name, found);
       points = info.has("points_count") ? info.path("points_count").asLong() : null;
-      int wanted =
-          Math.min(info.at("/config/params/replication_factor").asInt(), cluster.peers().size());
+      var wanted =
+          new ClusterHealthRules.Replication(
+              info.at("/config/params/replication_factor").asInt(), hosts, isPlanned(name));
       ClusterHealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
     }
     problems.addAll(found);
     long active = layout.replicas().stream().filter(reachable).filter(Replica::servesReads).count();
     return new CollectionReport(name, Health.worst(found), points, active, layout);
+  }
+
+  private Set<Integer> keptShards(String collection) {
+    return overview.stream()
+        .flatMap(peer -> peer.unusedData().stream())
+        .filter(data -> collection.equals(data.collection()))
+        .flatMap(data -> Stream.ofNullable(data.shardId()))
+        .collect(Collectors.toSet());
+  }
+
+  private boolean isPlanned(String collection) {
+    return plan.path("auto").asText().equals("on")
+        || plan.path("steps")
+            .valueStream()
+            .filter(step -> step.path("collection").asText().equals(collection))
+            .anyMatch(step -> step.path("automatic").asBoolean());
   }
 
   /**

@@ -27,7 +27,8 @@ public final class PeerDrainClient {
   }
 
   /** Returns the number of replicas left on each peer that is being drained. */
-  static Map<Long, Integer> running(RestClient client) throws AdminException, InterruptedException {
+  private static Map<Long, Integer> running(RestClient client)
+      throws AdminException, InterruptedException {
     var left = new HashMap<Long, Integer>();
     for (var drain : client.get("/cluster/plan", BalanceReport.class).draining()) {
       left.put(drain.peerId(), drain.replicasLeft());

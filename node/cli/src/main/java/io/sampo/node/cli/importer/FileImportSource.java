@@ -22,8 +22,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * An import source that reads from disk: a Qdrant snapshot, a Sampo snapshot or a Qdrant storage
- * folder. It never modifies the files.
+ * An import source that reads from disk: a Qdrant snapshot, a Sampo snapshot, a Qdrant storage
+ * folder or orphaned shards. It never modifies the files.
  */
 public final class FileImportSource extends ImportSource implements AutoCloseable {
   private final Path path;
@@ -54,9 +54,11 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
       var real = path.toRealPath();
       var scratch = createScratch(temporary, cleanup).resolve("data");
       var data =
-          (UnpackedSnapshot.canOpen(real) && !QdrantStorageReader.isSnapshot(real))
-              ? SampoSnapshotImportReader.open(real, scratch, cleanup::push)
-              : QdrantImportReader.open(real, requested, scratch, onWarning, cleanup::push);
+          OrphanImportReader.canOpen(real)
+              ? OrphanImportReader.open(real, scratch, cleanup::push)
+              : (UnpackedSnapshot.canOpen(real) && !QdrantStorageReader.isSnapshot(real))
+                  ? SampoSnapshotImportReader.open(real, scratch, cleanup::push)
+                  : QdrantImportReader.open(real, requested, scratch, onWarning, cleanup::push);
       return new FileImportSource(real, data, cleanup);
     } catch (BadSnapshotException | IOException | RejectedException | StorageException e) {
       cleanup.forEach(Runnable::run);

@@ -14,6 +14,8 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.schema.CollectionConfig;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -53,6 +55,20 @@ final class SampoSnapshotImportReader {
 
   private static FileBackedCollection open(
       ExtractedSnapshot.Entry entry, Consumer<Runnable> onClose) {
+    var keys = new LinkedHashMap<ShardKey, List<Integer>>();
+    entry.keys().forEach(key -> keys.put(key.key(), key.shards()));
+    return new FileBackedCollection(
+        entry.name(),
+        json(entry.config()),
+        json(entry.indexes()),
+        keys,
+        open(entry.shards(), entry.config(), onClose),
+        !entry.complete());
+  }
+
+  /** Opens shards in scratch folders, whose files may change. */
+  static Map<Integer, FileBackedShard> open(
+      Map<Integer, Path> folders, CollectionConfig config, Consumer<Runnable> onClose) {
     var engines =
         new TemporaryShardEngineFactory(
             Runnable::run,
@@ -61,28 +77,24 @@ final class SampoSnapshotImportReader {
             UUID::randomUUID,
             (_, _) -> {});
     var shards = new TreeMap<Integer, FileBackedShard>();
-    entry
-        .shards()
-        .forEach((id, folder) -> {
-          var engine = engines.open(folder, entry.config());
-          onClose.accept(engine::close);
-          shards.put(id, new OpenShard(engine.view().stored()));
-        });
+    folders.forEach((id, folder) -> {
+      var engine = engines.open(folder, config);
+      onClose.accept(engine::close);
+      shards.put(id, new OpenShard(engine.view().stored()));
+    });
+    return shards;
+  }
+
+  static JsonNode json(CollectionConfig config) {
+    return PointJsonCodec.tree(CollectionConfigWriter.bytes(config));
+  }
+
+  static Map<String, JsonNode> json(Map<String, FieldSchema> schemas) {
     var indexes = new TreeMap<String, JsonNode>();
-    entry
-        .indexes()
-        .forEach((field, schema) ->
-            indexes.put(
-                field, PointJsonCodec.tree(CollectionInfoWriter.fieldSchema(schema).toBytes())));
-    var keys = new LinkedHashMap<ShardKey, List<Integer>>();
-    entry.keys().forEach(key -> keys.put(key.key(), key.shards()));
-    return new FileBackedCollection(
-        entry.name(),
-        PointJsonCodec.tree(CollectionConfigWriter.bytes(entry.config())),
-        indexes,
-        keys,
-        shards,
-        !entry.complete());
+    schemas.forEach((field, schema) ->
+        indexes.put(
+            field, PointJsonCodec.tree(CollectionInfoWriter.fieldSchema(schema).toBytes())));
+    return indexes;
   }
 
   private record OpenShard(LocalShardReader view) implements FileBackedShard {
