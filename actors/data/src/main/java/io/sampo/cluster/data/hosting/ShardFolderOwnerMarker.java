@@ -52,14 +52,6 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
     }
   }
 
-  /** Returns the id of the collection that owns a shard folder, if it is marked. */
-  Optional<UUID> owner(Path folder) {
-    return marker(folder)
-        .map(name -> name.substring(MARKER.length()))
-        .filter(id -> id.matches("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}"))
-        .map(UUID::fromString);
-  }
-
   private Optional<String> marker(Path folder) {
     return ImmutableFileOperations.isFolder(folder)
         ? disk.list(folder).stream().filter(OWNER.asMatchPredicate()).findFirst()
