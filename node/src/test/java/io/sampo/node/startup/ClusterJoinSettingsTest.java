@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.node.config.PeerUri;
 import io.sampo.runtime.settings.NodeConfig;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ClusterJoinSettingsTest {
-  private static final Optional<PeerUri> BOOTSTRAP =
-      Optional.of(PeerUri.parse("http://127.0.0.1:1"));
-
   @TempDir Path storage = Path.of(".");
 
   private PeerUri self(Optional<PeerUri> uri, Optional<PeerUri> bootstrap) throws StartFailure {
@@ -33,10 +32,13 @@ class ClusterJoinSettingsTest {
   }
 
   @Test
-  void aNewPeerJoinsWithOrWithoutSayingWhereItIs() throws StartFailure {
+  void aNewPeerJoinsWithOrWithoutSayingWhereItIs() throws Exception {
     var given = PeerUri.parse("http://a:6335");
+    try (var peer = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
+      var bootstrap = Optional.of(PeerUri.parse("http://127.0.0.1:" + peer.getLocalPort()));
 
-    assertThat(self(Optional.of(given), BOOTSTRAP)).isEqualTo(given);
-    assertThat(self(Optional.empty(), BOOTSTRAP).host()).isEqualTo("127.0.0.1");
+      assertThat(self(Optional.of(given), bootstrap)).isEqualTo(given);
+      assertThat(self(Optional.empty(), bootstrap).host()).isEqualTo("127.0.0.1");
+    }
   }
 }

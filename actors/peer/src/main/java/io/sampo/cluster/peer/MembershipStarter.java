@@ -161,6 +161,9 @@ final class MembershipStarter {
 
   private Started kept(StoredMembership membership) {
     volume.peerId().write(self);
+    if (kind == Volume.MEMBER) {
+      volume.markLostIfWiped(membership);
+    }
     return new Started(membership, false);
   }
 

@@ -12,6 +12,7 @@ import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.StoredReplicas;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -91,6 +92,25 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
     removal().clear();
     return change(store ->
         store.join(admitted.member(), admitted.leader(), admitted.lineage(), admitted.peers()));
+  }
+
+  /**
+   * Keeps a member that has nothing but its metadata from serving its replicas as empty. In a
+   * cluster of several peers, a new replica becomes Active only once its files exist.
+   */
+  void markLostIfWiped(StoredMembership membership) {
+    var self = membership.member().peer();
+    var replicas = replicas(self);
+    if (replicas.hasNoTrace()) {
+      for (var entry : membership.state().catalog().collections().values()) {
+        replicas.markLost(
+            entry.shardIds().stream()
+                .filter(
+                    shard -> entry.stateAt(self, shard).equals(Optional.of(ReplicaState.ACTIVE)))
+                .map(entry::replica)
+                .toList());
+      }
+    }
   }
 
   private StoredReplicas replicas(PeerId self) {

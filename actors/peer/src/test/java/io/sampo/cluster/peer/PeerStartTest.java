@@ -142,6 +142,22 @@ class PeerStartTest {
 
   @Test
   @Tag("long")
+  void aMemberThatHasOnlyItsMetadataLeftDoesNotServeEmptyShards() {
+    form(2, 2, 1);
+    stop(2);
+    for (var name : List.of("collections", "journal", "replicas")) {
+      LocalDisk.INSTANCE.delete(volume(2).resolve(name));
+    }
+
+    get(start(2, plain(2)).node().loaded().exceptionally(_ -> null));
+
+    var request = new PointRead.Count(Filter.ALL, true, null);
+    assertThatThrownBy(() -> get(peer(2).node().points().read("c", request, ReadOptions.DEFAULT)))
+        .hasMessageContaining("set aside");
+  }
+
+  @Test
+  @Tag("long")
   void peersSwapTheirAddressesAndThenAllGetNewOnes() {
     form(3, 3, 1);
     stop(2);

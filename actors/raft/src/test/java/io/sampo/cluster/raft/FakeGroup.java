@@ -25,6 +25,7 @@ public final class FakeGroup implements RaftGroup {
       _ -> failure(Kind.NOT_LEADER);
   private volatile BiFunction<Long, Duration, CompletionStage<Void>> waits =
       (_, _) -> CompletableFuture.completedFuture(null);
+  private volatile boolean hasMajority;
 
   public FakeGroup(RaftMemberStatus view) {
     this.views = () -> view;
@@ -90,6 +91,12 @@ public final class FakeGroup implements RaftGroup {
         0);
   }
 
+  /** Sets whether a majority confirms the leadership. At first none does. */
+  public FakeGroup withMajority(boolean confirms) {
+    hasMajority = confirms;
+    return this;
+  }
+
   @Override
   public RaftMemberStatus view() {
     return views.get();
@@ -107,7 +114,7 @@ public final class FakeGroup implements RaftGroup {
 
   @Override
   public CompletionStage<Long> confirmLeadership(Duration limit) {
-    return failure(Kind.NOT_NOW);
+    return hasMajority ? CompletableFuture.completedStage(0L) : failure(Kind.NOT_NOW);
   }
 
   @Override

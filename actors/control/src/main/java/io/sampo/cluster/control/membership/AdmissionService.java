@@ -126,6 +126,10 @@ public final class AdmissionService {
 
   private JoinReply commit(JoinDecision.Admit admit) {
     var member = admit.peer().memberId();
+    if (!admit.evicted().isEmpty() || !admit.commands().isEmpty()) {
+      // Without a majority, these entries would be committed when the displaced peer returns.
+      await(dependencies.group().confirmLeadership(STEP_TIMEOUT));
+    }
     for (var holder : admit.evicted()) {
       boolean holds =
           dependencies.metadata().catalog().state().hostingPeers().contains(holder.value());

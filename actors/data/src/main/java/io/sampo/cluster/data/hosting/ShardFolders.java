@@ -28,9 +28,13 @@ public record ShardFolders(Path storage) {
     return storage.resolve("orphans");
   }
 
+  Path markers() {
+    return storage.resolve("replicas");
+  }
+
   /** Returns the file that shows that this peer has stored a replica. */
   Path marker(ReplicaId id) {
-    return storage.resolve("replicas").resolve(id.collection() + "-" + id.shard());
+    return markers().resolve(id.collection() + "-" + id.shard());
   }
 
   Path of(CollectionEntry entry) {

@@ -44,6 +44,12 @@ public final class StoredReplicas {
     return replicas;
   }
 
+  /** Returns true if there are neither shard folders nor markers of shards that were there. */
+  public boolean hasNoTrace() {
+    return !ImmutableFileOperations.isFolder(folders.markers())
+        && children(folders.collections()).isEmpty();
+  }
+
   /** Records that these replicas have lost their files, so that they do not open as empty ones. */
   public void markLost(List<ReplicaId> lost) {
     lost.forEach(markers::remember);

@@ -82,6 +82,7 @@ class MembershipServiceTest {
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final FakeGroup group =
       new FakeGroup(leading(member(1)))
+          .withMajority(true)
           .onPropose(operation -> CompletableFuture.completedFuture(apply(operation)));
   private final List<MembershipService> started = new ArrayList<>();
   private final Set<PeerId> alive = ConcurrentHashMap.newKeySet();
@@ -374,6 +375,17 @@ class MembershipServiceTest {
     join(new PeerId(6), there.uri(), null, 2);
 
     assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 6L);
+  }
+
+  @Test
+  void aLeaderWithoutAMajorityProposesNoEviction() throws Exception {
+    letIn();
+    join(COMER, there.uri(), null, 1);
+    group.withMajority(false);
+
+    assertThatThrownBy(() -> joinBriefly(new PeerId(6), 2)).isInstanceOf(JoinFailedException.class);
+
+    assertThat(metadata.state().peers().staying()).contains(COMER);
   }
 
   @Test

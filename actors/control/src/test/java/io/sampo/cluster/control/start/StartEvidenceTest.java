@@ -1,0 +1,136 @@
+package io.sampo.cluster.control.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.cluster.control.catalog.CatalogFingerprint;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.metadata.ClusterState;
+import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.control.start.PeerStanding.Phase;
+import io.sampo.cluster.control.start.StartEvidence.Answer;
+import io.sampo.cluster.raft.MemberId;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Peer 1 starts, and some of peers 2 to 5 answer. All five were voters of the old cluster. */
+class StartEvidenceTest {
+  private static final UUID RUN = new UUID(9, 1);
+  private static final Lineage OLD = Lineage.of(new UUID(1, 1));
+  private static final List<Long> VOTERS = LongStream.rangeClosed(1, 5).boxed().toList();
+
+  private Lineage own = OLD;
+  private List<Long> members = VOTERS;
+  private String uri = uri(1);
+  private boolean reinit;
+
+  private static String uri(long peer) {
+    return "http://p" + peer;
+  }
+
+  private static PeerRegistry.Peer entry(long peer) {
+    return new PeerRegistry.Peer(peer, uri(peer), "1", RUN);
+  }
+
+  private static Lineage successor(long id, long index) {
+    var uris = VOTERS.stream().map(StartEvidenceTest::uri).toList();
+    var fingerprint = CatalogFingerprint.of(CatalogState.EMPTY);
+    return new Lineage(
+        new UUID(2, id), List.of(new Lineage.Ancestor(OLD.cluster(), index, fingerprint, uris)));
+  }
+
+  private static Answer answer(
+      long peer, Lineage lineage, Phase phase, boolean hasLeader, @Nullable UUID askerRun) {
+    var run = new UUID(8, peer);
+    return new Answer(
+        uri(peer),
+        new PeerStanding(
+            run, peer, lineage, 0, phase, hasLeader, VOTERS, entry(1), askerRun, false));
+  }
+
+  private static Answer answer(long peer, Phase phase) {
+    return answer(peer, OLD, phase, false, null);
+  }
+
+  private static Answer leader(long peer, Lineage lineage) {
+    return answer(peer, lineage, Phase.RUNNING, true, null);
+  }
+
+  private StartEvidence evidence(Answer... answers) {
+    var known = new TreeMap<Long, PeerRegistry.Peer>();
+    var lives = new TreeMap<Long, Integer>();
+    members.forEach(peer -> known.put(peer, entry(peer)));
+    VOTERS.forEach(peer -> lives.put(peer, 0));
+    var self =
+        new StoredMembership(new MemberId(1), own, ClusterState.of(new PeerRegistry(known, lives)));
+    var flags = new StartFlags(Optional.of(uri), Optional.empty(), reinit, false);
+    return StartEvidence.ofRunning(self, flags, RUN).with(List.of(answers));
+  }
+
+  private StartRule decide(Answer... answers) {
+    return StartRules.decide(evidence(answers).facts(false));
+  }
+
+  @Test
+  void peersThatAreStartingCountAgainstReinit() {
+    reinit = true;
+
+    assertThat(decide(answer(2, Phase.RESUMING), answer(3, Phase.RUNNING)))
+        .isEqualTo(StartRule.NEEDLESS_REINIT);
+    assertThat(decide(answer(2, Phase.OUT), answer(3, Phase.RUNNING))).isEqualTo(StartRule.REINIT);
+  }
+
+  @Test
+  void lostPeersThatReturnTogetherDoNotOverruleTheSurvivors() {
+    var survivor = leader(5, successor(1, 0));
+
+    assertThat(decide(answer(2, Phase.RESUMING), answer(3, Phase.RESUMING), survivor))
+        .isEqualTo(StartRule.FOLLOW);
+    assertThat(decide(answer(2, Phase.RUNNING), answer(3, Phase.RUNNING), survivor))
+        .isEqualTo(StartRule.RESUME);
+  }
+
+  @Test
+  void anotherClustersPeerAtAMembersAddressCountsAsSilence() {
+    reinit = true;
+
+    assertThat(decide(leader(2, Lineage.of(new UUID(7, 7))))).isEqualTo(StartRule.REINIT);
+  }
+
+  @Test
+  void aSuccessorYieldsToItsLivingAncestorUnlessItIsACopy() {
+    own = successor(1, 0);
+    members = List.of(1L);
+
+    assertThat(decide(leader(2, OLD))).isEqualTo(StartRule.FOLLOW);
+    assertThat(decide(answer(2, Phase.RUNNING))).as("no majority").isEqualTo(StartRule.RESUME);
+    uri = "http://staging";
+    assertThat(decide(leader(2, OLD))).isEqualTo(StartRule.RESUME);
+  }
+
+  @Test
+  void ofTwoSuccessorsOnlyTheOlderYields() {
+    own = successor(1, 0);
+    members = List.of(1L);
+
+    assertThat(decide(leader(2, successor(2, 1)))).isEqualTo(StartRule.FOLLOW);
+    assertThat(decide(leader(2, successor(2, 0)))).isEqualTo(StartRule.RESUME);
+  }
+
+  @Test
+  void aRestartNeedsOneAnswerUnlessAnotherProcessIsHeard() {
+    var hearsOther = answer(2, OLD, Phase.RUNNING, true, new UUID(9, 2));
+    var hearsThis = answer(2, OLD, Phase.RUNNING, true, RUN);
+
+    assertThat(evidence(hearsThis).isConclusive()).isTrue();
+    assertThat(decide(hearsThis)).isEqualTo(StartRule.RESUME);
+    assertThat(evidence(hearsOther).isConclusive()).isFalse();
+    assertThat(decide(hearsOther)).isEqualTo(StartRule.WAIT);
+  }
+}
