@@ -3,6 +3,7 @@
 import random
 import signal
 import time
+from collections import defaultdict
 from contextlib import suppress
 from functools import cache
 from statistics import median
@@ -10,7 +11,7 @@ from statistics import median
 import numpy as np
 
 from .data import Dataset, normalized, rounded
-from .peers import RECOVERY_TIMEOUT_SECONDS, crash, form, is_leader, move_shard
+from .peers import RECOVERY_TIMEOUT_SECONDS, await_active, crash, form, is_leader, move_shard
 from .phases import cpu_seconds, idle, spread
 from .rest import Request, RequestError
 from .scenario import Options, Steps
@@ -34,6 +35,7 @@ IDLE_AFTER_SECONDS = 60
 REJOIN_SECONDS = 5  # A restarted peer is ready before it is in the control cluster.
 POINTS_PER_KEY = 20
 EDITED_POINTS = 10_000
+METADATA_WRITE = Request.of("PUT", "/cluster/metadata/keys/k?wait=true", 1)
 
 
 @cache
@@ -90,30 +92,61 @@ def failover(server: Server, data: Dataset, options: Options) -> Steps:
     yield "leader killed: slowest search ms", slowest
 
 
+def await_success(peer: Server, request: Request) -> float:
+    """Repeats a request until it succeeds, and returns the seconds that this took."""
+
+    def succeeds() -> bool:
+        peer.check_alive()
+        with suppress(OSError, RequestError):
+            peer.send(request, timeout=10)
+            return True
+        return False
+
+    return wait_until(succeeds, 0.05, RECOVERY_TIMEOUT_SECONDS)
+
+
 def election(server: Server, _: Dataset, options: Options) -> Steps:
     """Kills the Raft leader again and again, and waits for the next write of metadata."""
     peers = form(server)
-
-    def await_write(peer: Server) -> float:
-        def writes() -> bool:
-            peer.check_alive()
-            with suppress(OSError, RequestError):
-                peer.send(Request.of("PUT", "/cluster/metadata/keys/k?wait=true", 1), timeout=10)
-                return True
-            return False
-
-        return wait_until(writes, 0.05, RECOVERY_TIMEOUT_SECONDS)
-
     seconds = []
     for _round in range(options.repeats(20)):
         time.sleep(options.scaled(REJOIN_SECONDS))
         for peer in peers:
-            await_write(peer)
+            await_success(peer, METADATA_WRITE)
         follower, *_others, leader = sorted(peers, key=is_leader)
         leader.stop(signal.SIGKILL)
-        seconds.append(await_write(follower))
+        seconds.append(await_success(follower, METADATA_WRITE))
         leader.start()
     yield from spread("leader killed: s until the next write", seconds)
+
+
+def restart(server: Server, data: Dataset, options: Options) -> Steps:
+    """Stops a follower and kills the leader in turn, and times the failover and each restart."""
+    peers = form(server)
+    create(server, data, shard_number=3, replication_factor=2)
+    upload(server, data.head(6_000))
+    await_index(server)
+    point = upsert(data, [0], normalized(data.vectors[:1]))
+    seconds: defaultdict[str, list[float]] = defaultdict(list)
+    for _round in range(options.repeats(10)):
+        for how, label in ((signal.SIGTERM, "follower stopped"), (signal.SIGKILL, "leader killed")):
+            time.sleep(options.scaled(REJOIN_SECONDS))
+            for peer in peers:
+                await_success(peer, METADATA_WRITE)
+            observer, follower, leader = sorted(peers, key=is_leader)
+            victim = leader if how == signal.SIGKILL else follower
+            victim.stop(how)
+            if victim is leader:
+                began = time.monotonic()
+                for request in (METADATA_WRITE, point):
+                    await_success(observer, request)
+                seconds[f"{label}: s until metadata and points are written"].append(
+                    time.monotonic() - began
+                )
+            seconds[f"{label}: s from its start until ready"].append(victim.start())
+            await_active(observer)
+    for label, values in seconds.items():
+        yield from spread(label, values)
 
 
 def edits(server: Server, _: Dataset, options: Options) -> Steps:

@@ -7,7 +7,7 @@ from typing import Any
 import numpy as np
 from qdrant_client import grpc as api
 
-from .cluster import cluster, edits, election, failover, keys
+from .cluster import cluster, edits, election, failover, keys, restart
 from .commands import import_command, load_command
 from .copies import archive, fork
 from .curve import curve
@@ -236,6 +236,6 @@ SCENARIOS: dict[str, Scenario] = {
         *(many, fields, bm25, narrow, churn, multivectors),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),
-        *(cluster, failover, election, edits, keys, reshard, standby),
+        *(cluster, failover, election, restart, edits, keys, reshard, standby),
     )
 }

@@ -59,6 +59,7 @@ class FootprintTest {
         "fork",
         "archive",
         "election",
+        "restart",
         "reshard"
       })
   void smallTrialReportsFigures(String scenario) throws Exception {
