@@ -28,7 +28,9 @@ jobs:
           - name: lifetime-cluster
             command: ./dev lifetime --from "$SEED" --seeds 50 --peers 3
           - name: soak
-            command: .ci/install-test-tools && ./dev soak --hours 2 --seed "$SEED"
+            command: .ci/install-test-tools && ./dev soak --kind history --hours 2 --seed "$SEED"
+          - name: soak-operator
+            command: ./dev soak --kind operator --hours 2 --seed "$SEED"
     env:
       # Each night tries other seeds. A failure prints its own.
       SEED: ${{ github.run_number }}000

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 
 /** The faults that can be injected into a cluster. Each can be started and healed. */
@@ -144,41 +143,7 @@ enum ClusterFault {
         launch(peer); // the peer may have exited because it could not write its log
       };
     }
-  },
-  ADDRESS_CHANGED {
-    @Override
-    Runnable begin(LocalCluster cluster, Random random) {
-      var peer = any(cluster.running(), random);
-      peer.kill();
-      cluster.move(peer);
-      return () -> launch(peer);
-    }
-  },
-  PEER_REPLACED {
-    @Override
-    Runnable begin(LocalCluster cluster, Random random) {
-      var peer = any(cluster.running(), random);
-      var id = peer.view().orElseThrow(() -> new AssertionError(peer + " is mute")).peerId();
-      peer.kill();
-      var asked = cluster.running().getFirst();
-      cluster.await(
-          "removal of " + peer,
-          REMOVAL_LIMIT,
-          () -> {
-            var response =
-                asked.send(
-                    "DELETE",
-                    "/cluster/peer/" + id + "?force=true",
-                    Optional.empty(),
-                    REMOVAL_LIMIT);
-            return response.isOk() ? Optional.of(response) : Optional.empty();
-          });
-      cluster.discard(peer);
-      return () -> cluster.add().launch();
-    }
   };
-
-  private static final Duration REMOVAL_LIMIT = Duration.ofSeconds(20);
 
   /** Injects the fault and returns an action that heals it. */
   abstract Runnable begin(LocalCluster cluster, Random random);

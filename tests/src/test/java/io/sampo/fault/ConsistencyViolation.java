@@ -35,6 +35,8 @@ record ConsistencyViolation(Kind kind, long point, long changed, long begin, lon
     GAP,
     /** Replicas have diverged. */
     UNEQUAL,
+    /** An acknowledged change of a collection is lost, or a rejected one has happened. */
+    METADATA,
     /** The cluster did not recover in time. */
     NOT_WELL
   }

@@ -1,6 +1,8 @@
 package io.sampo.fault;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.peers.CollectionLedger;
+import io.sampo.peers.CollectionWriters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
@@ -35,6 +37,9 @@ final class HistoryRound {
       LongStream.rangeClosed(1, Workload.POINTS).boxed().toList();
   private static final Duration READ_LIMIT = Duration.ofSeconds(10);
 
+  private static final Duration METADATA_LIMIT = Duration.ofSeconds(5);
+  private static final Duration METADATA_PAUSE = Duration.ofSeconds(1);
+
   /** Time that writes continue during recovery from the last fault. */
   private static final Duration CALM = Duration.ofSeconds(2);
 
@@ -50,6 +55,7 @@ final class HistoryRound {
   private final RandomClocks clocks;
   private final History history;
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
+  private final CollectionLedger collections = new CollectionLedger();
   private int restored;
   private int forks;
   private int moments;
@@ -82,7 +88,8 @@ final class HistoryRound {
 
   /**
    * Runs a round while a {@link RandomOperator} moves replicas and reshards, a schedule makes
-   * backups, consumers read the {@link RoundChanges}, and an {@link IdleTenant} is forked.
+   * backups, consumers read the {@link RoundChanges}, an {@link IdleTenant} is forked, and a client
+   * creates and deletes other collections.
    *
    * @param leaving a peer that is drained and removed during the round
    */
@@ -102,6 +109,7 @@ final class HistoryRound {
         staying,
         () -> round.operate(backups, tenant, changes),
         () -> {
+          round.checkCollections();
           round.checkChanges(changes, leaving.isPresent());
           round.moments =
               moments.restore(
@@ -138,6 +146,20 @@ final class HistoryRound {
     }
   }
 
+  /** Compares the collections on all peers with the acknowledged changes, and deletes them. */
+  private void checkCollections() {
+    cluster.awaitHealth(HANG_LIMIT);
+    collections
+        .settle(cluster.awaitSameCollections())
+        .forEach(text -> wrong.add(ConsistencyViolation.of(Kind.METADATA, text)));
+    for (var name : collections.present()) {
+      cluster.awaitTrue(
+          "deletion of " + name,
+          HANG_LIMIT,
+          () -> cluster.peer(0).drop(name, METADATA_LIMIT).isOk());
+    }
+  }
+
   private void checkChanges(RoundChanges changes, boolean hasDrained) {
     wrong.addAll(changes.check(history, hasDrained));
     changeCounts = changes.counts();
@@ -147,7 +169,8 @@ final class HistoryRound {
       throws InterruptedException {
     try (changes;
         operator;
-        tenant) {
+        tenant;
+        var _ = CollectionWriters.start(cluster, collections, 1, METADATA_LIMIT, METADATA_PAUSE)) {
       changes.start();
       operator.start();
       tenant.start();
@@ -201,6 +224,10 @@ final class HistoryRound {
     attempt(() -> clocks.awaitAgreement(cluster));
     var commands = new TreeMap<>(operator.accepted());
     commands.putAll(changeCounts);
+    int changed = collections.count(RequestOutcome.Verdict.ACKNOWLEDGED);
+    if (changed > 0) {
+      commands.put("change_collection", changed);
+    }
     if (restored > 0) {
       commands.put("restore_backup", restored);
     }
@@ -249,6 +276,7 @@ final class HistoryRound {
           UNCHECKED,
           OTHER_RESULT,
           UNEQUAL,
+          METADATA,
           NOT_WELL ->
           false;
     };

@@ -21,11 +21,8 @@ import java.util.stream.Collectors;
 
 /** Injects random faults into a cluster one after another, occasionally two at once. */
 final class Nemesis {
-  /** The faults that leave every peer its address, its files and free disk space. */
-  static final Set<ClusterFault> FAULTS =
-      EnumSet.complementOf(
-          EnumSet.of(
-              ClusterFault.ADDRESS_CHANGED, ClusterFault.PEER_REPLACED, ClusterFault.DISK_FULL));
+  /** The faults that leave every peer free disk space. */
+  static final Set<ClusterFault> FAULTS = EnumSet.complementOf(EnumSet.of(ClusterFault.DISK_FULL));
 
   /** Faults that need no leader, and so can overlap with another fault. */
   private static final List<ClusterFault> SECOND =

@@ -1,7 +1,9 @@
 package io.sampo.fault;
 
+import io.sampo.fault.operator.OperatorRound;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -18,10 +20,9 @@ import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
 /**
- * {@code ./dev soak --hours H | --minutes M | --rounds N}: runs consistency test rounds under
- * faults on one cluster, varying consistency, replication factor, write consistency factor and
- * ordering. Each round prints its seed; {@code --seed} with {@code --rounds 1} reproduces its
- * random choices.
+ * {@code ./dev soak --hours H | --minutes M | --rounds N}: runs {@link OperatorRound}s, each on a
+ * cluster of its own, and then {@link HistoryRound}s on one cluster. Each round prints its seed;
+ * {@code --seed} with {@code --kind} and {@code --rounds 1} reproduces its random choices.
  */
 public final class Soak {
   /** Restart timeout; allows for several JVMs starting at once. */
@@ -46,37 +47,75 @@ public final class Soak {
   }
 
   private boolean run() throws IOException, InterruptedException {
-    long from = System.nanoTime();
     var folder = Files.createTempDirectory("sampo-soak");
-    System.out.println(options + ", files in " + folder);
+    System.out.println("files in " + folder);
+    options.launcher().ifPresent(path -> System.setProperty("sampo.launcher", path));
+    var summary = new ByteArrayOutputStream();
+    boolean well = true;
+    try (var out = new PrintStream(summary, true, StandardCharsets.UTF_8)) {
+      if (options.kinds().contains(SoakOptions.Kind.OPERATOR)) {
+        well &= runOperators(folder, out);
+      }
+      if (options.kinds().contains(SoakOptions.Kind.HISTORY)) {
+        well &= runHistories(folder, out);
+      }
+    }
+    summary.writeTo(System.out);
+    if (options.report().isPresent()) {
+      Files.write(options.report().get(), summary.toByteArray());
+    }
+    return well;
+  }
+
+  private boolean continues(int rounds, long fromNanos) {
+    return rounds < options.rounds()
+        && System.nanoTime() - fromNanos < options.lengthPerKind().toNanos();
+  }
+
+  private boolean runOperators(Path folder, PrintStream summary) throws IOException {
+    long from = System.nanoTime();
+    var failed = new ArrayList<Long>();
+    int rounds = 0;
+    while (continues(rounds, from)) {
+      var plan = options.operatorRound(rounds++);
+      var report = OperatorRound.run(plan, folder.resolve("operator-" + plan.seed()));
+      System.out.println(report);
+      if (!report.isWell()) {
+        failed.add(plan.seed());
+      }
+    }
+    summary.printf(
+        "# Operators%n%n%d rounds from seed %d in %d minutes; %s.%n%n",
+        rounds,
+        options.seed(),
+        Duration.ofNanos(System.nanoTime() - from).toMinutes(),
+        failed.isEmpty() ? "no violations" : "violations with the seeds " + failed);
+    return failed.isEmpty();
+  }
+
+  private boolean runHistories(Path folder, PrintStream summary)
+      throws IOException, InterruptedException {
+    long from = System.nanoTime();
+    System.out.println(options);
     if (options.hasLinearizableRounds()) {
       Porcupine.build();
     }
 
-    try (var cluster = LocalCluster.cuttable(folder, options.peers())) {
+    try (var cluster = LocalCluster.cuttable(folder, options.historyPeers())) {
       for (var peer : cluster.peers()) {
         prepare(peer, folder);
       }
       cluster.peers().forEach(Peer::launch);
       System.out.printf(
           "%d peers agree after %d ms%n",
-          options.peers(), cluster.awaitAgreement(RESTART_LIMIT).toMillis());
-      while (reports.size() < options.rounds()
-          && System.nanoTime() - from < options.length().toNanos()) {
+          options.historyPeers(), cluster.awaitAgreement(RESTART_LIMIT).toMillis());
+      while (continues(reports.size(), from)) {
         round(cluster, folder);
       }
     } finally {
       disks.forEach(SmallDisk::close);
     }
-    var spent = Duration.ofNanos(System.nanoTime() - from);
-    sum(spent, System.out);
-    if (options.report().isPresent()) {
-      try (var out =
-          new PrintStream(
-              Files.newOutputStream(options.report().get()), false, StandardCharsets.UTF_8)) {
-        sum(spent, out);
-      }
-    }
+    sum(Duration.ofNanos(System.nanoTime() - from), summary);
     return reports.stream().allMatch(RoundReport::isWell);
   }
 
@@ -149,13 +188,13 @@ public final class Soak {
   private void sum(Duration spent, PrintStream out) {
     out.println("# Histories under faults");
     out.println();
-    out.println("`./dev soak " + options + "`");
+    out.println("`./dev soak --kind history " + options + "`");
     out.println();
     out.printf(
         "%d rounds in %d minutes on %d peers: %s; %d violations.%n%n",
         reports.size(),
         spent.toMinutes(),
-        options.peers(),
+        options.historyPeers(),
         reports.stream()
             .map(RoundReport::counts)
             .reduce(OperationCounts.NONE, OperationCounts::plus),

@@ -1,5 +1,7 @@
 package io.sampo.fault;
 
+import io.sampo.fault.operator.RoundPlan;
+import io.sampo.fault.operator.Step;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -9,10 +11,16 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The command-line options of {@code ./dev soak}.
  *
+ * @param kinds the kinds of round, which share the time
+ * @param peers random per operator round if empty
+ * @param steps those of each operator round; random if empty
+ * @param launcher starts another build
  * @param copies replication factor; random per round if empty, like factor and ordering
  * @param consistency {@code default} or {@code linearizable}; alternates by seed if empty
  * @param without what is switched off: the peers' {@code fencing}, or the skewing of {@code clocks}
@@ -23,7 +31,10 @@ record SoakOptions(
     Duration length,
     int rounds,
     long seed,
-    int peers,
+    Set<Kind> kinds,
+    Optional<Integer> peers,
+    List<Step> steps,
+    Optional<String> launcher,
     Duration round,
     Optional<Integer> copies,
     Optional<Integer> factor,
@@ -35,9 +46,27 @@ record SoakOptions(
     Optional<Path> report) {
 
   private static final int ROUND_SECONDS = 40;
+  private static final int HISTORY_PEERS = 3;
+  private static final Duration DEFAULT_LENGTH = Duration.ofMinutes(20);
+
+  /** The options that select one kind of round, because the other has no use for them. */
+  private static final Pattern OF_HISTORIES =
+      Pattern.compile("--(seconds|replicas|factor|ordering|consistency|without|only|disk)");
+
+  private static final Pattern OF_OPERATORS = Pattern.compile("--(steps|launcher)");
+
+  enum Kind {
+    OPERATOR,
+    HISTORY
+  }
 
   SoakOptions {
+    kinds = Set.copyOf(kinds);
+    steps = List.copyOf(steps);
     faults = Set.copyOf(faults);
+    if (kinds.isEmpty()) {
+      throw new IllegalArgumentException("these options are for different kinds of round");
+    }
     without = Set.copyOf(without);
     if (!Set.of("default", "linearizable").containsAll(consistency.stream().toList())) {
       throw new IllegalArgumentException("--consistency takes default or linearizable");
@@ -48,10 +77,14 @@ record SoakOptions(
   }
 
   static SoakOptions of(String[] arguments) {
-    Duration length = Duration.ofDays(365);
+    Duration length =
+        List.of(arguments).contains("--rounds") ? Duration.ofDays(365) : DEFAULT_LENGTH;
     int rounds = Integer.MAX_VALUE;
     long seed = System.nanoTime() % 1_000_000;
-    int peers = 3;
+    var kinds = EnumSet.allOf(Kind.class);
+    Optional<Integer> peers = Optional.empty();
+    List<Step> steps = List.of();
+    Optional<String> launcher = Optional.empty();
     Duration round = Duration.ofSeconds(ROUND_SECONDS);
     Optional<Integer> copies = Optional.empty();
     Optional<Integer> factor = Optional.empty();
@@ -63,19 +96,27 @@ record SoakOptions(
     Optional<Path> report = Optional.empty();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
       var value = arguments[i + 1];
+      if (OF_HISTORIES.matcher(arguments[i]).matches()) {
+        kinds.remove(Kind.OPERATOR);
+      } else if (OF_OPERATORS.matcher(arguments[i]).matches()) {
+        kinds.remove(Kind.HISTORY);
+      }
       switch (arguments[i]) {
+        case "--kind" -> kinds.retainAll(constants(Kind.class, value));
+        case "--steps" -> steps = constants(Step.class, value);
+        case "--launcher" -> launcher = Optional.of(value);
         case "--hours" -> length = Duration.ofMinutes((long) (Double.parseDouble(value) * 60));
         case "--minutes" -> length = Duration.ofMinutes(Long.parseLong(value));
         case "--rounds" -> rounds = Integer.parseInt(value);
         case "--seed" -> seed = Long.parseLong(value);
-        case "--peers" -> peers = Integer.parseInt(value);
+        case "--peers" -> peers = Optional.of(Integer.parseInt(value));
         case "--seconds" -> round = Duration.ofSeconds(Long.parseLong(value));
         case "--replicas" -> copies = Optional.of(Integer.parseInt(value));
         case "--factor" -> factor = Optional.of(Integer.parseInt(value));
         case "--ordering" -> ordering = Optional.of(value);
         case "--consistency" -> consistency = Optional.of(value);
         case "--without" -> without.addAll(List.of(value.split(",", -1)));
-        case "--only" -> faults = only(value);
+        case "--only" -> faults = EnumSet.copyOf(constants(ClusterFault.class, value));
         case "--disk" -> disk = Optional.of(value);
         case "--report" -> report = Optional.of(Path.of(value));
         default -> throw new IllegalArgumentException("no option " + arguments[i]);
@@ -92,7 +133,10 @@ record SoakOptions(
         length,
         rounds,
         seed,
+        kinds,
         peers,
+        steps,
+        launcher,
         round,
         copies,
         factor,
@@ -104,15 +148,29 @@ record SoakOptions(
         report);
   }
 
-  private static Set<ClusterFault> only(String names) {
-    var faults = EnumSet.noneOf(ClusterFault.class);
-    for (var name : names.split(",", -1)) {
-      faults.add(ClusterFault.valueOf(name.toUpperCase(Locale.ROOT)));
-    }
-    return faults;
+  private static <T extends Enum<T>> List<T> constants(Class<T> type, String names) {
+    return Stream.of(names.split(",", -1))
+        .map(name -> Enum.valueOf(type, name.toUpperCase(Locale.ROOT)))
+        .toList();
   }
 
-  /** Returns the settings of a round, numbered from 0. */
+  Duration lengthPerKind() {
+    return length.dividedBy(kinds.size());
+  }
+
+  int historyPeers() {
+    return peers.orElse(HISTORY_PEERS);
+  }
+
+  /** Returns the plan of an operator round, numbered from 0. */
+  RoundPlan operatorRound(int number) {
+    var drawn = RoundPlan.drawn(seed + number);
+    return drawn
+        .withPeers(peers.orElse(drawn.peers()))
+        .withSteps(steps.isEmpty() ? drawn.steps() : steps);
+  }
+
+  /** Returns the settings of a history round, numbered from 0. */
   RoundSettings round(int number) {
     var drawn = RoundSettings.drawn(seed + number, round, faults);
     if (consistency.map("linearizable"::equals).orElse(drawn.seed() % 2 != 0)) {
@@ -137,7 +195,7 @@ record SoakOptions(
 
   @Override
   public String toString() {
-    return "--seed %d --peers %d --seconds %d".formatted(seed, peers, round.toSeconds())
+    return "--seed %d --peers %d --seconds %d".formatted(seed, historyPeers(), round.toSeconds())
         + consistency.map(level -> " --consistency " + level).orElse("")
         + (without.isEmpty() ? "" : " --without " + String.join(",", new TreeSet<>(without)))
         + disk.map(size -> " --disk " + size).orElse("");

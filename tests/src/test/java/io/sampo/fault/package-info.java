@@ -1,7 +1,6 @@
 /**
  * Fault injection tests against real server processes, which check that acknowledged writes
- * survive. Knows servers only through the launcher and the network APIs. Start with {@link
- * FaultCycles}.
+ * survive. Knows servers only through the launcher and the network APIs. Start with {@link Soak}.
  */
 @NullMarked
 package io.sampo.fault;

@@ -64,9 +64,9 @@ public final class Clusters
   }
 
   /** Skips the test, with a message, on systems with a single loopback address such as macOS. */
-  static void requireLoopbackNetwork() {
+  public static void requireLoopbackNetwork() {
     if (!PartitionProxy.isPossible()) {
-      System.err.println("SKIPPED: tests with network partitions need all of 127.0.0.0/8");
+      System.err.println("SKIPPED: tests with an address per peer need all of 127.0.0.0/8");
       Assumptions.abort();
     }
   }

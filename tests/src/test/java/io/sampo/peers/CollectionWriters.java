@@ -15,14 +15,17 @@ public final class CollectionWriters implements AutoCloseable {
   private final LocalCluster cluster;
   private final CollectionLedger ledger;
   private final Duration limit;
+  private final Duration pause;
   private final List<Thread> threads = new ArrayList<>();
   private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private volatile boolean stopped;
 
-  private CollectionWriters(LocalCluster cluster, CollectionLedger ledger, Duration limit) {
+  private CollectionWriters(
+      LocalCluster cluster, CollectionLedger ledger, Duration limit, Duration pause) {
     this.cluster = cluster;
     this.ledger = ledger;
     this.limit = limit;
+    this.pause = pause;
   }
 
   /**
@@ -32,7 +35,13 @@ public final class CollectionWriters implements AutoCloseable {
    */
   public static CollectionWriters start(
       LocalCluster cluster, CollectionLedger ledger, int clients, Duration limit) {
-    var writers = new CollectionWriters(cluster, ledger, limit);
+    return start(cluster, ledger, clients, limit, Duration.ZERO);
+  }
+
+  /** Starts clients that pause after each collection, to leave the CPU to other clients. */
+  public static CollectionWriters start(
+      LocalCluster cluster, CollectionLedger ledger, int clients, Duration limit, Duration pause) {
+    var writers = new CollectionWriters(cluster, ledger, limit, pause);
     for (int i = 0; i < clients; i++) {
       int first = i;
       writers.threads.add(Thread.ofPlatform().name("writer-" + i).start(() -> writers.run(first)));
@@ -44,6 +53,7 @@ public final class CollectionWriters implements AutoCloseable {
     try {
       for (int turn = first; !stopped; turn++) {
         write(turn);
+        Thread.sleep(pause);
       }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();

@@ -26,7 +26,7 @@ public final class LocalCluster implements AutoCloseable {
   private static final Duration AGREEMENT_LIMIT = Duration.ofMinutes(1);
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int LAST_LINES = 60;
-  private static final int MAX_VOTERS = 5;
+  public static final int MAX_VOTERS = 5;
   private static final Pattern HOSTED =
       Pattern.compile(
           "^(\\S+Z) +INFO io\\.sampo\\.cluster\\.(?:control\\.)?coordinator\\S*: .*"
@@ -78,6 +78,11 @@ public final class LocalCluster implements AutoCloseable {
   /** Adds an unstarted peer that will join through the given bootstrap address. */
   public Peer addJoining(String bootstrap) {
     return add(Optional.of(bootstrap));
+  }
+
+  /** Adds an unstarted peer without a bootstrap address. */
+  public Peer addAlone() {
+    return add(Optional.empty());
   }
 
   private Peer add(Optional<String> bootstrap) {

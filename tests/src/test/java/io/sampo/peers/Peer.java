@@ -27,9 +27,9 @@ public final class Peer implements AutoCloseable {
   private static final String MEMORY = "-Xmx256m";
 
   private final int number;
-  private final String host;
   private final SampoProcess process;
   private final Optional<String> bootstrap;
+  private String host;
   private int p2pPort;
   private int controlPort;
   private final Map<String, String> settings = new TreeMap<>();
@@ -68,6 +68,13 @@ public final class Peer implements AutoCloseable {
   void move() {
     p2pPort = FreePortAllocator.next();
     controlPort = FreePortAllocator.next();
+  }
+
+  /** Sets the host and the peer-to-peer ports for later starts. */
+  public void move(String name, int p2p, int control) {
+    host = name;
+    p2pPort = p2p;
+    controlPort = control;
   }
 
   public SampoProcess process() {
@@ -141,7 +148,8 @@ public final class Peer implements AutoCloseable {
     launch(List.of(), false);
   }
 
-  private void launch(List<String> arguments, boolean clustered) {
+  /** Starts the process with exactly these arguments, without waiting. */
+  public void launch(List<String> arguments, boolean clustered) {
     process.arguments(arguments);
     var environment = new TreeMap<>(settings);
     environment.put("SAMPO_BUILD", "never");

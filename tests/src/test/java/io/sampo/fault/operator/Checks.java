@@ -1,0 +1,170 @@
+package io.sampo.fault.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.lifetime.Dice;
+import io.sampo.peers.ClusterView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What must hold during a fault, and what must hold once the cluster is healthy again. */
+final class Checks {
+  private static final String KEYS = "/cluster/metadata/keys";
+
+  private final Deployment deployment;
+  private final Clients clients;
+  private final Cli cli;
+
+  /** The acknowledged metadata keys. Only the peers of one cluster can all have them. */
+  private final Set<String> marks = new HashSet<>();
+
+  private int attempts;
+
+  Checks(Deployment deployment, Clients clients, Cli cli) {
+    this.deployment = deployment;
+    this.clients = clients;
+    this.cli = cli;
+  }
+
+  /** Requires complete reads, one cluster and a true status. Requests may fail. */
+  void duringFault(Dice dice) {
+    var own = dice.fork();
+    if (deployment.hasMajority()) {
+      // The fault may have caused an election.
+      Patience.SHORT.allows(this::mark);
+    }
+    requireOneCluster();
+    for (var machine : deployment.serving()) {
+      clients.write(machine, own.pick(List.of(Target.values())));
+      clients.readable(machine);
+    }
+    Patience.LONG.requireNo(
+        Kind.FALSE_STATUS,
+        () -> {
+          clients.requireNoViolation();
+          var serving = deployment.serving();
+          return serving.isEmpty() ? Optional.empty() : untruthOf(own.pick(serving));
+        });
+  }
+
+  /** Requires that every peer has all points and metadata, and that both can be changed. */
+  void afterRecovery() {
+    Patience.LONG.require(Kind.STUCK, "the metadata cannot be changed", this::mark);
+    requireOneCluster();
+    clients.setWriting(false);
+    for (var machine : deployment.machines()) {
+      for (var target : Target.values()) {
+        Patience.LONG.require(
+            Kind.LOST,
+            "%s does not return all points of %s".formatted(machine, target),
+            () -> clients.isComplete(machine, target));
+      }
+    }
+    clients.update(PointLedger::settle);
+    clients.setWriting(true);
+    for (var target : Target.values()) {
+      var through = deployment.machines().get(attempts++ % deployment.size());
+      Patience.LONG.require(
+          Kind.STUCK,
+          "%s cannot write to %s".formatted(through, target),
+          () -> clients.write(through, target));
+    }
+    clients.requireNoViolation();
+  }
+
+  /** Exempts the metadata so far, for a flag that is documented to discard it. */
+  void forfeitMetadata() {
+    marks.clear();
+  }
+
+  /** Adds a metadata key through any peer with a leader, and returns whether one did. */
+  private boolean mark() {
+    for (var machine : deployment.serving()) {
+      var key = "mark-" + attempts++;
+      if (machine.view().filter(view -> view.leader() != 0).isPresent()
+          && machine.send("PUT", KEYS + "/" + key + "?wait=true&timeout=3", "true").isOk()) {
+        marks.add(key);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void requireOneCluster() {
+    Patience.LONG.requireNo(
+        Kind.SPLIT,
+        () -> {
+          clients.requireNoViolation();
+          var byId = new HashMap<Long, Machine>();
+          for (var machine : deployment.serving()) {
+            var view = machine.view();
+            if (view.isEmpty()) {
+              return Optional.of(machine + " is ready, but in no cluster");
+            }
+            var twin = byId.put(view.get().peerId(), machine);
+            if (twin != null) {
+              return Optional.of("%s and %s are ready with one peer id".formatted(twin, machine));
+            }
+            var missing = new HashSet<>(marks);
+            machine
+                .ask("GET", KEYS, "")
+                .ifPresent(keys -> keys.forEach(key -> missing.remove(key.asText())));
+            if (!missing.isEmpty()) {
+              return Optional.of(
+                  "%s is ready without the acknowledged metadata %s".formatted(machine, missing));
+            }
+          }
+          return Optional.empty();
+        });
+  }
+
+  private Optional<String> untruthOf(Machine asked) {
+    var status = cli.run(asked, "status");
+    var report = status.json();
+    if (!report.has("health")) {
+      return Optional.of("%s is ready, but has no status: %s".formatted(asked, status));
+    }
+    var untruths = new ArrayList<>(untruthsAboutPeers(report));
+    var readable = clients.readable(asked);
+    for (var collection : report.path("collections")) {
+      var name = collection.path("name").asText();
+      var health = collection.path("health").asText();
+      var targets = Target.of(name);
+      if (!health.equals("unavailable") && !readable.containsAll(targets)) {
+        untruths.add("%s is called %s, but cannot be read".formatted(name, health));
+      }
+      // A shard key that no client reads may be the unavailable one.
+      if (health.equals("unavailable") && targets.size() == 1 && readable.containsAll(targets)) {
+        untruths.add(name + " is called unavailable, but can be read");
+      }
+    }
+    return untruths.isEmpty()
+        ? Optional.empty()
+        : Optional.of("on %s, %s: %s".formatted(asked, untruths, report.path("problems")));
+  }
+
+  private List<String> untruthsAboutPeers(JsonNode report) {
+    var running = idsOf(deployment.machines());
+    var serving = idsOf(deployment.serving());
+    var untruths = new ArrayList<String>();
+    for (var peer : report.path("peers")) {
+      long id = peer.path("id").asLong();
+      boolean up = peer.path("up").asBoolean();
+      if (up ? !running.contains(id) : serving.contains(id)) {
+        untruths.add("peer id %d is wrongly called %s".formatted(id, up ? "up" : "down"));
+      }
+      if (!up && report.path("health").asText().equals("healthy")) {
+        untruths.add("the cluster is called healthy without peer id " + id);
+      }
+    }
+    return untruths;
+  }
+
+  private static List<Long> idsOf(List<Machine> machines) {
+    return machines.stream().flatMap(one -> one.view().stream()).map(ClusterView::peerId).toList();
+  }
+}

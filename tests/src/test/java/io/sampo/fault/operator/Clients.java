@@ -1,0 +1,187 @@
+package io.sampo.fault.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.fault.operator.Violation.Kind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Adds points through every ready peer throughout a round, and requires each count and scroll that
+ * succeeds to be complete. One request runs at a time. Thread-safe.
+ */
+final class Clients implements AutoCloseable {
+  private static final Duration PAUSE = Duration.ofMillis(250);
+  private static final String TIMEOUT = "?timeout=2";
+  private static final List<Target> TARGETS = List.of(Target.values());
+
+  /** Enough that a batch reaches most shards. */
+  private static final int BATCH = 4;
+
+  private final Deployment deployment;
+  private final PointLedger ledger = new PointLedger();
+  private final ReentrantLock lock = new ReentrantLock(true);
+  private final AtomicReference<Throwable> failure = new AtomicReference<>();
+  private final CountDownLatch over = new CountDownLatch(1);
+  private final Thread thread = new Thread(this::work, "clients");
+  private volatile boolean writing = true;
+
+  Clients(Deployment deployment) {
+    this.deployment = deployment;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void work() {
+    try {
+      for (int turn = 0; !over.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS); turn++) {
+        var machines = deployment.machines();
+        var machine = machines.get(turn / TARGETS.size() % machines.size());
+        var target = TARGETS.get(turn % TARGETS.size());
+        if (machine.serves()) {
+          write(machine, target);
+          read(machine, target);
+        }
+      }
+    } catch (InterruptedException | RuntimeException | AssertionError e) {
+      failure.set(e);
+    }
+  }
+
+  /** Stops or resumes the writes. Without any, the replicas of a dead peer stay Active. */
+  void setWriting(boolean next) {
+    update(_ -> writing = next);
+  }
+
+  boolean isWriting() {
+    return writing;
+  }
+
+  /** Uses the ledger while no request of the clients is running. */
+  void update(Consumer<PointLedger> change) {
+    alone(() -> {
+      change.accept(ledger);
+      return true;
+    });
+  }
+
+  /** Exempts all present points of a collection, for a command that is documented as lossy. */
+  void forfeit(String collection) {
+    update(_ -> Target.of(collection).forEach(target -> ledger.replace(target, new BitSet())));
+  }
+
+  /** Runs an action while no request of the clients is running. */
+  <T> T alone(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Adds some points unless writes are stopped, and returns whether that was acknowledged. */
+  boolean write(Machine through, Target target) {
+    return alone(() -> {
+      if (!writing) {
+        return false;
+      }
+      var ids = new ArrayList<Integer>();
+      while (ids.size() < BATCH) {
+        ids.add(ledger.newId());
+      }
+      var points =
+          ids.stream()
+              .map(id -> "{\"id\": %d, \"vector\": [1, %d]}".formatted(id, id))
+              .collect(Collectors.joining(", ", "\"points\": [", "]"));
+      var path = target.path() + "/points" + TIMEOUT + "&wait=true";
+      var result = through.ask("PUT", path, target.body(points));
+      boolean done =
+          result.filter(it -> it.path("status").asText().equals("completed")).isPresent();
+      if (done) {
+        ids.forEach(id -> ledger.acknowledge(target, id));
+      }
+      return done;
+    });
+  }
+
+  /** Counts and scrolls, and returns whether both succeeded. Fails if either lacks points. */
+  boolean read(Machine through, Target target) {
+    return alone(() -> {
+      var required = ledger.required(target);
+      var count = ask(through, target, "count", "\"exact\": true");
+      if (count.isPresent() && count.get().path("count").asInt() < required.cardinality()) {
+        throw new Violation(
+            Kind.LOST,
+            "%s counts %s in %s, of %d acknowledged points"
+                .formatted(through, count.get().path("count"), target, required.cardinality()));
+      }
+      var missing = count.flatMap(_ -> missing(through, target, required));
+      if (missing.isPresent() && !missing.get().isEmpty()) {
+        throw new Violation(
+            Kind.LOST, "%s lacks the points %s of %s".formatted(through, missing.get(), target));
+      }
+      return missing.isPresent();
+    });
+  }
+
+  /** Returns whether a scroll has every acknowledged point, whatever a partition would excuse. */
+  boolean isComplete(Machine through, Target target) {
+    return alone(() ->
+        missing(through, target, ledger.acknowledged(target)).filter(BitSet::isEmpty).isPresent());
+  }
+
+  private static Optional<BitSet> missing(Machine through, Target target, BitSet expected) {
+    return ask(through, target, "scroll", "\"limit\": 100000, \"with_payload\": false")
+        .map(page -> {
+          page.path("points").forEach(point -> expected.clear(point.path("id").asInt()));
+          return expected;
+        });
+  }
+
+  private static Optional<JsonNode> ask(
+      Machine through, Target target, String read, String members) {
+    return through.ask("POST", target.path() + "/points/" + read + TIMEOUT, target.body(members));
+  }
+
+  /** Returns the targets that a machine can read. */
+  Set<Target> readable(Machine through) {
+    var found = EnumSet.allOf(Target.class);
+    found.removeIf(target -> !read(through, target));
+    return found;
+  }
+
+  /** Fails if a request in the background has found a violation. */
+  void requireNoViolation() {
+    var found = failure.get();
+    if (found instanceof Violation violation) {
+      throw violation;
+    }
+    if (found != null) {
+      throw new IllegalStateException("the clients failed", found);
+    }
+  }
+
+  @Override
+  public void close() {
+    over.countDown();
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

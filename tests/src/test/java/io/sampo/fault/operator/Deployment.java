@@ -1,0 +1,204 @@
+package io.sampo.fault.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.peers.HostsFile;
+import io.sampo.peers.LocalCluster;
+import io.sampo.peers.RequestOutcome;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * The machines of a round. Like containers, they share their port numbers, and each has a host name
+ * and an address of its own, so that one can take another's place.
+ */
+final class Deployment implements AutoCloseable {
+  /** Long enough that a busy machine does not look like a failed peer. */
+  private static final int SILENCE_LIMIT_MILLIS = 4_000;
+
+  private static final int FIRST_OCTET = 10;
+
+  private final RoundPlan plan;
+  private final Path folder;
+  private final Journal journal;
+  private final LocalCluster cluster;
+  private final HostsFile hosts;
+  private final int p2pPort = FreePortAllocator.next();
+  private final int controlPort = FreePortAllocator.next();
+  private final List<Machine> machines = new CopyOnWriteArrayList<>();
+  private int names;
+  private int addresses;
+
+  Deployment(RoundPlan plan, Path folder, Journal journal) {
+    this.plan = plan;
+    this.folder = folder;
+    this.journal = journal;
+    this.cluster = LocalCluster.direct(folder, 0);
+    this.hosts = new HostsFile(folder.resolve("hosts"));
+  }
+
+  /** Adds a stopped machine with an empty volume, whose script has only {@code --uri}. */
+  Machine add() {
+    var peer = cluster.addAlone();
+    peer.move("", p2pPort, controlPort);
+    hosts.install(peer);
+    // The peers restart too often for the optimizing compiler and the warm-up to pay.
+    peer.addJavaOption("-XX:TieredStopAtLevel=1 -Dsampo.simd=false");
+    peer.set("storage.warm_up", "false");
+    peer.set("storage.snapshots_path", snapshots().toString());
+    peer.set("cluster.consensus.silence_limit_ms", Integer.toString(SILENCE_LIMIT_MILLIS));
+    var machine = new Machine(peer);
+    machine.rename(newName());
+    machine.listenOn(newAddress());
+    machine.fixId(Optional.of(peer.number() + 1L).filter(_ -> plan.fixesIds()));
+    machines.add(machine);
+    publishNames();
+    return machine;
+  }
+
+  /** Returns the folder of snapshots and backups, which all machines share. */
+  Path snapshots() {
+    return folder.resolve("snapshots");
+  }
+
+  String newName() {
+    return plan.nameFormat().formatted(names++);
+  }
+
+  String newAddress() {
+    return "127.0.0." + (FIRST_OCTET + addresses++);
+  }
+
+  /** Makes each machine's name resolve to its address, and all other names to nothing. */
+  void publishNames() {
+    hosts.publish(machines.stream().collect(Collectors.toMap(Machine::name, Machine::address)));
+  }
+
+  /** Restores the usual scripts, in which all machines but the first bootstrap from the first. */
+  void resetScripts() {
+    machines.forEach(Machine::resetScript);
+    machines.stream().skip(1).forEach(machine -> machine.bootstrapFrom(machines.getFirst()));
+  }
+
+  void launch(Machine machine) {
+    journal.note("start %s on %s: %s", machine, machine.address(), machine.launch());
+  }
+
+  /** Starts the machines, and waits until each is ready or has refused. */
+  void start(List<Machine> some) {
+    some.forEach(this::launch);
+    some.forEach(this::awaitOutcome);
+  }
+
+  void start(Machine machine) {
+    start(List.of(machine));
+  }
+
+  /**
+   * Waits until a start has an outcome. Staying unready is one, because a peer may wait for others.
+   */
+  private void awaitOutcome(Machine machine) {
+    awaitListening(machine);
+    Patience.SHORT.allows(() ->
+        !machine.isRunning()
+            || machine.peer.isReady()
+            || machine.view().filter(view -> view.thread().startsWith("stopped")).isPresent());
+    machine.view();
+  }
+
+  /** Waits until the machine responds or has exited. */
+  void awaitListening(Machine machine) {
+    Patience.LONG.require(
+        Kind.STUCK,
+        machine + " neither listens nor exits",
+        () -> !machine.isRunning() || machine.peer.get("/livez").isOk());
+  }
+
+  void stop(Machine machine, boolean gracefully) {
+    journal.note("%s %s", gracefully ? "stop" : "kill", machine);
+    machine.stop(gracefully);
+  }
+
+  /** Gives up a machine and its volume for good. Its name no longer resolves. */
+  void discard(Machine machine) {
+    journal.note("discard %s", machine);
+    machine.stop(false);
+    machines.remove(machine);
+    cluster.discard(machine.peer);
+    publishNames();
+  }
+
+  List<Machine> machines() {
+    return List.copyOf(machines);
+  }
+
+  List<Machine> others(Machine machine) {
+    return machines.stream().filter(other -> other != machine).toList();
+  }
+
+  int size() {
+    return machines.size();
+  }
+
+  /** Returns whether more than half of the machines run as a part of the cluster. */
+  boolean hasMajority() {
+    return machines.stream().filter(Machine::isInside).count() > size() / 2;
+  }
+
+  List<Machine> serving() {
+    return machines.stream().filter(Machine::serves).toList();
+  }
+
+  Optional<Machine> withId(long id) {
+    return machines.stream().filter(machine -> machine.hasId(id)).findFirst();
+  }
+
+  Optional<Machine> leader() {
+    return machines.stream()
+        .filter(machine -> machine.view().filter(own -> own.leader() == own.peerId()).isPresent())
+        .findFirst();
+  }
+
+  /** Repeats a request until it succeeds on a serving machine, and returns its result. */
+  JsonNode call(String method, String path, String body) {
+    return call(this::serving, method, path, body);
+  }
+
+  JsonNode call(Machine asked, String method, String path, String body) {
+    return call(() -> List.of(asked), method, path, body);
+  }
+
+  private JsonNode call(Supplier<List<Machine>> asked, String method, String path, String body) {
+    var results = new ArrayList<JsonNode>();
+    Patience.LONG.requireNo(
+        Kind.STUCK,
+        () -> {
+          var outcome = "no peer is ready";
+          for (var machine : asked.get()) {
+            var response = machine.send(method, path, body);
+            if (response instanceof RequestOutcome.Responded given && given.isOk()) {
+              results.add(given.result());
+              return Optional.empty();
+            }
+            outcome = response.toString();
+          }
+          return Optional.of("%s %s fails: %s".formatted(method, path, outcome));
+        });
+    return results.getFirst();
+  }
+
+  String state() {
+    return cluster.state();
+  }
+
+  @Override
+  public void close() {
+    cluster.close();
+  }
+}

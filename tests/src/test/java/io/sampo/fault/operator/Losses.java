@@ -1,0 +1,87 @@
+package io.sampo.fault.operator;
+
+import io.sampo.fault.operator.Violation.Kind;
+import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The collections that a step may cost, because it destroys the only in-sync replica of a shard,
+ * and the backup from which they return. No other collection may need one.
+ */
+final class Losses {
+  private final Deployment deployment;
+  private final Clients clients;
+  private final Journal journal;
+  private final Set<String> exposed = new TreeSet<>();
+  private final Set<String> deleted = new TreeSet<>();
+  private final Map<Target, BitSet> backedUp = new EnumMap<>(Target.class);
+  private String backup = "";
+
+  Losses(Deployment deployment, Clients clients, Journal journal) {
+    this.deployment = deployment;
+    this.clients = clients;
+    this.journal = journal;
+  }
+
+  /** Prepares for the loss of these machines' volumes. The cluster must be healthy. */
+  void expect(List<Machine> victims) {
+    var ids = victims.stream().map(victim -> victim.id().orElseThrow()).toList();
+    for (var collection : Target.COLLECTIONS) {
+      if (!Layout.of(deployment.call("GET", Layout.path(collection), "")).survivesLossOf(ids)) {
+        exposed.add(collection);
+      }
+    }
+    journal.note("%s have the only replica of a shard of %s", victims, exposed);
+    if (!exposed.isEmpty()) {
+      clients.update(ledger ->
+          List.of(Target.values())
+              .forEach(target -> backedUp.put(target, ledger.acknowledged(target))));
+      var names = "{\"collections\": [\"%s\"]}".formatted(String.join("\", \"", exposed));
+      backup = deployment.call("POST", "/backups?wait=true", names).path("name").asText();
+    }
+  }
+
+  boolean mayLose(String collection) {
+    return exposed.contains(collection);
+  }
+
+  /** Deletes a collection that lacks a shard. Fails if a replica of each should have survived. */
+  void giveUp(String collection, String reason) {
+    if (!mayLose(collection)) {
+      throw new Violation(
+          Kind.LOST,
+          "every shard of %s had an in-sync replica on a surviving volume, but: %s"
+              .formatted(collection, reason));
+    }
+    journal.note("delete %s, because: %s", collection, reason);
+    clients.setWriting(false);
+    clients.forfeit(collection);
+    deployment.call("DELETE", "/collections/" + collection + "?timeout=50", "");
+    deleted.add(collection);
+  }
+
+  /** Restores the collections that were given up, and returns whether there were any. */
+  boolean restore() {
+    if (deleted.isEmpty()) {
+      return false;
+    }
+    journal.note("restore %s from %s", deleted, backup);
+    deployment.call(
+        "POST",
+        "/backups/" + backup + "/restore?wait=true",
+        "{\"collections\": [\"%s\"]}".formatted(String.join("\", \"", deleted)));
+    clients.update(ledger ->
+        backedUp.forEach((target, ids) -> {
+          if (deleted.contains(target.collection)) {
+            ledger.replace(target, ids);
+          }
+        }));
+    exposed.removeAll(deleted);
+    deleted.clear();
+    return true;
+  }
+}

@@ -1,0 +1,215 @@
+package io.sampo.fault.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.peers.ClusterView;
+import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A peer as its operator knows it: a name, an IP address, a volume and a start script. The round's
+ * thread changes it; any thread may send requests.
+ */
+final class Machine {
+  private static final Duration REQUEST_LIMIT = Duration.ofMinutes(1);
+  private static final int LAST_LINES = 8;
+
+  final Peer peer;
+  private final Map<StartFlag, List<String>> flags = new EnumMap<>(StartFlag.class);
+  private String name = "";
+  private String address = "";
+  private boolean clustered = true;
+  private Optional<Long> fixedId = Optional.empty();
+  private Optional<Long> id = Optional.empty();
+  private int logLengthAtStart;
+  private Set<String> filesAtStart = Set.of();
+  private volatile boolean started;
+  private volatile boolean outside;
+
+  Machine(Peer peer) {
+    this.peer = peer;
+  }
+
+  String name() {
+    return name;
+  }
+
+  /** Gives it another host name, and so another URI, from its next start. */
+  void rename(String next) {
+    name = next;
+    peer.move(next, peer.p2pPort(), peer.controlPort());
+    set(StartFlag.URI, peer.uri());
+  }
+
+  String address() {
+    return address;
+  }
+
+  /** Sets the IP address on which it listens from its next start. */
+  void listenOn(String next) {
+    address = next;
+    peer.set("cluster.p2p.host", next);
+  }
+
+  Volume volume() {
+    return new Volume(peer.process().folder().resolve("storage"));
+  }
+
+  /** Returns the peer id that it last reported, or that its settings or its volume give it. */
+  Optional<Long> id() {
+    return id;
+  }
+
+  boolean hasId(long other) {
+    return id.equals(Optional.of(other));
+  }
+
+  /** Sets {@code cluster.peer_id}. */
+  void fixId(Optional<Long> next) {
+    fixedId = next;
+    id = next;
+    next.ifPresentOrElse(
+        value -> peer.set("cluster.peer_id", value.toString()),
+        () -> peer.unset("cluster.peer_id"));
+  }
+
+  void wipe() {
+    volume().wipe();
+    id = fixedId;
+  }
+
+  /** Takes a copy of a running machine's volume and settings, as a cloned virtual machine does. */
+  void cloneFrom(Machine original) {
+    original.peer.pause();
+    try {
+      original.volume().copyTo(volume());
+    } finally {
+      original.peer.resume();
+    }
+    fixId(original.fixedId);
+    id = original.id;
+  }
+
+  /** Exchanges the volumes, and with them any configured peer ids. */
+  void swapVolumeWith(Machine other) {
+    volume().swapWith(other.volume());
+    var ownFixedId = fixedId;
+    var ownId = id;
+    fixId(other.fixedId);
+    id = other.id;
+    other.fixId(ownFixedId);
+    other.id = ownId;
+  }
+
+  void set(StartFlag flag, String... values) {
+    flags.put(flag, List.of(values));
+  }
+
+  void unset(StartFlag flag) {
+    flags.remove(flag);
+  }
+
+  void bootstrapFrom(Machine other) {
+    set(StartFlag.BOOTSTRAP, other.peer.uri());
+  }
+
+  void enableCluster(boolean enabled) {
+    clustered = enabled;
+  }
+
+  /** Leaves only {@code --uri} in the start script, with clustering enabled. */
+  void resetScript() {
+    flags.clear();
+    set(StartFlag.URI, peer.uri());
+    clustered = true;
+  }
+
+  /**
+   * Declares that it runs apart from the cluster on purpose, so that clients and checks skip it.
+   */
+  void setOutside(boolean next) {
+    outside = next;
+  }
+
+  /** Runs the start script without waiting, and describes it. */
+  String launch() {
+    var arguments = new ArrayList<String>();
+    flags.forEach((flag, values) -> {
+      arguments.add(flag.text());
+      arguments.addAll(values);
+    });
+    logLengthAtStart = peer.process().output().length();
+    filesAtStart = volume().replicaFiles();
+    peer.launch(arguments, clustered);
+    started = true;
+    return String.join(" ", arguments) + (clustered ? "" : " without cluster.enabled");
+  }
+
+  void stop(boolean gracefully) {
+    started = false;
+    if (gracefully && isRunning()) {
+      peer.terminate();
+    }
+    peer.close();
+  }
+
+  boolean isRunning() {
+    return peer.process().isAlive();
+  }
+
+  /** Returns whether its process has ended by itself. */
+  boolean hasExited() {
+    return started && !isRunning();
+  }
+
+  boolean isInside() {
+    return started && !outside && isRunning();
+  }
+
+  /** Returns whether a load balancer would send it requests. */
+  boolean serves() {
+    return isInside() && peer.isReady();
+  }
+
+  /** Asks for its view of the cluster, and remembers its peer id. */
+  Optional<ClusterView> view() {
+    var view =
+        isInside() ? peer.view().filter(own -> own.peerId() != 0) : Optional.<ClusterView>empty();
+    view.ifPresent(own -> id = Optional.of(own.peerId()));
+    return view;
+  }
+
+  /** Returns the end of the log of its last start. */
+  String lastWords() {
+    var lines = peer.process().output().substring(logLengthAtStart).lines().toList();
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()));
+  }
+
+  boolean hasReplicaFilesOfItsStart() {
+    return filesAtStart.equals(volume().replicaFiles());
+  }
+
+  /** Sends a request. An empty body is omitted. */
+  RequestOutcome send(String method, String path, String body) {
+    return peer.send(
+        method, path, Optional.of(body).filter(text -> !text.isEmpty()), REQUEST_LIMIT);
+  }
+
+  /** Returns the result of a request, or empty if it fails. */
+  Optional<JsonNode> ask(String method, String path, String body) {
+    return send(method, path, body) instanceof RequestOutcome.Responded given && given.isOk()
+        ? Optional.of(given.result())
+        : Optional.empty();
+  }
+
+  @Override
+  public String toString() {
+    return peer.toString();
+  }
+}

@@ -1,0 +1,160 @@
+package io.sampo.fault.operator;
+
+import io.sampo.lifetime.Dice;
+import io.sampo.peers.LocalCluster;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * One round on a cluster of its own: clients write and read, while an operator takes each {@link
+ * Step} and then recovers by the advice of Sampo. The first violation ends it.
+ */
+public final class OperatorRound {
+  static final String JOURNAL = "journal.log";
+
+  /** Batches per target before the first step, so that every shard has points. */
+  private static final int FIRST_BATCHES = 5;
+
+  private final RoundPlan plan;
+  private final Journal journal;
+  private final Deployment deployment;
+  private final Clients clients;
+  private final Cli cli;
+  private final Checks checks;
+  private String doing = "formation";
+
+  /**
+   * The result of a round.
+   *
+   * @param violation the step and what went wrong in it
+   * @param folder has the journal, the logs and the volumes, if there is a violation
+   */
+  public record Report(RoundPlan plan, Duration took, Optional<String> violation, Path folder) {
+    public boolean isWell() {
+      return violation.isEmpty();
+    }
+
+    @Override
+    public String toString() {
+      return "%s; %d s; %s"
+          .formatted(
+              plan,
+              took.toSeconds(),
+              violation
+                  .map(text -> "VIOLATION in %s%nfiles in %s".formatted(text, folder))
+                  .orElse("no violation"));
+    }
+  }
+
+  private OperatorRound(RoundPlan plan, Path folder) {
+    this.plan = plan;
+    this.journal = new Journal(folder.resolve(JOURNAL));
+    this.deployment = new Deployment(plan, folder, journal);
+    this.clients = new Clients(deployment);
+    this.cli = new Cli(folder);
+    this.checks = new Checks(deployment, clients, cli);
+  }
+
+  /** Runs a round in a new folder, which it deletes unless there is a violation. */
+  public static Report run(RoundPlan plan, Path folder) throws IOException {
+    long from = System.nanoTime();
+    var violation = new OperatorRound(plan, Files.createDirectory(folder)).run();
+    if (violation.isEmpty()) {
+      LocalCluster.delete(folder);
+    }
+    return new Report(plan, Duration.ofNanos(System.nanoTime() - from), violation, folder);
+  }
+
+  private Optional<String> run() {
+    journal.note("%s", plan);
+    try (deployment;
+        clients) {
+      try {
+        form();
+        plan.steps().forEach(this::take);
+        return Optional.empty();
+      } catch (AssertionError | RuntimeException e) {
+        var text = doing + ", " + (e instanceof Violation ? e.getMessage() : trace(e));
+        journal.note("%s%n%s", text, deployment.state());
+        return Optional.of(text);
+      }
+    }
+  }
+
+  private static String trace(Throwable failure) {
+    var text = new StringWriter();
+    failure.printStackTrace(new PrintWriter(text));
+    return text.toString();
+  }
+
+  private void form() {
+    while (deployment.size() < plan.peers()) {
+      deployment.add();
+    }
+    deployment.resetScripts();
+    deployment.start(deployment.machines());
+    Patience.LONG.require(
+        Violation.Kind.STUCK,
+        "no cluster forms",
+        () -> {
+          var scene = scene(0);
+          deployment.machines().stream()
+              .filter(Machine::hasExited)
+              .forEach(it -> Refusal.follow(scene, it));
+          return deployment.serving().size() == plan.peers();
+        });
+    create(Target.REPLICATED, "\"shard_number\": 2, \"replication_factor\": " + plan.replicas());
+    create(Target.UNREPLICATED, "\"shard_number\": 2");
+    create(Target.REPLICATED_KEY, "\"sharding_method\": \"custom\"");
+    createKey(Target.REPLICATED_KEY, plan.replicas());
+    createKey(Target.UNREPLICATED_KEY, 1);
+    for (int i = 0; i < FIRST_BATCHES; i++) {
+      for (var target : Target.values()) {
+        clients.write(deployment.machines().getFirst(), target);
+      }
+    }
+    clients.start();
+    scene(0).recover();
+  }
+
+  private void create(Target target, String settings) {
+    deployment.call(
+        "PUT",
+        target.path() + "?timeout=50",
+        "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, %s}".formatted(settings));
+  }
+
+  private void createKey(Target target, int replicas) {
+    deployment.call(
+        "PUT",
+        target.path() + "/shards?timeout=50",
+        target.body("\"shards_number\": 1, \"replication_factor\": " + replicas));
+  }
+
+  private void take(Step step) {
+    doing = step.toString();
+    journal.note("---- %s", step);
+    if (deployment.size() < step.minPeers()) {
+      var before = scene(0);
+      before.grow(step.minPeers() - deployment.size());
+      before.recover();
+    }
+    var scene = scene(doing.hashCode());
+    clients.setWriting(scene.dice().oneIn(2));
+    journal.note("the clients %s", clients.isWriting() ? "write and read" : "only read");
+    step.run(scene);
+    scene.recover();
+  }
+
+  /** A step's choices depend only on the seed and its name, so it can be repeated alone. */
+  private Scene scene(int salt) {
+    var dice = new Dice(new Dice(plan.seed()).seed() + salt);
+    var losses = new Losses(deployment, clients, journal);
+    return new Scene(deployment, clients, checks, losses, cli, journal, dice);
+  }
+}

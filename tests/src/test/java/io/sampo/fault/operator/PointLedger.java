@@ -1,0 +1,52 @@
+package io.sampo.fault.operator;
+
+import java.util.BitSet;
+import java.util.EnumMap;
+import java.util.Map;
+
+/** The points that a successful read of each target must return. Not thread-safe. */
+final class PointLedger {
+  private final Map<Target, BitSet> acknowledged = new EnumMap<>(Target.class);
+
+  /** The points with lower ids were on every in-sync replica before the partition began. */
+  private int settledBelow;
+
+  private boolean partitioned;
+  private int nextId;
+
+  int newId() {
+    return nextId++;
+  }
+
+  void acknowledge(Target target, int id) {
+    of(target).set(id);
+  }
+
+  /** Exempts the points written since {@link #settle}, which a cut-off replica may lack. */
+  void beginPartition() {
+    partitioned = true;
+  }
+
+  /** Records that all replicas are in sync, and ends a partition. */
+  void settle() {
+    settledBelow = nextId;
+    partitioned = false;
+  }
+
+  BitSet acknowledged(Target target) {
+    return (BitSet) of(target).clone();
+  }
+
+  BitSet required(Target target) {
+    return partitioned ? of(target).get(0, settledBelow) : acknowledged(target);
+  }
+
+  /** Replaces a target's points, after a command that is documented to do that. */
+  void replace(Target target, BitSet ids) {
+    acknowledged.put(target, (BitSet) ids.clone());
+  }
+
+  private BitSet of(Target target) {
+    return acknowledged.computeIfAbsent(target, _ -> new BitSet());
+  }
+}

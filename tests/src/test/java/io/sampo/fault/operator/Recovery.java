@@ -1,0 +1,139 @@
+package io.sampo.fault.operator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.lifetime.Dice;
+import io.sampo.peers.LocalCluster;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * An operator who reads the refusals of starts and {@code sampo status}, and does what they advise,
+ * one thing at a time, until the cluster is healthy.
+ */
+final class Recovery {
+  /** More actions than six peers can need, so that advice that leads in a circle ends. */
+  private static final int MAX_ACTIONS = 24;
+
+  private final Scene scene;
+  private final Deployment deployment;
+  private final Dice dice;
+  private int actions;
+
+  private sealed interface Turn {
+    record Acted() implements Turn {}
+
+    record Waiting(String complaint) implements Turn {}
+
+    record Healthy() implements Turn {}
+  }
+
+  Recovery(Scene scene) {
+    this.scene = scene;
+    this.deployment = scene.deployment();
+    this.dice = scene.dice().fork();
+  }
+
+  void run() {
+    var healthy = new AtomicBoolean();
+    while (!healthy.get()) {
+      if (actions++ > MAX_ACTIONS) {
+        throw new Violation(Kind.STUCK, "the advice leads in a circle");
+      }
+      Patience.LONG.requireNo(
+          Kind.STUCK,
+          () -> {
+            scene.clients().requireNoViolation();
+            var turn = turn();
+            healthy.set(turn instanceof Turn.Healthy);
+            return turn instanceof Turn.Waiting(var complaint)
+                ? Optional.of(complaint)
+                : Optional.empty();
+          });
+    }
+    scene.journal().note("healthy");
+  }
+
+  private Turn turn() {
+    var refused = deployment.machines().stream().filter(Machine::hasExited).findFirst();
+    if (refused.isPresent()) {
+      Refusal.follow(scene, refused.get());
+      return new Turn.Acted();
+    }
+    deployment.machines().forEach(Machine::view);
+    var serving = deployment.serving();
+    if (serving.isEmpty()) {
+      return StatusAdvice.startStopped(scene)
+          ? new Turn.Acted()
+          : new Turn.Waiting("no peer is ready");
+    }
+    var asked = dice.pick(serving);
+    boolean isTidy = RandomCommands.deleteSpareKeys(asked);
+    var status = scene.cli().run(asked, "status");
+    var report = status.json();
+    if (!report.has("health")) {
+      return new Turn.Waiting(asked + " has no status: " + status);
+    }
+    if (StatusAdvice.follow(scene, asked, report) || readmit(asked, report)) {
+      return new Turn.Acted();
+    }
+    var peers = report.path("peers").valueStream().toList();
+    if (peers.stream().allMatch(peer -> peer.path("up").asBoolean()) && scene.losses().restore()) {
+      return new Turn.Acted();
+    }
+    if (status.code() != 0) {
+      return new Turn.Waiting("the status of %s has %s".formatted(asked, report.path("problems")));
+    }
+    return isTidy
+        ? unfinished(asked, peers).<Turn>map(Turn.Waiting::new).orElseGet(Turn.Healthy::new)
+        : new Turn.Waiting("the spare shard keys cannot be deleted");
+  }
+
+  /** Starts a machine that a command has removed with {@code --bootstrap}, as the manual says. */
+  private boolean readmit(Machine asked, JsonNode report) {
+    var members = report.path("peers").valueStream().map(peer -> peer.path("id").asLong()).toList();
+    for (var machine : deployment.others(asked)) {
+      boolean isJoining =
+          machine.isRunning()
+              && machine.view().filter(view -> view.thread().startsWith("stopped")).isEmpty();
+      if (!isJoining && members.stream().noneMatch(machine::hasId)) {
+        scene.journal().note("%s is not a member", machine);
+        machine.bootstrapFrom(asked);
+        scene.restart(machine);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns what is still going on in a cluster that its status calls healthy. */
+  private Optional<String> unfinished(Machine asked, List<JsonNode> peers) {
+    if (peers.size() != deployment.size() || deployment.serving().size() != deployment.size()) {
+      return Optional.of(
+          "%s is healthy with %d members, but %s of %s are ready"
+              .formatted(asked, peers.size(), deployment.serving(), deployment.machines()));
+    }
+    if (peers.stream().anyMatch(peer -> peer.path("draining").asBoolean())) {
+      return Optional.of("a drain does not end: " + peers);
+    }
+    // The next fault must meet the majority that it expects.
+    long voters = peers.stream().filter(peer -> peer.path("voter").asBoolean()).count();
+    if (voters < Math.min(peers.size(), LocalCluster.MAX_VOTERS)) {
+      return Optional.of("too few peers vote: " + peers);
+    }
+    for (var collection : Target.COLLECTIONS) {
+      var layout = Layout.read(asked, collection);
+      if (layout.filter(Layout::isSettled).isEmpty()) {
+        return Optional.of("%s does not come to rest: %s".formatted(collection, layout));
+      }
+    }
+    // Nothing may move by itself during the next step.
+    var mode = asked.ask("GET", "/cluster/plan", "").map(plan -> plan.path("auto").asText());
+    if (!mode.equals(Optional.of("plan"))) {
+      return Optional.of(
+          "the balancer's mode: " + asked.send("PUT", "/cluster/plan", "{\"auto\": null}"));
+    }
+    return Optional.empty();
+  }
+}

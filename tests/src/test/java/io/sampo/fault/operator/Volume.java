@@ -1,0 +1,53 @@
+package io.sampo.fault.operator;
+
+import io.sampo.peers.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A peer's storage directory. Its peer must be stopped or paused while it is used. */
+record Volume(Path folder) {
+  void wipe() {
+    LocalCluster.delete(folder);
+  }
+
+  void copyTo(Volume other) {
+    try (var files = Files.walk(folder)) {
+      for (var file : files.toList()) {
+        Files.copy(file, other.folder.resolve(folder.relativize(file)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  void swapWith(Volume other) {
+    try {
+      var aside = Files.move(folder, folder.resolveSibling("swapped"));
+      Files.move(other.folder, folder);
+      Files.move(aside, other.folder);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the name and size of each file of the replicas. */
+  Set<String> replicaFiles() {
+    var replicas = folder.resolve("collections");
+    var found = new TreeSet<String>();
+    if (!Files.exists(replicas)) {
+      return found;
+    }
+    try (var files = Files.walk(replicas)) {
+      for (var file : files.filter(Files::isRegularFile).toList()) {
+        found.add(replicas.relativize(file) + " " + Files.size(file));
+      }
+      return found;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
