@@ -130,7 +130,7 @@ class ControlPortTest {
     int port = Cluster.get(member.system()).selfAddress().getPort().orElseThrow();
     var introduction = member.network().controlPortGuard().introduce("other", port).orElseThrow();
 
-    try (var socket = new Socket(HOST, port)) {
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
       var bytes = ByteBuffer.allocate(3 + introduction.length).put((byte) 'I');
       socket
