@@ -7,7 +7,6 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.PeerId;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -26,12 +25,12 @@ public final class StoredReplicas {
   /** Lists the folders that hold a shard. Changes nothing. */
   public List<StoredReplica> list() {
     var replicas = new ArrayList<StoredReplica>();
-    for (var collection : children(folders.collections())) {
+    for (var collection : ShardFolders.subfolders(folders.collections())) {
       var name = PortableFileNames.name(collection);
       // An old release has used the collection's name, which is migrated after the join.
       var folder = PortableFileNames.isHashed(name) ? name : PortableFileNames.portable(name);
-      for (var shard : children(collection)) {
-        if (PortableFileNames.name(shard).matches("\\d{1,9}") && markers.hasShard(shard)) {
+      for (var shard : ShardFolders.shardsIn(collection)) {
+        if (markers.hasShard(shard)) {
           replicas.add(
               new StoredReplica(
                   folder,
@@ -47,17 +46,11 @@ public final class StoredReplicas {
   /** Returns true if there are neither shard folders nor markers of shards that were there. */
   public boolean hasNoTrace() {
     return !ImmutableFileOperations.isFolder(folders.markers())
-        && children(folders.collections()).isEmpty();
+        && ShardFolders.subfolders(folders.collections()).isEmpty();
   }
 
   /** Records that these replicas have lost their files, so that they do not open as empty ones. */
   public void markLost(List<ReplicaId> lost) {
     lost.forEach(markers::remember);
-  }
-
-  private static List<Path> children(Path folder) {
-    return ImmutableFileOperations.isFolder(folder)
-        ? PortableFileNames.children(folder)
-        : List.of();
   }
 }
