@@ -175,7 +175,7 @@ public record StartEvidence(
     var counted = answersOf(cluster).map(Answer::standing).filter(counts).toList();
     var present = counted.stream().map(PeerStanding::member).collect(Collectors.toSet());
     return counted.stream()
-        .max(Comparator.comparing(PeerStanding::isRunning).thenComparing(PeerStanding::index))
+        .max(Comparator.comparing(PeerStanding::isRunning).thenComparingLong(PeerStanding::index))
         .map(PeerStanding::voters)
         .filter(voters ->
             voters.stream().filter(id -> present.contains(id) || more.contains(id)).count()
