@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * The scheduler of one simulated peer process, in virtual time. It can be paused, or ended
  * permanently.
  */
-final class VirtualProcess implements Scheduler {
+public final class VirtualProcess implements Scheduler {
   private static final int MAX_HOP_NANOS = 100_000;
 
   private final EventScheduler time;
@@ -27,7 +27,7 @@ final class VirtualProcess implements Scheduler {
    *
    * @param bugs receives the exceptions that tasks throw
    */
-  VirtualProcess(EventScheduler time, SplittableRandom random, Consumer<Throwable> bugs) {
+  public VirtualProcess(EventScheduler time, SplittableRandom random, Consumer<Throwable> bugs) {
     this.time = time;
     this.random = random;
     this.bugs = bugs;
@@ -61,7 +61,7 @@ final class VirtualProcess implements Scheduler {
     return !ended;
   }
 
-  void end() {
+  public void end() {
     ended = true;
   }
 

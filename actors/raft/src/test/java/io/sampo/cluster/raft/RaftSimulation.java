@@ -175,7 +175,7 @@ final class RaftSimulation {
                 changes,
                 crashes),
         guarded(),
-        "./dev sim --seeds 1 --from %d --steps %d%s"
+        "./dev sim raft --seeds 1 --from %d --steps %d%s"
             .formatted(seed, steps, faulty.name().isEmpty() ? "" : " --without " + faulty.name()));
   }
 

@@ -61,20 +61,39 @@ final class SimNetwork {
     slowNanos.clear();
   }
 
+  boolean isCut(MemberId from, MemberId to) {
+    return cut.contains(new Link(from, to));
+  }
+
   void send(long departureNanos, MemberId from, MemberId to, byte[] message) {
-    if (cut.contains(new Link(from, to)) || random.nextDouble() < lost) {
+    if (isLost(from, to)) {
       return;
     }
     var copies = random.nextDouble() < repeated ? 2 : 1;
     for (var i = 0; i < copies; i++) {
-      scheduler.at(
-          departureNanos + delayNanos(to),
-          () -> {
-            if (!cut.contains(new Link(from, to))) {
-              receiver.receive(from, to, message);
-            }
-          });
+      arrive(departureNanos, from, to, () -> receiver.receive(from, to, message));
     }
+  }
+
+  /** Runs the task when a message that is sent now arrives. It may be lost, but is not repeated. */
+  void deliver(MemberId from, MemberId to, Runnable arrival) {
+    if (!isLost(from, to)) {
+      arrive(scheduler.nowNanos(), from, to, arrival);
+    }
+  }
+
+  private boolean isLost(MemberId from, MemberId to) {
+    return isCut(from, to) || random.nextDouble() < lost;
+  }
+
+  private void arrive(long departureNanos, MemberId from, MemberId to, Runnable arrival) {
+    scheduler.at(
+        departureNanos + delayNanos(to),
+        () -> {
+          if (!isCut(from, to)) {
+            arrival.run();
+          }
+        });
   }
 
   private long delayNanos(MemberId to) {
