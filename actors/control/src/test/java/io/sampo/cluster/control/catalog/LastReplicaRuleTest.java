@@ -95,7 +95,7 @@ class LastReplicaRuleTest {
     for (int seed = 0; seed < 200; seed++) {
       var random = new Random(seed);
       var state = shard(Map.of(1L, ACTIVE, 2L, ACTIVE, 3L, DEAD));
-      long down = 1 + random.nextInt(4);
+      long down = 1L + random.nextInt(4);
       for (int step = 0; step < 30; step++) {
         var commands = commands(state, random);
         var command = commands.get(random.nextInt(commands.size()));
