@@ -262,7 +262,7 @@ final class MembershipSimulation {
     cluster.trace().add("remove", member, "through", asked.id());
     removal.whenCompleteAsync(
         (removed, failure) -> {
-          cluster.trace().add("removed", member, failure == null ? removed : failure.getMessage());
+          cluster.trace().add("removed", member, failure == null ? removed : failure);
           if (failure == null && removed && member.isPresent()) {
             removals++;
             cluster.invariants().onReleased(member.get());
