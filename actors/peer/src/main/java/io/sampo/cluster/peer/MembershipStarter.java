@@ -4,6 +4,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.control.start.PeerSurvey;
 import io.sampo.cluster.control.start.StartAdvice;
 import io.sampo.cluster.control.start.StartEvidence;
 import io.sampo.cluster.control.start.StartFacts;
@@ -12,7 +13,6 @@ import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.control.start.StartRule;
 import io.sampo.cluster.control.start.StartRules;
 import io.sampo.cluster.control.start.StoredVolume;
-import io.sampo.cluster.control.start.Survey;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.io.StorageException;
@@ -41,7 +41,7 @@ final class MembershipStarter {
    *
    * @param version this peer's, as reported to clients
    */
-  record Contacts(Survey survey, JoinClient joins, String version) {}
+  record Contacts(PeerSurvey survey, JoinClient joins, String version) {}
 
   /**
    * The membership with which Raft starts.
@@ -121,7 +121,7 @@ final class MembershipStarter {
             settings.get(ClusterKeys.SILENCE_LIMIT).multipliedBy(2)));
   }
 
-  private static StartEvidence ask(Survey survey, StartEvidence evidence) {
+  private static StartEvidence ask(PeerSurvey survey, StartEvidence evidence) {
     return survey
         .ask(evidence, evidence.urisToAsk(), StartEvidence::isConclusive)
         .toCompletableFuture()

@@ -10,8 +10,8 @@ import io.sampo.cluster.control.metadata.MetadataRaftGroupFactory;
 import io.sampo.cluster.control.metadata.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.control.start.PeerSurvey;
 import io.sampo.cluster.control.start.StartFlags;
-import io.sampo.cluster.control.start.Survey;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftSettings;
@@ -107,7 +107,7 @@ final class MetadataBootstrap {
   private MembershipStarter.Contacts contacts(PeerNetwork network, String version) {
     var client = PeerClient.over(network, PeerDirectory.empty(starter.self()), Runnable::run);
     return new MembershipStarter.Contacts(
-        new Survey(network, client), new JoinClient(client, settings.nanoTime()), version);
+        new PeerSurvey(network, client), new JoinClient(client, settings.nanoTime()), version);
   }
 
   private ClusterStateHolder publish(StoredMembership membership) {

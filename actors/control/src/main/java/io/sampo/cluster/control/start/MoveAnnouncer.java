@@ -44,7 +44,7 @@ public final class MoveAnnouncer {
       Lineage lineage,
       StartFlags flags,
       String version,
-      Survey survey,
+      PeerSurvey survey,
       JoinClient joins,
       Scheduler scheduler) {}
 

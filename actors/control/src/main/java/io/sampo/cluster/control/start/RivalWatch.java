@@ -41,7 +41,7 @@ public final class RivalWatch {
       ClusterStateHolder metadata,
       Lineage lineage,
       String uri,
-      Survey survey,
+      PeerSurvey survey,
       Scheduler scheduler,
       Runnable leave) {}
 

@@ -6,10 +6,11 @@ import org.junit.jupiter.api.Test;
 class RecordedSurveyTest {
   @Test
   void surveyMessagesAreAsReleased() {
-    var questions = Survey.CALL.request();
-    var answers = Survey.CALL.response();
+    var questions = PeerSurvey.CALL.request();
+    var answers = PeerSurvey.CALL.response();
 
-    new GoldenFile<>("survey-question", Survey.Question.class, questions::write, questions::read)
+    new GoldenFile<>(
+            "survey-question", PeerSurvey.Question.class, questions::write, questions::read)
         .check();
     new GoldenFile<>("survey-answer", PeerStanding.class, answers::write, answers::read).check();
   }

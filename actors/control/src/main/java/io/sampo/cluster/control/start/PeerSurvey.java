@@ -34,7 +34,7 @@ import java.util.function.Predicate;
  * Asks whoever runs at some URIs for its {@link PeerStanding}, and answers that question for this
  * peer. It works across clusters, and before Raft runs. Thread-safe and non-blocking.
  */
-public final class Survey {
+public final class PeerSurvey {
   /** A peer that takes longer counts as silent. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -48,7 +48,7 @@ public final class Survey {
   private final PeerNetwork network;
   private final PeerClient client;
 
-  public Survey(PeerNetwork network, PeerClient client) {
+  public PeerSurvey(PeerNetwork network, PeerClient client) {
     this.network = network;
     this.client = client;
   }
