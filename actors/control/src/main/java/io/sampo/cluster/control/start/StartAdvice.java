@@ -38,7 +38,7 @@ public final class StartAdvice {
           case CLUSTER_DISABLED ->
               ("this peer is a member of the cluster at %s, and would split it by starting"
                       + " standalone. Set cluster.enabled to true")
-                  .formatted(uri(evidence.newestMember().or(evidence::rivalAnswer)));
+                  .formatted(uri(evidence.newestMember()));
           case TWIN -> twin(evidence);
           case AMBIGUOUS_REINIT ->
               ("this peer's cluster at %s has a majority with it, and --reinit would split it."

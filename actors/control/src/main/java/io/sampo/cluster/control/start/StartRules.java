@@ -58,9 +58,8 @@ public final class StartRules {
       return StartRule.RESUME;
     }
     return switch (facts.own()) {
-      case TWIN, REMOVED -> StartRule.DETACH; // the cluster does not miss this disk
+      case TWIN, REMOVED, SILENT -> StartRule.DETACH; // no running cluster lacks this disk
       case HEARS_TWIN -> afterWaiting(facts, StartRule.DETACH);
-      case SILENT -> facts.rival() == Rival.NONE ? StartRule.DETACH : StartRule.CLUSTER_DISABLED;
       case WORKING, CLAIMS_LEADER, NEEDS_VOTE, NEWER_MINORITY, MINORITY ->
           StartRule.CLUSTER_DISABLED;
     };

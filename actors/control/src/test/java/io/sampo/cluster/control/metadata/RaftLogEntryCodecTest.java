@@ -42,6 +42,7 @@ class RaftLogEntryCodecTest {
                         new CommandOutcome(false, new Rejection.NotFound("it"))))),
             new RaftLogOperation.Append(3, id(2), 4, List.of()),
             new RaftLogOperation.Announce(peer(5, 1)),
+            new RaftLogOperation.Deregister(5),
             new RaftLogOperation.Form(new PekkoClusterGeneration(2, 5)),
             new RaftLogOperation.Lost(5));
     for (var operation : operations) {

@@ -189,6 +189,7 @@ class StartRulesTest {
     "LAST,     reinit,            SILENT,         OLDER_SENIOR,    NONE,    NEWER_THAN_RIVAL",
     "MEMBER,   standalone,        WORKING,        NONE,            NONE,    CLUSTER_DISABLED",
     "MEMBER,   standalone,        SILENT,         NONE,            NONE,    DETACH",
+    "MEMBER,   standalone,        SILENT,         SUCCESSOR,       NONE,    DETACH",
     "MEMBER,   standalone,        TWIN,           NONE,            NONE,    DETACH",
     "MEMBER,   moved,             TWIN,           NONE,            OWN,     TWIN",
     "MEMBER,   moved,             SILENT,         NONE,            SILENT,  RESUME",

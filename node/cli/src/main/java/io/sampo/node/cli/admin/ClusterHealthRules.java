@@ -118,7 +118,9 @@ final class ClusterHealthRules {
           new Problem(
               Health.HEALTHY,
               "Peer %s keeps data from before it joined the cluster in %s".formatted(peer, path),
-              "To read them, start a standalone node on that folder, and copy from it with 'sampo import'. Then delete the folder");
+              ("To bring back a collection's points, start and stop a standalone node on that folder,"
+                      + " and run 'sampo import %s/collections/NAME --as NEW_NAME'. Then delete the folder")
+                  .formatted(path));
     };
   }
 
