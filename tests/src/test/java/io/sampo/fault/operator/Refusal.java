@@ -59,6 +59,16 @@ enum Refusal {
       }
     }
   },
+  GIVE_UP_CHANGES("start with --reinit --bootstrap (http://[\\w.-]+:\\d+) --discard-metadata") {
+    @Override
+    void follow(Scene scene, Machine machine, MatchResult advice) {
+      scene.checks().forfeitMetadata();
+      machine.bootstrapFrom(find(scene, other -> other.peer.uri().equals(advice.group(1)), advice));
+      machine.set(StartFlag.REINIT);
+      machine.set(StartFlag.DISCARD_METADATA);
+      scene.start(machine);
+    }
+  },
   DROP_REINIT("Start it without --reinit") {
     @Override
     void follow(Scene scene, Machine machine, MatchResult advice) {

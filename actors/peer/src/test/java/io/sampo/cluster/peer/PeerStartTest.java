@@ -195,6 +195,30 @@ class PeerStartTest {
 
   @Test
   @Tag("long")
+  void ofTwoSurvivorsThatReinitializeUnseenOneJoinsTheOther() {
+    form(2, 1, 2);
+    stopAll();
+    start(1, reinit(1, Optional.empty()));
+    stop(1);
+    start(2, reinit(2, Optional.empty()));
+
+    start(1, plain(1));
+    Polling.await(() -> peer(2).node().metadataPlane().peers().isRemoved() || knownPeers(1) == 2);
+    if (knownPeers(1) == 1) {
+      stop(2);
+      start(2, plain(2));
+    }
+
+    awaitCluster(1, 2);
+    assertThat(count(2)).isEqualTo(POINTS);
+  }
+
+  private int knownPeers(int id) {
+    return peer(id).node().cluster().status().orElseThrow().peers().size();
+  }
+
+  @Test
+  @Tag("long")
   void aNodeThatHasRunStandaloneJoinsUnlessItHasData() {
     form(1, 1, 1);
     start(2, StartFlags.STANDALONE);

@@ -85,7 +85,9 @@ public final class StartAdvice {
     }
     return ("this peer has changes of metadata that the cluster at %s lacks. To give them up and"
             + " join it, start with --reinit --bootstrap %1$s --discard-metadata. To keep them,"
-            + " stop that cluster's peers, and start this one with --reinit and without --bootstrap")
+            + " stop that cluster's peers, and start this one with --reinit and without --bootstrap,"
+            + " and then those with --reinit --bootstrap --discard-metadata, which loses their"
+            + " changes")
         .formatted(other.uri());
   }
 

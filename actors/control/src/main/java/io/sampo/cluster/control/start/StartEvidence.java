@@ -198,19 +198,31 @@ public record StartEvidence(
     if (common.equals(self.cluster())) {
       return isNewerThan(other) ? Rival.OLDER_SUCCESSOR : Rival.SUCCESSOR;
     }
-    if (common.equals(other.cluster())) {
-      var asker = other.asker();
-      boolean expectsThisPeer = asker != null && flags.uri().equals(Optional.of(asker.uri()));
-      boolean works = other.hasLeader() || isMajority(common, PeerStanding::isRunning, Set.of());
-      if (!expectsThisPeer || !works) {
-        return Rival.NONE;
-      }
-      return isNewerThan(other) ? Rival.OLDER_SENIOR : Rival.SENIOR;
+    boolean isSenior =
+        common.equals(other.cluster()) ? isLivingAncestor(other) : outranks(other, common);
+    if (!isSenior) {
+      return Rival.NONE;
     }
-    boolean beganLater =
-        other.lineage().indexIn(common, other.index())
-            > self.lineage().indexIn(common, self.index());
-    return beganLater && !formerUris().isEmpty() && !isNewerThan(other) ? Rival.SENIOR : Rival.NONE;
+    return isNewerThan(other) ? Rival.OLDER_SENIOR : Rival.SENIOR;
+  }
+
+  /** Returns true if the ancestor still has a majority, and lists this peer at its URI. */
+  private boolean isLivingAncestor(PeerStanding other) {
+    var asker = other.asker();
+    return asker != null
+        && flags.uri().equals(Optional.of(asker.uri()))
+        && (other.hasLeader() || isMajority(other.cluster(), PeerStanding::isRunning, Set.of()));
+  }
+
+  /**
+   * Orders two successors of one ancestor, so that exactly one yields. The one that began with
+   * newer metadata ranks higher, and otherwise the one with the higher id.
+   */
+  private boolean outranks(PeerStanding other, UUID ancestor) {
+    long theirs = other.lineage().indexIn(ancestor, other.index());
+    long ours = self.lineage().indexIn(ancestor, self.index());
+    return !formerUris().isEmpty()
+        && (theirs == ours ? other.cluster().compareTo(self.cluster()) > 0 : theirs > ours);
   }
 
   /** Compares with the newest member of the other's cluster, since the other may lag. */

@@ -80,10 +80,10 @@ public record StartFacts(
   public enum Rival {
     /**
      * A cluster that ranks above the peer's and has all its metadata: an ancestor that still has a
-     * majority, or another successor of that ancestor, which began with newer metadata.
+     * majority, or another successor of that ancestor, which outranks it.
      */
     SENIOR,
-    /** An ancestor that still has a majority, but lacks some of the peer's metadata. */
+    /** Such a cluster that lacks some of the peer's metadata. */
     OLDER_SENIOR,
     /** A successor that has all the peer's metadata. */
     SUCCESSOR,

@@ -115,12 +115,15 @@ class StartEvidenceTest {
   }
 
   @Test
-  void ofTwoSuccessorsOnlyTheOlderYields() {
-    own = successor(1, 0);
+  void ofTwoSuccessorsExactlyOneYields() {
+    own = successor(5, 0);
     members = List.of(1L);
 
     assertThat(decide(leader(2, successor(2, 1)))).isEqualTo(StartRule.FOLLOW);
     assertThat(decide(leader(2, successor(2, 0)))).isEqualTo(StartRule.RESUME);
+    assertThat(decide(leader(2, successor(9, 0)))).isEqualTo(StartRule.FOLLOW);
+    own = successor(5, 1);
+    assertThat(decide(leader(2, successor(9, 0)))).isEqualTo(StartRule.RESUME);
   }
 
   @Test
