@@ -78,7 +78,9 @@ public final class ReplicaAssignmentPublisher {
     var state = catalog.state();
     var previous = published;
     var wanted = new ArrayList<LocalReplicaAssignment>();
-    var unassigned = new ArrayList<>(previous == null ? leftOver(state) : List.of());
+    // A peer that has just joined starts with an empty catalog, which tells nothing of its files.
+    boolean isFirst = previous == null || previous.index() == 0;
+    var unassigned = new ArrayList<>(isFirst ? leftOver(state) : List.of());
     for (var change : state.changesSince(previous == null ? CatalogState.EMPTY : previous)) {
       apply(change, wanted, unassigned);
     }

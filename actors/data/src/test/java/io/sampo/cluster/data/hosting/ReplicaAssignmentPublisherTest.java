@@ -165,5 +165,8 @@ class ReplicaAssignmentPublisherTest {
         .extracting(LocalReplicaAssignment::state)
         .containsExactly(ReplicaState.DEAD);
     assertThat(new Host(dropped, true).desired()).as("after a restart").isEqualTo(host.desired());
+    var joiner = new Host(CatalogState.EMPTY, true);
+    joiner.publish(dropped);
+    assertThat(joiner.desired()).as("after a join").isEqualTo(host.desired());
   }
 }

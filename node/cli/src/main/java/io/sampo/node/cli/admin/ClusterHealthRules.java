@@ -112,7 +112,7 @@ final class ClusterHealthRules {
               Health.HEALTHY,
               "Peer %s keeps shards of '%s' that the cluster's metadata lack in %s"
                   .formatted(peer, data.collection(), path),
-              "To bring their points back, run 'sampo import %s' on its machine. Then delete that folder"
+              "To bring their points back, run 'sampo import %s' on its machine, with --as NEW_NAME if the collection differs or is unavailable. Then delete that folder"
                   .formatted(path));
       default ->
           new Problem(
