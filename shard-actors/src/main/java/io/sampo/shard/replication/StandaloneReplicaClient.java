@@ -5,11 +5,13 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
+import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -24,7 +26,14 @@ final class StandaloneReplicaClient implements ReplicaClient {
       List<OperationLogged> operations,
       boolean await,
       Duration limit) {
-    return operations.stream().map(_ -> List.<RemoteWriteCompletionFutures>of()).toList();
+    // A former member's catalog lists other replicas, which must become Dead like any that fail.
+    var failures =
+        peers.stream()
+            .map(peer ->
+                new RemoteWriteCompletionFutures(
+                    peer, new WriteCompletionFutures(noSuchPeer(peer), noSuchPeer(peer))))
+            .toList();
+    return Collections.nCopies(operations.size(), failures);
   }
 
   @Override

@@ -260,6 +260,9 @@ class PeerStartTest {
     awaitCluster(running.keySet().toArray(Integer[]::new));
     peer(1).create(shards, replicas, null);
     upsert(1, 0, POINTS);
+    for (var peer : running.values()) {
+      Polling.await(() -> peer.node().catalog().require("c").unsettledShards().isEmpty());
+    }
   }
 
   /** Returns the flags of a start script, in which all peers name the first as bootstrap. */

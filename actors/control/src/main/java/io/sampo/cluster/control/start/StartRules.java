@@ -44,7 +44,9 @@ public final class StartRules {
       return join(facts);
     }
     if (facts.isRemoved()) {
-      return facts.reinit() ? StartRule.REINIT : StartRule.STAY_REMOVED;
+      // Beside its cluster and at its old URI, --reinit is more likely left over than meant.
+      boolean isApart = facts.hasMoved() || facts.own() == OwnCluster.SILENT;
+      return facts.reinit() && isApart ? StartRule.REINIT : StartRule.STAY_REMOVED;
     }
     return facts.reinit() ? reinit(facts) : resume(facts);
   }

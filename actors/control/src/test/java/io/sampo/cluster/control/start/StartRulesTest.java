@@ -195,6 +195,7 @@ class StartRulesTest {
     "MEMBER,   moved,             SILENT,         NONE,            SILENT,  RESUME",
     "MEMBER,   '',                REMOVED,        NONE,            OWN,     JOIN",
     "MEMBER,   '',                REMOVED,        NONE,            NONE,    STAY_REMOVED",
+    "MEMBER,   reinit,            REMOVED,        NONE,            NONE,    STAY_REMOVED",
     "MEMBER,   '',                MINORITY,       SUCCESSOR,       NONE,    FOLLOW",
     "MEMBER,   '',                SILENT,         OLDER_SUCCESSOR, NONE,    NEWER_THAN_RIVAL",
     "MEMBER,   discard,           SILENT,         OLDER_SUCCESSOR, NONE,    FOLLOW",
