@@ -16,12 +16,14 @@ import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
 import java.io.IOException;
@@ -77,7 +79,9 @@ class PeerStartTest {
     form(2, 1, 2);
     stopAll();
     start(2, StartFlags.STANDALONE);
+    assertThat(states(2)).containsExactly(ReplicaState.ACTIVE, ReplicaState.ACTIVE);
     upsert(2, POINTS, POINTS + 1);
+    assertThat(states(2)).containsExactly(ReplicaState.DEAD, ReplicaState.ACTIVE);
     stop(2);
 
     start(1, plain(1));
@@ -211,6 +215,11 @@ class PeerStartTest {
 
     awaitCluster(1, 2);
     assertThat(count(2)).isEqualTo(POINTS);
+  }
+
+  private List<ReplicaState> states(int id) {
+    var replicas = peer(id).node().catalog().require("c").replicas(new ShardId(0));
+    return List.copyOf(new TreeMap<>(replicas).values());
   }
 
   private int knownPeers(int id) {
