@@ -61,7 +61,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   /**
    * Whom an outgoing connection is meant to reach.
    *
-   * @param member {@link Hello#NOBODY} for whoever has the address
+   * @param member {@link Hello#NOBODY} for any process at the address
    * @param minProtocol the connection is refused if the other end has an earlier version
    */
   record Target(long member, PeerAddress address, int minProtocol) {}

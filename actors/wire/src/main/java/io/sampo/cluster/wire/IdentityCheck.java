@@ -313,7 +313,7 @@ final class IdentityCheck {
 
   /**
    * Learns from a member that answers in the place of another. If it has moved there, the wanted
-   * one may have its old address. Following these hints finds everybody after any permutation.
+   * one may have its old address. Following these hints finds every member after any permutation.
    */
   private void followMove(long wanted, Hello other) {
     suggest(other.member(), other.address());

@@ -47,7 +47,7 @@ public interface PeerClient {
   <Q, R> CompletionStage<R> askMember(long member, PeerCall<Q, R> call, Q request, Duration limit);
 
   /**
-   * Calls whoever has an address, which may be a peer of another cluster. Only the services that
+   * Calls the process at an address, which may be a peer of another cluster. Only the services that
    * are open to strangers answer: joins, surveys and the status.
    */
   <Q, R> CompletionStage<R> ask(PeerAddress peer, PeerCall<Q, R> call, Q request, Duration timeout);

@@ -1,7 +1,7 @@
 package io.sampo.cluster.wire;
 
 /**
- * Says that connections to a member reach somebody else.
+ * Says that connections to a member reach another process.
  *
  * @param address the address that was tried
  * @param reason names who answered there

@@ -1,11 +1,8 @@
 package io.sampo.cluster.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.netty.channel.Channel;
 import io.sampo.cluster.wire.ConnectionHandler.Target;
 import io.sampo.cluster.wire.ServiceRegistry.Responses;
-import io.sampo.runtime.Futures;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -21,28 +18,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The RPC layer between peers: sends one-way messages and requests, and routes incoming ones to
  * services. Thread-safe and non-blocking. A message may be lost, and a request may time out. Large
  * messages are split into frames so that they do not delay others for long.
  *
- * <p>Callers name a member by its Raft member id, and {@link IdentityCheck} ensures that nobody
- * else gets the message. Only the services that are open to strangers can be asked by address.
+ * <p>Callers name a member by its Raft member id, and {@link IdentityCheck} ensures that no other
+ * process gets the message. A <i>stranger</i> is a caller that has not shown that it is a member.
+ * Only the services that are open to strangers can be asked by address.
  */
 public final class PeerNetwork implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
-
   /** The size limit of a message; large enough for any client request in the peer encoding. */
   public static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   /** The size limit of a connection's send queue: the largest message plus other traffic. */
   private static final long MAX_PENDING_BYTES = MAX_MESSAGE_BYTES + (16L << 20);
-
-  /** Responses up to this size are processed on the event loop. */
-  private static final int MAX_INLINE_BYTES = 64 << 10;
 
   private final Duration silenceLimit;
   private final LongSupplier nanoTime;
@@ -53,19 +44,13 @@ public final class PeerNetwork implements AutoCloseable {
   private final ServiceRegistry services = new ServiceRegistry();
   private final FailureDetector failureDetector;
   private final Map<Destination, OutboundPeerConnection> links = new ConcurrentHashMap<>();
-  private final Map<Target, Visit> visits = new ConcurrentHashMap<>();
-  private final Map<Long, CompletableFuture<ByteBuffer>> waiting = new ConcurrentHashMap<>();
+  private final AddressConnections byAddress =
+      new AddressConnections(target -> newLink(new StrangerRoute(target)));
+  private final PendingRequests pending = new PendingRequests();
   private final Map<Long, ByteBuffer> places = new ConcurrentHashMap<>();
   private final AtomicLong numbers = new AtomicLong();
 
   private record Destination(long member, PeerRpcService.Lane lane) {}
-
-  /** A connection to a plain address, and the number of its pending requests. */
-  private record Visit(OutboundPeerConnection link, int requests) {
-    @Nullable Visit withoutOne() {
-      return requests == 1 ? null : new Visit(link, requests - 1);
-    }
-  }
 
   private PeerNetwork(NetworkSettings settings, Duration silenceLimit, LongSupplier nanoTime) {
     this.silenceLimit = silenceLimit;
@@ -83,7 +68,10 @@ public final class PeerNetwork implements AutoCloseable {
             Hello.stranger(newRun(), this.self), silenceLimit, nanoTime, new Findings());
     this.handlers =
         new ConnectionHandler.Dependencies(
-            new Inbound(), settings.auth(), identity, MAX_PENDING_BYTES);
+            new InboundDispatcher(services, pending, identity),
+            settings.auth(),
+            identity,
+            MAX_PENDING_BYTES);
     sockets.startAccepting();
   }
 
@@ -294,9 +282,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Sends a request to whoever has an address, as a stranger. The connection lasts only while
-   * requests are pending, so that a retry resolves the name again. Overlapping requests share it,
-   * because a handshake for each would slow down a peer that already answers late.
+   * Sends a request to the process at an address, without naming or checking a member.
    *
    * @param minProtocol the request is not sent to a peer with an earlier protocol version
    */
@@ -306,27 +292,17 @@ public final class PeerNetwork implements AutoCloseable {
       return own(service, body, limit).first();
     }
     long number = nextNumber();
-    var response = new CompletableFuture<ByteBuffer>();
-    waiting.put(number, response);
-    CoarseTimeoutScheduler.limit(response, limit);
+    var response = pending.add(number, limit);
     var target = new Target(Hello.NOBODY, at, minProtocol);
-    var link = visits.compute(target, (_, open) -> joinVisit(target, open)).link();
+    var link = byAddress.acquire(target);
     link.send(question(service, number, body), List.of(number));
     return response
         .whenComplete((_, _) -> {
-          waiting.remove(number);
+          pending.remove(number);
           link.forget(number);
-          if (visits.computeIfPresent(target, (_, open) -> open.withoutOne()) == null) {
-            link.close();
-          }
+          byAddress.release(target, link);
         })
         .thenApply(Frame::array);
-  }
-
-  private Visit joinVisit(Target target, @Nullable Visit open) {
-    return open == null
-        ? new Visit(newLink(new StrangerRoute(target)), 1)
-        : new Visit(open.link(), open.requests() + 1);
   }
 
   private CompletionStage<byte[]> askRemotely(
@@ -406,7 +382,7 @@ public final class PeerNetwork implements AutoCloseable {
       if (failure == null) {
         to.complete(Frame.array(response));
       } else {
-        to.completeExceptionally(new PeerRequestException(reason(failure)));
+        to.completeExceptionally(new PeerRequestException(InboundDispatcher.reason(failure)));
       }
     });
   }
@@ -428,27 +404,14 @@ public final class PeerNetwork implements AutoCloseable {
 
   private CompletableFuture<ByteBuffer> expect(
       long number, long to, PeerRpcService service, Duration limit, Duration maxSilence) {
-    var response = new CompletableFuture<ByteBuffer>();
-    waiting.put(number, response);
+    var response = pending.add(number, limit);
     if (service.isWatched()) {
       failureDetector.watch(to, response, maxSilence);
     }
-    CoarseTimeoutScheduler.limit(response, limit);
     return response.whenComplete((_, _) -> {
-      waiting.remove(number);
+      pending.remove(number);
       link(to, service.lane()).forget(number);
     });
-  }
-
-  private void lost(long number, PeerRequestException error) {
-    var waiter = waiting.get(number);
-    if (waiter != null) {
-      waiter.completeExceptionally(error);
-    }
-  }
-
-  private static String reason(Throwable failure) {
-    return String.valueOf(Futures.cause(failure).getMessage());
   }
 
   private long nextNumber() {
@@ -464,7 +427,7 @@ public final class PeerNetwork implements AutoCloseable {
         route,
         new OutboundPeerConnection.Dependencies(
             sockets, MAX_PENDING_BYTES, Thread::startVirtualThread, nanoTime),
-        this::lost);
+        pending::fail);
   }
 
   private final class MemberRoute implements OutboundPeerConnection.Route {
@@ -527,88 +490,11 @@ public final class PeerNetwork implements AutoCloseable {
     }
   }
 
-  /** Dispatches incoming messages to services and responses to callers, on the event loops. */
-  private final class Inbound implements ConnectionHandler.Listener {
-    @Override
-    public void received(
-        Frame frame,
-        ByteBuffer body,
-        PeerAddress sender,
-        boolean isMember,
-        ConnectionHandler from) {
-      switch (frame.kind()) {
-        case MESSAGE -> respond(frame, body, sender, isMember);
-        case QUESTION ->
-            respond(frame, body, sender, isMember)
-                .ifPresent(steps -> {
-                  replyTo(from, frame, frame.number(), steps.first());
-                  steps.last().ifPresent(last -> replyTo(from, frame, frame.number() + 1, last));
-                });
-        case ANSWER -> responded(frame, body);
-        case FAILURE ->
-            lost(frame.number(), new PeerRequestException(new String(Frame.array(body), UTF_8)));
-        case GREETING, PROBE, ECHO, PROOF, HELLO -> {}
-      }
-    }
-
-    private Optional<Responses> respond(
-        Frame frame, ByteBuffer body, PeerAddress sender, boolean isMember) {
-      var service = PeerRpcService.of(frame.service());
-      if (isMember || service.filter(PeerRpcService::isOpenToStrangers).isPresent()) {
-        return services.respond(service, sender, Frame.array(body));
-      }
-      identity.warn(
-          ("Ignored messages from %s, which has not shown that it is a member. It may run a"
-                  + " release before 0.5.0, or belong to another cluster")
-              .formatted(sender));
-      var refusal = new IllegalStateException("the caller is not a member of this peer's cluster");
-      return Optional.of(Responses.once(CompletableFuture.failedFuture(refusal)));
-    }
-
-    /**
-     * Completes a pending request with its response. This runs on the event loop if the response is
-     * small or was read into the caller's buffer, because a thread handoff would cost more.
-     */
-    private void responded(Frame frame, ByteBuffer body) {
-      var waiter = waiting.get(frame.number());
-      if (waiter == null) {
-        return;
-      }
-      if (body.remaining() <= MAX_INLINE_BYTES || body.isDirect()) {
-        waiter.complete(body);
-      } else {
-        waiter.completeAsync(() -> body);
-      }
-    }
-
-    private void replyTo(
-        ConnectionHandler asker, Frame request, long number, CompletionStage<ByteBuffer> stage) {
-      stage.whenComplete((response, failure) -> {
-        boolean good = failure == null && response.remaining() <= MAX_MESSAGE_BYTES;
-        var body =
-            good
-                ? response
-                : UTF_8.encode(failure == null ? "the response is too large" : reason(failure));
-        var lane =
-            PeerRpcService.of(request.service())
-                .map(PeerRpcService::lane)
-                .orElse(PeerRpcService.Lane.SMALL);
-        asker.send(
-            Frame.parts(
-                good ? Frame.Kind.ANSWER : Frame.Kind.FAILURE,
-                request.service(),
-                lane,
-                number,
-                body));
-      });
-    }
-  }
-
   /** Closes all connections and the listening socket, and waits for that. */
   @Override
   public void close() {
     links.values().forEach(OutboundPeerConnection::close);
-    visits.values().forEach(visit -> visit.link().close());
+    byAddress.close();
     sockets.close();
   }
 }
