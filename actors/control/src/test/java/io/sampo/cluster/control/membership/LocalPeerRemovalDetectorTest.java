@@ -4,19 +4,16 @@ import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.job.ManualScheduler;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.FakeGroup;
 import io.sampo.cluster.raft.MemberId;
-import io.sampo.runtime.Scheduler;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -41,14 +38,14 @@ class LocalPeerRemovalDetectorTest {
       var scheduler = new ManualScheduler();
       removed.detectRemoval(scheduler, () -> stopped.complete(null));
 
-      scheduler.runNext();
+      scheduler.run(1);
       // Responses arrive in order, so the detector has had its own after this one.
       roundTrip(removed);
       assertThat(stopped).isNotDone();
 
       leader.see(FakeGroup.leading(STAYS));
       for (int check = 0; check < 30 && !stopped.isDone(); check++) {
-        scheduler.runNext();
+        scheduler.run(1);
         roundTrip(removed);
       }
       assertThat(stopped).isDone();
@@ -57,35 +54,6 @@ class LocalPeerRemovalDetectorTest {
 
   private static void roundTrip(StatusTestPeer from) {
     from.status().ask(STAYS, Duration.ofSeconds(30)).toCompletableFuture().join();
-  }
-
-  /** Runs each delayed task when the test says so. */
-  private static final class ManualScheduler implements Scheduler {
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
-
-    void runNext() {
-      tasks.remove().run();
-    }
-
-    @Override
-    public long nanoTime() {
-      return 0;
-    }
-
-    @Override
-    public void later(Duration delay, Executor executor, Runnable task) {
-      tasks.add(task);
-    }
-
-    @Override
-    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
-      return future;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      tasks.add(task);
-    }
   }
 
   /**

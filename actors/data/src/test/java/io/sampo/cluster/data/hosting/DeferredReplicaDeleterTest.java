@@ -13,8 +13,8 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
+import io.sampo.cluster.control.job.ManualScheduler;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
-import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.hosting.RegistryFixture;
@@ -28,16 +28,12 @@ import io.sampo.storage.model.ShardId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -102,7 +98,7 @@ class DeferredReplicaDeleterTest {
             with(List.of(Map.of(2L, ACTIVE)), List.of()),
             new CatalogCommand.ChangeStandby(null, null, 0, follow));
 
-    var tasks = new ManualTasks();
+    var tasks = new ManualScheduler();
     var holder = new Holder();
     var deleter =
         new DeferredReplicaDeleter(
@@ -150,37 +146,6 @@ class DeferredReplicaDeleterTest {
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
-  }
-
-  /** Runs delayed tasks in order, when the test says so. */
-  private static final class ManualTasks implements Scheduler {
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
-
-    void run(int count) {
-      for (int i = 0; i < count; i++) {
-        tasks.remove().run();
-      }
-    }
-
-    @Override
-    public long nanoTime() {
-      return 0;
-    }
-
-    @Override
-    public void later(Duration delay, Executor executor, Runnable task) {
-      tasks.add(task);
-    }
-
-    @Override
-    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
-      return future;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      tasks.add(task);
-    }
   }
 
   private List<LocalReplicaAssignment> retain(
