@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * <p>Invariants:
  *
  * <ul>
- *   <li>A mover displaces nobody. Two members share a URI until the other one has moved too.
+ *   <li>A mover displaces no member. Two members share a URI until the other one has moved too.
  *   <li>No member is displaced while its heartbeats arrive.
  *   <li>A joiner is in sync only for the replicas that its request lists.
  *   <li>No admission removes the last in-sync replica of a shard from the catalog.

@@ -63,7 +63,7 @@ public final class PeerRaftTransport implements RaftTransport {
   }
 
   /**
-   * Returns the send failures of currently unreachable peers, by registered URI. If somebody else
+   * Returns the send failures of currently unreachable peers, by registered URI. If another process
    * answers in a peer's place, the failure says who.
    */
   public Map<String, RaftSendFailureStats> failures() {

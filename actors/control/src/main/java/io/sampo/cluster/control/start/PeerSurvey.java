@@ -31,8 +31,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Asks whoever runs at some URIs for its {@link PeerStanding}, and answers that question for this
- * peer. It works across clusters, and before Raft runs. Thread-safe and non-blocking.
+ * Asks the processes at some URIs for their {@link PeerStanding}, and answers that question for
+ * this peer. It works across clusters, and before Raft runs. Thread-safe and non-blocking.
  */
 public final class PeerSurvey {
   /** A peer that takes longer counts as silent. */

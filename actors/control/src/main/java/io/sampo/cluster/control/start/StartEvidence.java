@@ -28,7 +28,7 @@ public record StartEvidence(
   /** The answer of whichever peer runs at a URI. */
   public record Answer(String uri, PeerStanding standing) {}
 
-  /** Returns the evidence of a peer that has asked nobody yet. */
+  /** Returns the evidence of a peer that has not asked the others yet. */
   public static StartEvidence of(Volume volume, StoredMembership self, StartFlags flags, UUID run) {
     return new StartEvidence(volume, self, flags, run, List.of());
   }

@@ -96,7 +96,7 @@ public record StartFacts(
   public enum Bootstrap {
     /** The flag is absent, or names this process. */
     NONE,
-    /** Nobody, or a peer that is starting or has left its cluster. */
+    /** No process, or a peer that is starting or has left its cluster. */
     SILENT,
     /** A member of the peer's cluster. */
     OWN,
@@ -108,7 +108,7 @@ public record StartFacts(
     FOREIGN
   }
 
-  /** Returns the facts of an empty or orphaned volume, whose peer has nobody to survey. */
+  /** Returns the facts of an empty or orphaned volume, which lists no peers to survey. */
   public static StartFacts withoutMetadata(Volume volume, StartFlags flags) {
     return new StartFacts(
         volume,

@@ -103,7 +103,7 @@ public final class StartRules {
     }
     var rule = joinUnlessNewer(facts);
     if (facts.own() == OwnCluster.NEEDS_VOTE) {
-      return StartRule.NEEDLESS_REINIT; // without its vote, nobody could admit it
+      return StartRule.NEEDLESS_REINIT; // without its vote, no leader could admit it
     }
     if (!facts.own().hasMajority()) {
       return afterWaiting(facts, StartRule.NO_CLUSTER);
