@@ -14,7 +14,7 @@ from .data import Dataset, normalized, rounded
 from .peers import RECOVERY_TIMEOUT_SECONDS, await_active, crash, form, is_leader, move_shard
 from .phases import cpu_seconds, idle, spread
 from .rest import Request, RequestError
-from .scenario import Options, Steps
+from .scenario import Options, Steps, Turn
 from .server import Server, wait_until
 from .traffic import Traffic, upsert
 from .workload import (
@@ -131,6 +131,7 @@ def restart(server: Server, data: Dataset, options: Options) -> Steps:
     for _round in range(options.repeats(10)):
         for how, label in ((signal.SIGTERM, "follower stopped"), (signal.SIGKILL, "leader killed")):
             time.sleep(options.scaled(REJOIN_SECONDS))
+            yield Turn()
             for peer in peers:
                 await_success(peer, METADATA_WRITE)
             observer, follower, leader = sorted(peers, key=is_leader)
