@@ -2,6 +2,7 @@ package io.sampo.peers;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Three peers that the tests of one JVM use in turn, because starting peers costs more than most
@@ -11,6 +12,7 @@ import java.time.Duration;
 record SharedCluster(Path folder, LocalCluster cluster) implements AutoCloseable {
   private static final int PEERS = 3;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String UNUSED_KEY = "/cluster/metadata/keys/unused?wait=true";
 
   /** Creates the cluster without starting it. */
   static SharedCluster create(Path folder) {
@@ -23,7 +25,7 @@ record SharedCluster(Path folder, LocalCluster cluster) implements AutoCloseable
     return new SharedCluster(folder, cluster);
   }
 
-  /** Returns once all peers run, agree and have no collections. */
+  /** Returns once all peers run, agree, can change metadata and have no collections. */
   void reset() {
     if (PartitionProxy.isPossible()) {
       cluster.network().heal();
@@ -38,6 +40,14 @@ record SharedCluster(Path folder, LocalCluster cluster) implements AutoCloseable
     cluster.awaitAgreement(TIMEOUT);
     if (cluster.running().size() < PEERS) {
       throw new AssertionError("a peer of the shared cluster has exited");
+    }
+    // A ready peer may not reach the coordinator yet. On a busy machine, that can outlast the
+    // default timeout of a test's first request.
+    for (var peer : cluster.peers()) {
+      cluster.awaitTrue(
+          "coordinator at " + peer,
+          TIMEOUT,
+          () -> peer.send("DELETE", UNUSED_KEY, Optional.empty(), TIMEOUT).isOk());
     }
     cluster.awaitTrue(
         "empty cluster",

@@ -1,5 +1,7 @@
 package io.sampo.cluster.peer;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -22,6 +24,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -111,7 +114,10 @@ record TestNode(
         null);
   }
 
-  /** Starts the peers of a cluster, and adds each to the list as soon as it runs. */
+  /**
+   * Starts the peers of a cluster, adds each to the list as soon as it runs, and waits until all
+   * hear each other.
+   */
   static void startAll(Path folder, int number, List<TestNode> peers) throws IOException {
     for (int id = 1; id <= number; id++) {
       peers.add(
@@ -121,6 +127,9 @@ record TestNode(
               FreePortAllocator.next(),
               peers.stream().findFirst().map(TestNode::uri),
               0));
+    }
+    for (var peer : peers) {
+      Polling.await(() -> peer.node().metadataPlane().peers().alive().size() == number);
     }
   }
 
@@ -220,6 +229,7 @@ record TestNode(
       ResidencySettings residency,
       DiskLimits disk) {
     var storage = folder.resolve("peer-" + id);
+    boolean joins = bootstrap.isPresent() && !Files.exists(storage);
     var uri = "http://127.0.0.1:" + port;
     var system =
         TestPeer.system(
@@ -251,6 +261,10 @@ record TestNode(
             .cluster(setup)
             .build(id);
     var node = get(LocalNode.start(system, settings));
+    if (joins) {
+      // A peer gets no shards until its heartbeats arrive, so tests wait for it as operators do.
+      assertThat(get(node.cluster().ready(PATIENCE))).as("peer %s is ready", id).isTrue();
+    }
     return new TestNode(new PeerId(id), port, uri, node, system, control, settings.memory());
   }
 
