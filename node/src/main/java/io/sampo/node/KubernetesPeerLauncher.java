@@ -62,7 +62,7 @@ record KubernetesPeerLauncher(NodeSettings settings, Pod pod, StatefulSet set) {
             settings.get(ClusterKeys.P2P_PORT));
     var discovery = new PeerDiscovery(pod, set, network, Ticker.SYSTEM);
     try {
-      return LocalNode.held(settings.storagePath()).isPresent()
+      return LocalNode.hasMetadata(settings.storagePath())
           ? discovery.forRestart()
           : discovery.forEmptyVolume();
     } catch (StorageException e) {

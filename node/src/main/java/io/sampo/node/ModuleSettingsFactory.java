@@ -127,6 +127,7 @@ final class ModuleSettingsFactory {
             peering.arguments().bootstrap().map(ModuleSettingsFactory::text),
             peering.arguments().reinit(),
             peering.arguments().discardMetadata()),
+        peering.volume(),
         Version.WIRE,
         network,
         guard ->

@@ -1,13 +1,14 @@
 package io.sampo.node.startup;
 
 import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.control.start.StoredVolume;
 import io.sampo.cluster.peer.LocalNode;
 import io.sampo.node.config.PeerUri;
 import io.sampo.runtime.settings.NodeConfig;
 import java.util.Optional;
 
-/** This peer's address, and the options that tell how it enters its cluster. */
-public record ClusterJoinSettings(PeerUri self, ClusterArguments arguments) {
+/** This peer's address and storage folder, and the options that tell how it enters its cluster. */
+public record ClusterJoinSettings(PeerUri self, ClusterArguments arguments, StoredVolume volume) {
 
   /**
    * Finds this peer's address: that of {@code --uri}, the one that it had, or the one from which it
@@ -15,12 +16,15 @@ public record ClusterJoinSettings(PeerUri self, ClusterArguments arguments) {
    */
   public static ClusterJoinSettings of(ClusterArguments arguments, NodeConfig config)
       throws StartFailure {
+    var volume = LocalNode.readVolume(config.path(StorageKeys.STORAGE_PATH));
     var bootstrap = arguments.bootstrap();
     var known =
         arguments
             .uri()
             .or(() ->
-                arguments.reinit() && bootstrap.isPresent() ? Optional.empty() : stored(config));
+                arguments.reinit() && bootstrap.isPresent()
+                    ? Optional.empty()
+                    : volume.uri().map(PeerUri::parse));
     if (known.isEmpty() && bootstrap.isEmpty()) {
       throw StartFailure.consensus("First peer should specify its uri.");
     }
@@ -28,12 +32,7 @@ public record ClusterJoinSettings(PeerUri self, ClusterArguments arguments) {
         known.isPresent()
             ? known.get()
             : AdvertisedAddressDetector.towards(bootstrap.orElseThrow(), config),
-        arguments);
-  }
-
-  private static Optional<PeerUri> stored(NodeConfig config) {
-    return LocalNode.held(config.path(StorageKeys.STORAGE_PATH))
-        .flatMap(LocalNode.StoredRaftState::uri)
-        .map(PeerUri::parse);
+        arguments,
+        volume);
   }
 }

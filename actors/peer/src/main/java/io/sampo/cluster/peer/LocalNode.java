@@ -32,6 +32,7 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
+import io.sampo.cluster.control.start.StoredVolume;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.data.feed.CatalogBarrier;
 import io.sampo.cluster.data.feed.ChangeStream;
@@ -477,15 +478,17 @@ public final class LocalNode {
         : JournalExtension.start(system);
   }
 
-  /** The stored Raft state, with this peer's previous URI (empty if it was standalone). */
-  public record StoredRaftState(Optional<String> uri) {}
-
   /**
-   * Reads the Raft state from a storage folder that no node is using. Returns empty if the folder
-   * has no Raft state.
+   * Reads a storage folder that no node is using. Throws a {@code StorageException} if its metadata
+   * are corrupt.
    */
-  public static Optional<StoredRaftState> held(Path storagePath) {
-    return MetadataBootstrap.held(storagePath);
+  public static StoredVolume readVolume(Path storagePath) {
+    return PeerVolume.read(DISK, storagePath);
+  }
+
+  /** Returns true if a storage folder that no node is using has metadata, without reading them. */
+  public static boolean hasMetadata(Path storagePath) {
+    return PeerVolume.hasMetadata(DISK, storagePath);
   }
 
   /** Completes when every shard is serving or has failed to open. */

@@ -57,12 +57,12 @@ final class MembershipStarter {
   private final Volume kind;
   private final PeerId self;
 
-  /** Reads the storage folder. Throws a {@code StorageException} if the metadata are corrupt. */
-  MembershipStarter(LocalNode.Settings settings, PeerVolume volume, StartFlags flags) {
+  MembershipStarter(
+      LocalNode.Settings settings, PeerVolume volume, StoredVolume stored, StartFlags flags) {
     this.settings = settings;
     this.volume = volume;
     this.flags = flags;
-    this.stored = volume.read();
+    this.stored = stored;
     this.kind = stored.classify();
     var recorded = volume.peerId().read();
     this.self =

@@ -5,7 +5,6 @@ import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.DisabledRaftGroup;
-import io.sampo.cluster.control.metadata.MembershipStore;
 import io.sampo.cluster.control.metadata.MetadataRaftGroupFactory;
 import io.sampo.cluster.control.metadata.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.PeerRegistry;
@@ -16,17 +15,13 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftSettings;
 import io.sampo.cluster.raft.RaftStartMode;
-import io.sampo.cluster.raft.RaftStoreInitializer;
 import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.keyvalue.LevelDbStore;
 import io.sampo.storage.model.PeerId;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -53,18 +48,12 @@ final class MetadataBootstrap {
     this.volume = new PeerVolume(disk, settings.storagePath(), settings.scheduler());
     var flags =
         settings.cluster().map(DistributedModeSettings::flags).orElse(StartFlags.STANDALONE);
-    this.starter = new MembershipStarter(settings, volume, flags);
-  }
-
-  static Optional<LocalNode.StoredRaftState> held(Path storagePath) {
-    var folder = MembershipStore.folder(storagePath);
-    if (!LocalDisk.INSTANCE.exists(folder)) {
-      return Optional.empty();
-    }
-    try (var store = LevelDbStore.open(folder)) {
-      return RaftStoreInitializer.storedMember(store)
-          .map(_ -> new LocalNode.StoredRaftState(new MembershipStore(store).readUri()));
-    }
+    var stored =
+        settings
+            .cluster()
+            .map(DistributedModeSettings::volume)
+            .orElseGet(() -> PeerVolume.read(disk, settings.storagePath()));
+    this.starter = new MembershipStarter(settings, volume, stored, flags);
   }
 
   /**

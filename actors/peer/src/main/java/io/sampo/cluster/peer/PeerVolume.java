@@ -43,14 +43,22 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
     return PeerRemovedMarkerFile.in(disk, storage);
   }
 
-  /** Reads the folder, and creates nothing in it. */
-  StoredVolume read() {
+  /** Reads a storage folder, and creates nothing in it. */
+  static StoredVolume read(Disk disk, Path storage) {
     var collections = storage.resolve("collections");
     boolean hasShards = disk.exists(collections) && !disk.list(collections).isEmpty();
-    return disk.exists(raftFolder())
-        ? open(store ->
-            new StoredVolume(store.read(), store.readSaved(), removal().isSet(), hasShards))
-        : new StoredVolume(Optional.empty(), Optional.empty(), false, hasShards);
+    var raft = MembershipStore.folder(storage);
+    if (!disk.exists(raft)) {
+      return new StoredVolume(Optional.empty(), Optional.empty(), false, hasShards);
+    }
+    boolean isRemoved = PeerRemovedMarkerFile.in(disk, storage).isSet();
+    return open(
+        raft, store -> new StoredVolume(store.read(), store.readSaved(), isRemoved, hasShards));
+  }
+
+  static boolean hasMetadata(Disk disk, Path storage) {
+    var raft = MembershipStore.folder(storage);
+    return disk.exists(raft) && open(raft, MembershipStore::hasCurrent);
   }
 
   List<StoredReplica> listReplicas(PeerId self) {
@@ -122,17 +130,19 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
   }
 
   private StoredMembership change(Consumer<MembershipStore> change) {
-    return open(store -> {
-      change.accept(store);
-      return store.read().orElseThrow();
-    });
+    return open(
+        raftFolder(),
+        store -> {
+          change.accept(store);
+          return store.read().orElseThrow();
+        });
   }
 
-  private <T> T open(Function<MembershipStore, T> task) {
-    try (var store = LevelDbStore.open(raftFolder())) {
+  private static <T> T open(Path raft, Function<MembershipStore, T> task) {
+    try (var store = LevelDbStore.open(raft)) {
       return task.apply(new MembershipStore(store));
     } catch (UncheckedIOException e) {
-      throw new StorageException(new StorageFailure.Corrupt(raftFolder(), 0, e.toString()), e);
+      throw new StorageException(new StorageFailure.Corrupt(raft, 0, e.toString()), e);
     }
   }
 }

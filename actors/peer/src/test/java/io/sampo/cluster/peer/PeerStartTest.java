@@ -15,7 +15,6 @@ import io.sampo.cluster.control.metadata.StoredMembership;
 import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
-import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
@@ -312,7 +311,11 @@ class PeerStartTest {
     if (flags.uri().isPresent()) {
       builder.cluster(
           new DistributedModeSettings(
-              flags, "1.20.0", TestPeer.settings(port(id)), _ -> SolePeerTest.controlSystem()));
+              flags,
+              LocalNode.readVolume(volume(id)),
+              "1.20.0",
+              TestPeer.settings(port(id)),
+              _ -> SolePeerTest.controlSystem()));
     }
     var settings = builder.build(id);
     try {
@@ -353,9 +356,7 @@ class PeerStartTest {
   }
 
   private Optional<StoredMembership> stored(int id) {
-    return new PeerVolume(LocalDisk.INSTANCE, volume(id), SystemScheduler.INSTANCE)
-        .read()
-        .current();
+    return LocalNode.readVolume(volume(id)).current();
   }
 
   private void copy(int from, int to) throws IOException {

@@ -60,6 +60,7 @@ class SolePeerTest {
     var setup =
         new DistributedModeSettings(
             new StartFlags(Optional.of(URI), Optional.empty(), reinit, false),
+            LocalNode.readVolume(storage),
             "1.19.0",
             TestPeer.settings(0),
             _ -> controlSystem());
@@ -134,7 +135,7 @@ class SolePeerTest {
       assertThat(peer.node().cluster().status().orElseThrow().peers())
           .containsExactly(Map.entry(SELF, KNOWN));
     }
-    assertThat(LocalNode.held(storage).flatMap(LocalNode.StoredRaftState::uri)).contains(URI);
+    assertThat(LocalNode.readVolume(storage).uri()).contains(URI);
 
     for (int round = 0; round < 2; round++) {
       try (var peer = start(true)) {
@@ -143,7 +144,7 @@ class SolePeerTest {
         assertThat(peer.node().cluster().status().orElseThrow().peers())
             .containsExactly(Map.entry(SELF, KNOWN));
       }
-      assertThat(LocalNode.held(storage).flatMap(LocalNode.StoredRaftState::uri)).contains(URI);
+      assertThat(LocalNode.readVolume(storage).uri()).contains(URI);
     }
 
     try (var peer = start(false)) {

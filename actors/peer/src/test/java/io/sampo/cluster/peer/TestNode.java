@@ -244,6 +244,7 @@ record TestNode(
     var setup =
         new DistributedModeSettings(
             StartFlags.of(uri, bootstrap),
+            LocalNode.readVolume(storage),
             "1.20.0",
             TestPeer.settings(port),
             _ -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));

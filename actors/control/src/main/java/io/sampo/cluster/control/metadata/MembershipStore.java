@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftStartMode;
 import io.sampo.cluster.raft.RaftStoreInitializer;
@@ -45,22 +44,18 @@ public record MembershipStore(KeyValueStore store) {
     return read(new SavedView(store));
   }
 
-  public boolean hasSaved() {
-    return RaftStoreInitializer.storedMember(new SavedView(store)).isPresent();
+  public boolean hasCurrent() {
+    return RaftStoreInitializer.storedMember(store).isPresent();
   }
 
-  /** Returns this peer's registered URI, without reading the catalog. */
-  public Optional<String> readUri() {
-    return RaftStoreInitializer.storedMember(store)
-        .flatMap(stored -> new MetadataStore(store).peers().uriOf(stored.self()));
+  public boolean hasSaved() {
+    return RaftStoreInitializer.storedMember(new SavedView(store)).isPresent();
   }
 
   private static Optional<StoredMembership> read(KeyValueStore from) {
     return RaftStoreInitializer.storedMember(from)
         .map(stored -> {
-          var metadata = new MetadataStore(from);
-          var applied = metadata.load(CatalogState.EMPTY).state();
-          var state = metadata.admission().map(joined -> joined.visible(applied)).orElse(applied);
+          var state = new MetadataStore(from).loadVisible();
           var lineage =
               Optional.ofNullable(from.get(LINEAGE))
                   .map(bytes -> RaftLogEntryCodec.read(bytes, Lineage.class))

@@ -173,12 +173,10 @@ public final class MetadataStore {
     return header.withShardData(shards, keys, epochs);
   }
 
-  /** Loads only the peer registry, without reading any collection. */
-  public PeerRegistry peers() {
-    var bytes = store.get(HEAD);
-    var peers =
-        bytes == null ? PeerRegistry.NONE : RaftLogEntryCodec.read(bytes, Head.class).peers();
-    return admission().map(joined -> joined.visible(ClusterState.of(peers)).peers()).orElse(peers);
+  /** Loads the state that this peer acts on, which hides entries from before its admission. */
+  ClusterState loadVisible() {
+    var applied = load(CatalogState.EMPTY).state();
+    return admission().map(joined -> joined.visible(applied)).orElse(applied);
   }
 
   /** Durably replaces the stored state with the member id and peer list received on joining. */

@@ -17,6 +17,11 @@ public record StoredVolume(
     boolean isMarkedRemoved,
     boolean hasShards) {
 
+  /** Returns the URI at which this peer is registered, if it is a member. */
+  public Optional<String> uri() {
+    return current.flatMap(StoredMembership::uri);
+  }
+
   public Volume classify() {
     if (current.isEmpty()) {
       return hasShards ? Volume.ORPHAN : Volume.EMPTY;
