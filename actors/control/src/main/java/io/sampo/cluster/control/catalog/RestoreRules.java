@@ -137,7 +137,7 @@ public final class RestoreRules {
   /** Returns the error for a restore into a collection that is being resharded. */
   public static Rejection resharding(CollectionEntry entry) {
     return new Rejection.Precondition(
-        "the number of shards of collection %s changes just now; try again when that is over"
+        "the number of shards of collection %s changes just now; try again when that is over, or abort it with 'sampo reshard %1$s --abort'"
             .formatted(entry.name()));
   }
 

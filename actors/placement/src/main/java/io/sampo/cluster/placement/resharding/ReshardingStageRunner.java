@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +68,13 @@ final class ReshardingStageRunner {
 
   /** Runs the current resharding stage and commits the next one. Idempotent. */
   CompletionStage<Void> run() {
+    var lost =
+        Stream.concat(rings.sourceShards().stream(), rings.targetShards().stream())
+            .filter(this::isLost)
+            .findFirst();
+    if (lost.isPresent() && rings.change().stage().mayAbort()) {
+      return abort("shard " + lost.get() + " has lost all its replicas");
+    }
     return switch (rings.change().stage()) {
       case MIGRATING_POINTS -> migrate();
       case HANDING_OVER -> handOver();
@@ -76,10 +84,27 @@ final class ReshardingStageRunner {
       case WRITE_HASH_RING_COMMITTED -> finish();
       case ABORTING ->
           awaitStageOnAllPeers()
-              .thenCompose(_ -> each(rings.targetShards(), this::gatherAll))
-              .thenCompose(_ -> each(rings.targetShards(), this::clean))
+              .thenCompose(_ -> each(surviving(rings.targetShards()), this::gatherAll))
+              .thenCompose(_ -> each(surviving(rings.targetShards()), this::clean))
               .thenCompose(_ -> end(Map.of()));
     };
+  }
+
+  /**
+   * Returns true if forced removals have taken all replicas of the shard. The resharding must not
+   * wait for it, because the shard can only be restored afterwards.
+   */
+  private boolean isLost(ShardId shard) {
+    return entry.replicas(shard).isEmpty();
+  }
+
+  private List<ShardId> surviving(List<ShardId> shards) {
+    return shards.stream().filter(shard -> !isLost(shard)).toList();
+  }
+
+  private CompletionStage<Void> abort(String reason) {
+    return port.commit(
+        new CatalogCommand.AbortResharding(entry.uuid(), rings.change().number(), reason));
   }
 
   private CompletionStage<Void> migrate() {
@@ -117,9 +142,7 @@ final class ReshardingStageRunner {
     for (var shard : shards) {
       var fresh = holders(shard, ReplicaState.PARTIAL::equals);
       if (fresh.isEmpty() && !entry.hasActive(shard)) {
-        return port.commit(
-            new CatalogCommand.AbortResharding(
-                entry.uuid(), rings.change().number(), "no peer has the new shard " + shard));
+        return abort("no peer has the new shard " + shard);
       }
       fresh.stream()
           .filter(peer -> !entry.isFilled(shard, peer))
@@ -246,19 +269,20 @@ final class ReshardingStageRunner {
    * until then.
    */
   private CompletionStage<Void> finish() {
+    var remaining = surviving(rings.sourceShards());
     return awaitStageOnAllPeers()
-        .thenCompose(_ -> byPeer(rings.sourceShards(), this::migrateFrom))
-        .thenCompose(_ -> each(rings.sourceShards(), this::gatherAll))
+        .thenCompose(_ -> byPeer(remaining, this::migrateFrom))
+        .thenCompose(_ -> each(remaining, this::gatherAll))
         .thenCompose(_ -> sourceVersions())
         .thenCompose(versions ->
-            byPeer(rings.sourceShards(), this::migrateFrom)
+            byPeer(remaining, this::migrateFrom)
                 .thenCompose(_ -> cleanAfterGrowth())
                 .thenCompose(_ -> end(versions)));
   }
 
   private CompletionStage<Void> cleanAfterGrowth() {
     return rings.change().up()
-        ? byPeer(rings.sourceShards(), this::clean)
+        ? byPeer(surviving(rings.sourceShards()), this::clean)
             .thenCompose(_ -> byPeer(rings.targetShards(), this::cleanEachReplica))
         : CompletableFuture.completedFuture(null);
   }
@@ -288,7 +312,8 @@ final class ReshardingStageRunner {
    * follow, because a dropped replica may deliver further writes at any time.
    */
   private CompletionStage<Map<Integer, String>> sourceVersions() {
-    if (entry.config().settings().changeRetention().isEmpty()) {
+    if (entry.config().settings().changeRetention().isEmpty()
+        || rings.sourceShards().stream().anyMatch(this::isLost)) {
       return CompletableFuture.completedFuture(Map.of());
     }
     var versions = new ConcurrentHashMap<Integer, String>();

@@ -36,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReshardingStageRunnerTest {
   private final Peers peers = new Peers();
@@ -267,6 +269,35 @@ class ReshardingStageRunnerTest {
     assertThatThrownBy(this::work).hasMessageContaining("Shard 2 has no active replica");
     assertThat(work()).contains("AbortResharding");
     assertThat(CatalogFixtures.entry(state).shards().keySet()).containsExactly(0, 1);
+  }
+
+  /** Peer 1 has shard 0 and any new one. Peer 2 has shard 1, which a reduction removes. */
+  @ParameterizedTest
+  @CsvSource({
+    "true, 0, 2, 2",
+    "true, 1, 2, 2",
+    "true, 2, 2, 3",
+    "true, 3, 2, 3",
+    "true, 1, 1, 2",
+    "false, 0, 1, 2",
+    "false, 1, 2, 2",
+    "false, 3, 2, 1"
+  })
+  void aReshardingEndsAfterAForcedRemovalHasTakenAShard(
+      boolean up, int stagesBefore, long removed, int shards) {
+    state = CatalogFixtures.with(List.of(Map.of(1L, ACTIVE), Map.of(2L, ACTIVE)), List.of());
+    start(up);
+    for (int stage = 0; stage < stagesBefore; stage++) {
+      work();
+    }
+
+    peers.commit(new CatalogCommand.RemovePeer(new PeerId(removed), true));
+    for (int stage = 0; stage < 2 && CatalogFixtures.entry(state).resharding() != null; stage++) {
+      work();
+    }
+
+    assertThat(CatalogFixtures.entry(state).resharding()).isNull();
+    assertThat(CatalogFixtures.entry(state).shardIds()).hasSize(shards);
   }
 
   @Test
