@@ -44,7 +44,8 @@ class ClusterCommandsTest {
             .replace(' ', ',')
             .replaceAll("(\\d):(\\w+)", "{'shard_id': 0, 'peer_id': $1, 'state': '$2'}");
     server.results(
-        "GET /collections/c/cluster", "{'shard_count': 1, 'remote_shards': [" + shards + "]}");
+        "GET /collections/c/cluster",
+        "{'peer_id': 1, 'shard_count': 1, 'remote_shards': [" + shards + "]}");
     server.results("DELETE /cluster/peer/3", "false");
   }
 
@@ -94,6 +95,16 @@ class ClusterCommandsTest {
     cluster(up, replicas);
 
     assertThat(run("status").out()).contains(advice);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1:Active 2:Active, 7", "2:Active, 8"})
+  void statusOfAStandaloneMemberCountsOnlyItsOwnReplicas(String replicas, int exit)
+      throws Exception {
+    server.results("GET /cluster", "{'status': 'disabled'}");
+    cluster("", replicas);
+
+    assertThat(run("status").assertExit(exit).out()).contains("cluster.enabled");
   }
 
   @Test

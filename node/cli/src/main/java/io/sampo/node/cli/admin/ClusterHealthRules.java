@@ -22,6 +22,12 @@ final class ClusterHealthRules {
   private static final String REGAIN_QUORUM =
       "Start a majority of the peers, and check the network between them";
 
+  private static final Problem STANDALONE_MEMBER =
+      new Problem(
+          Health.DEGRADED,
+          "This node runs standalone, but other peers of its cluster have replicas",
+          "Restart it with cluster.enabled set to true. To go on without them, also add --reinit");
+
   private ClusterHealthRules() {}
 
   static boolean hasQuorum(List<ClusterReport.Peer> peers) {
@@ -60,10 +66,17 @@ final class ClusterHealthRules {
 
   /** Reports the peers that have replicas but are no members, as after {@code --reinit}. */
   static List<Problem> formerPeers(Membership cluster, List<CollectionReport> collections) {
+    if (!cluster.enabled()) {
+      return collections.stream()
+              .map(CollectionReport::layout)
+              .anyMatch(CollectionReplicaPlacement::hasRemoteReplicas)
+          ? List.of(STANDALONE_MEMBER)
+          : List.of();
+    }
     return collections.stream()
         .flatMap(collection -> collection.layout().replicas().stream())
         .map(Replica::peerId)
-        .filter(peer -> cluster.enabled() && !cluster.peers().containsKey(peer))
+        .filter(peer -> !cluster.peers().containsKey(peer))
         .distinct()
         .map(peer ->
             new Problem(

@@ -158,8 +158,8 @@ public final class ClusterInspector {
         && telemetry.at("/details/consensus_thread_status/err").isMissingNode();
   }
 
-  private boolean isReachable(String collection, Replica replica) {
-    boolean local = !cluster.enabled() || replica.peerId() == cluster.self();
+  private boolean isReachable(String collection, long self, Replica replica) {
+    boolean local = replica.peerId() == self;
     return local
         ? !issueIds.contains("SHARD_SET_ASIDE/" + collection + "/" + replica.shardId())
         : isUp(replica.peerId());
@@ -167,7 +167,8 @@ public final class ClusterInspector {
 
   private CollectionReport collection(String name) throws AdminException, InterruptedException {
     var layout = CollectionReplicaPlacement.read(client, name);
-    Predicate<Replica> reachable = replica -> isReachable(name, replica);
+    long self = cluster.enabled() ? cluster.self() : layout.self();
+    Predicate<Replica> reachable = replica -> isReachable(name, self, replica);
     var found = new ArrayList<Problem>();
     ClusterHealthRules.unavailableShards(name, layout, reachable, keptShards(name))
         .ifPresent(found::add);

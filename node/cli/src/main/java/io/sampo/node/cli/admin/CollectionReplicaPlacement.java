@@ -1,5 +1,6 @@
 package io.sampo.node.cli.admin;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Comparator;
 import java.util.List;
@@ -11,10 +12,12 @@ import org.jspecify.annotations.Nullable;
  * The replicas of a collection and the operations that move them. A shard key is a JSON string or
  * number, or a {@code MissingNode} with automatic sharding.
  *
+ * @param self the id of the peer that responded, also if it runs standalone
  * @param shardCount includes shards without any replica, and shards that are being added
  * @param rollsBack true while the copies of an aborted resharding are being deleted
  */
 public record CollectionReplicaPlacement(
+    @JsonIgnore long self,
     int shardCount,
     List<Replica> replicas,
     List<Transfer> transfers,
@@ -65,6 +68,7 @@ public record CollectionReplicaPlacement(
     long self = json.path("peer_id").asLong();
     var resharding = json.at("/resharding_operations/0");
     return new CollectionReplicaPlacement(
+        self,
         json.path("shard_count").asInt(),
         Stream.concat(
                 json.path("local_shards").valueStream(), json.path("remote_shards").valueStream())
@@ -108,6 +112,10 @@ public record CollectionReplicaPlacement(
   /** Returns true while a resharding is running or being rolled back. */
   public boolean reshards() {
     return resharding != null || rollsBack;
+  }
+
+  boolean hasRemoteReplicas() {
+    return replicas.stream().anyMatch(replica -> replica.peerId() != self);
   }
 
   boolean isMoveTarget(Replica replica) {
