@@ -170,6 +170,19 @@ class IncarnationsTest {
     awaitPoints(100);
   }
 
+  @Test
+  @Tag("long")
+  void aDeadReplicaRefersItsCleanupToAnActiveOne() {
+    execute(new CatalogCommand.DropReplica(entry(1).uuid(), SHARD, peer(2).id()));
+    stop(3);
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            entry(1).uuid(), List.of(SHARD), peer(1).id(), ReplicaState.ACTIVE, ReplicaState.DEAD));
+
+    assertThatThrownBy(() -> get(peer(1).node().collections().cleanShard("c", SHARD, true, null)))
+        .hasMessageContainingAll("temporarily unavailable", "a peer whose replica is Active");
+  }
+
   private void change(ReplicaChangeRequest request) {
     get(peer(1).node().collections().changeShards("c", request, TestNode.PATIENCE));
   }

@@ -87,7 +87,8 @@ public record ReplicaFilePinner(
     var none =
         new RejectedException(
             new Rejection.ShardUnavailable(
-                "shard %s of %s has no complete replica".formatted(shard, entry.name())));
+                "shard %s of %s has no complete replica on a running peer"
+                    .formatted(shard, entry.name())));
     return hold(entry.replica(shard), candidates, none);
   }
 
@@ -129,13 +130,16 @@ public record ReplicaFilePinner(
           .orElseGet(() -> CompletableFuture.failedFuture(failure))
           .exceptionallyCompose(why -> hold(replica, peers, why));
     }
-    var files = others.orElseThrow();
+    var files = others.orElse(null);
+    if (files == null) {
+      return hold(replica, peers, failure); // this member of a cluster runs standalone
+    }
     long hold =
         ReplicaFileSnapshotStore.FIRST_NON_TRANSFER_ID | (ids.get().getMostSignificantBits() >>> 2);
     return files
         .freeze(peer, replica, hold)
         .<PinnedReplicaFiles>thenApply(
             manifest -> new PinnedReplicaFiles.Remote(files, peer, replica, hold, manifest))
-        .exceptionallyCompose(why -> hold(replica, peers, why));
+        .exceptionallyCompose(cause -> hold(replica, peers, isAlive.test(peer) ? cause : failure));
   }
 }

@@ -226,6 +226,13 @@ public record ReshardingRequestHandler(
                   : "Shard " + shard + " not found not found"));
     }
     var running = entry.resharding();
+    var local = entry.stateAt(self, shard).orElseThrow();
+    if (running == null && !local.isActive()) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "the replica of shard %s on this peer is %s; send the request to a peer whose replica is Active"
+                  .formatted(shard, local.label())));
+    }
     var limit = Objects.requireNonNullElse(timeout, CLEANUP_TIMEOUT);
     var cleaned =
         running == null
