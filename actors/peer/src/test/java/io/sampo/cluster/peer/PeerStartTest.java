@@ -261,6 +261,46 @@ class PeerStartTest {
     assertThat(count(3)).isEqualTo(POINTS);
   }
 
+  @Test
+  @Tag("long")
+  void aReturningMemberDoesNotUndoTheRestoreOfAStandaloneOne() {
+    form(2, 1, 2);
+    var backup = get(peer(2).node().snapshots().backups().create(List.of()));
+    upsert(1, POINTS, POINTS + 5);
+    stopAll();
+    get(
+        start(2, StartFlags.STANDALONE)
+            .node()
+            .snapshots()
+            .backups()
+            .restore(backup.name(), List.of()));
+    stop(2);
+
+    start(1, plain(1));
+    assertRefused(2, plain(2), "--discard-metadata");
+    stop(1);
+    start(2, reinit(2, Optional.empty()));
+    start(1, new StartFlags(Optional.of(uri(1)), Optional.of(uri(2)), true, true));
+
+    awaitCluster(1, 2);
+    assertThat(List.of(count(1), count(2))).containsOnly((long) POINTS);
+  }
+
+  @Test
+  @Tag("long")
+  void aBackupNamesTheShardThatOnlyAFormerMemberHas() {
+    form(2, 2, 1);
+    stopAll();
+
+    for (var flags : List.of(StartFlags.STANDALONE, reinit(2, Optional.empty()))) {
+      var node = start(2, flags).node();
+      get(node.loaded());
+      assertThatThrownBy(() -> get(node.snapshots().backups().create(List.of())))
+          .hasMessageContaining("of c has no complete replica on a running peer");
+      stop(2);
+    }
+  }
+
   private void form(int peers, int shards, int replicas) {
     for (int id = 1; id <= peers; id++) {
       start(id, plain(id));

@@ -9,8 +9,8 @@ import java.util.TreeMap;
 
 /**
  * Hashes what users have defined in a catalog: collections with their settings, indexes, shards and
- * restores, aliases, and their own metadata keys. It leaves out what the cluster changes by itself,
- * such as the states and places of replicas.
+ * restores, aliases, a standby's link, quotas, backup schedules, and their own metadata keys. It
+ * leaves out what the cluster changes by itself, such as the states and places of replicas.
  */
 public final class CatalogFingerprint {
   private static final ObjectWriter JSON =
@@ -28,10 +28,23 @@ public final class CatalogFingerprint {
       }
       var parts = List.of(entry.uuid(), entry.config(), entry.indexes(), incarnations);
       digest.update(JsonMappers.bytes(JSON, parts));
+      entry
+          .runningRestore()
+          .ifPresent(restore -> digest.update(JsonMappers.bytes(JSON, restore.started())));
     }
     var keys = new TreeMap<>(catalog.keys());
-    keys.keySet().removeIf(CatalogState::isReservedKey);
+    keys.keySet().removeIf(key -> !isDefinedByUsers(key));
+    // The cluster changes the other components of a link by itself.
+    StandbyKey.LINK
+        .get(catalog)
+        .ifPresent(link -> keys.put(StandbyKey.LINK.name(), link.id().toString()));
     digest.update(JsonMappers.bytes(JSON, List.of(new TreeMap<>(catalog.aliases()), keys)));
     return Sha256.hex(digest);
+  }
+
+  private static boolean isDefinedByUsers(String key) {
+    return !CatalogState.isReservedKey(key)
+        || key.equals(CatalogState.QUOTAS_KEY)
+        || key.startsWith(CatalogState.BACKUP_SCHEDULES_PREFIX);
   }
 }

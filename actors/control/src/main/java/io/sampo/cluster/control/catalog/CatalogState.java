@@ -41,6 +41,9 @@ public record CatalogState(
   /** The metadata keys in which the server stores its own state start with this. */
   public static final String RESERVED_PREFIX = "sampo/";
 
+  public static final String QUOTAS_KEY = RESERVED_PREFIX + "quotas";
+  public static final String BACKUP_SCHEDULES_PREFIX = RESERVED_PREFIX + "backups/schedules/";
+
   public CatalogState {
     // A deserialized state lacks the lookup.
     lookup = lookup == null ? CatalogLookup.of(collections, aliases, keys) : lookup;

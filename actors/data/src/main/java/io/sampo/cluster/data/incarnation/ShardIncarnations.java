@@ -46,9 +46,12 @@ public record ShardIncarnations(
    * @return the incarnation, or 0 if none is needed
    */
   public long beginRestore(ReplicaId id) {
-    // The readers of a change stream learn of the restore by its incarnation.
+    // The readers of a change stream learn of the restore by its incarnation. So do former
+    // members, which keep their replicas after --reinit or a standalone start, and may return.
     boolean isUnobserved =
-        peers.known().size() == 1 && entry(id).config().settings().changeRetention().isEmpty();
+        peers.known().size() == 1
+            && entry(id).holders(id.shard(), _ -> true).allMatch(self::equals)
+            && entry(id).config().settings().changeRetention().isEmpty();
     if (isUnobserved) {
       return 0;
     }

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.upkeep;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 public record CatalogQuotaStore(Catalog catalog, MetadataCommandClient commands)
     implements NodeQuotaEnforcer.Store {
   /** The metadata key, which is hidden from key listings. */
-  public static final String KEY = "sampo/quotas";
+  public static final String KEY = CatalogState.QUOTAS_KEY;
 
   @Override
   public Optional<String> read() {
