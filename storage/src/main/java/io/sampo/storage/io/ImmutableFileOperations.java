@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.function.Predicate;
 
@@ -184,6 +185,18 @@ public final class ImmutableFileOperations {
   public static Instant modified(Path file) {
     try {
       return Files.getLastModifiedTime(file).toInstant();
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
+  /**
+   * Returns when a file was last written, linked or renamed. A new hard link has an old {@link
+   * #modified} time.
+   */
+  public static Instant statusChanged(Path file) {
+    try {
+      return ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
     } catch (IOException e) {
       throw StorageException.of(file, e);
     }

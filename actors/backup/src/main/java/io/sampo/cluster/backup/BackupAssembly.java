@@ -20,7 +20,6 @@ import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
-import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.feed.OperationFeed;
@@ -93,10 +92,9 @@ public final class BackupAssembly {
             dependencies.files(),
             services.incarnations(),
             ids);
-    var stagingFolder = foundation.temporary().root().resolveSibling("restores");
     staged =
         new StagedSnapshots(
-            new TemporaryFiles(stagingFolder, services.self(), ids),
+            foundation.temporary().sibling("restores"),
             services.catalog(),
             replicaFiles,
             dependencies.memory());
@@ -183,7 +181,7 @@ public final class BackupAssembly {
   /** Builds the feature, deletes the temporary files of a previous run, and serves its calls. */
   public static BackupAssembly open(BackupFoundation foundation, Dependencies dependencies) {
     var assembly = new BackupAssembly(foundation, dependencies);
-    foundation.temporary().deleteLeftovers(dependencies.restores().members().known());
+    foundation.temporary().deleteLeftovers(dependencies.clock().instant());
     assembly.serve();
     return assembly;
   }

@@ -46,7 +46,10 @@ public record BackupFoundation(
       Executor tasks) {
     var temporary =
         new TemporaryFiles(
-            settings.folder().resolve("tmp").resolve("unfinished"), peers.self(), ids);
+            settings.folder().resolve("tmp").resolve("unfinished"),
+            peers.self(),
+            settings.config().path(StorageKeys.STORAGE_PATH),
+            ids);
     var store =
         settings
             .bucket()

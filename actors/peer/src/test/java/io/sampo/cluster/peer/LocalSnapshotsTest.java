@@ -67,6 +67,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -149,6 +150,19 @@ class LocalSnapshotsTest {
     assertThat(file(first)).doesNotExist();
     assertThatThrownBy(() -> await(node().snapshots().file(C, "../c/" + second.name())))
         .hasMessageContaining("not found");
+  }
+
+  @Test
+  void aStartKeepsTheTemporaryFilesOfOtherPeers() throws IOException {
+    var unfinished = Files.createDirectories(folder.resolve("snapshots/tmp/unfinished"));
+    var own = Files.createFile(unfinished.resolve("4711_" + new UUID(1, 2)));
+    var foreign = Files.createFile(unfinished.resolve("7_" + new UUID(1, 2)));
+
+    await(node().stop());
+    open(Optional.empty());
+
+    assertThat(own).doesNotExist();
+    assertThat(foreign).exists();
   }
 
   private SnapshotEntry linked() {

@@ -58,12 +58,7 @@ public final class StagedSnapshots {
     this.catalog = catalog;
     this.replicaFiles = replicaFiles;
     this.memory = memory;
-    var prefix = files.self() + "_";
-    for (var name : DISK.exists(files.root()) ? DISK.list(files.root()) : List.<String>of()) {
-      if (name.matches(prefix + "[-0-9a-f]{36}")) {
-        leftovers.add(UUID.fromString(name.substring(prefix.length())));
-      }
-    }
+    leftovers.addAll(files.operations());
   }
 
   /**
@@ -170,8 +165,8 @@ public final class StagedSnapshots {
 
   /** Opens a snapshot that was staged before a restart. */
   public RestoreSource reopen(UUID id) {
-    var folder = files.of(id);
-    if (!DISK.exists(folder.resolve(PLAN))) {
+    var folder = files.find(id).orElse(null);
+    if (folder == null || !DISK.exists(folder.resolve(PLAN))) {
       throw new RejectedException(
           new Rejection.NotFound("The snapshot to restore is no longer on peer " + files.self()));
     }
@@ -193,9 +188,7 @@ public final class StagedSnapshots {
   }
 
   void delete(UUID id) {
-    if (DISK.exists(files.root())) {
-      DISK.delete(files.of(id));
-    }
+    files.find(id).ifPresent(DISK::delete);
     leftovers.remove(id);
   }
 }

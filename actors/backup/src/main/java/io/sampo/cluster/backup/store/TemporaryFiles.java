@@ -1,27 +1,81 @@
 package io.sampo.cluster.backup.store;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * The unfinished or unverified files of snapshots and backups. Their names begin with the peer id,
- * because peers may share the folder.
+ * The unfinished or unverified files of snapshots and backups. Any nodes may share the folder, so a
+ * name has the peer id, the operation and a hash of the storage path. The hash tells a peer from a
+ * node that runs on a copy of its storage. Names of releases up to 0.4.0 lack it.
  */
-public record TemporaryFiles(Path root, PeerId self, Supplier<UUID> ids) {
+public record TemporaryFiles(Path root, PeerId self, Path storage, Supplier<UUID> ids) {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
-  /** Deletes everything except the files of the other {@code members}. */
-  public void deleteLeftovers(List<PeerId> members) {
-    for (var name : DISK.exists(root) ? DISK.list(root) : List.<String>of()) {
-      if (members.stream().noneMatch(peer -> !peer.equals(self) && name.startsWith(peer + "_"))) {
+  /** Far longer than the day after which a task of a backup or restore times out. */
+  private static final Duration ABANDONED_AFTER = Duration.ofDays(7);
+
+  /** Returns this node's files in a folder beside this one. */
+  public TemporaryFiles sibling(String name) {
+    return new TemporaryFiles(root.resolveSibling(name), self, storage, ids);
+  }
+
+  /** Deletes this node's files, and those that other nodes have abandoned. */
+  public void deleteLeftovers(Instant now) {
+    for (var name : names()) {
+      if (ownOperation(name).isPresent()) {
         DISK.delete(root.resolve(name));
+      } else {
+        deleteIfAbandoned(root.resolve(name), now);
       }
     }
+  }
+
+  private static void deleteIfAbandoned(Path file, Instant now) {
+    try {
+      if (ImmutableFileOperations.statusChanged(file).plus(ABANDONED_AFTER).isBefore(now)) {
+        DISK.delete(file);
+      }
+    } catch (StorageException _) {
+      // Another node has deleted the file meanwhile, or owns it as another user.
+    }
+  }
+
+  /** Returns the operations for which this node has files. */
+  public List<UUID> operations() {
+    return names().stream().flatMap(name -> ownOperation(name).stream()).toList();
+  }
+
+  private Optional<UUID> ownOperation(String name) {
+    var own =
+        Pattern.compile(self + "_([0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12})(" + suffix() + ")?");
+    return Optional.of(own.matcher(name))
+        .filter(Matcher::matches)
+        .map(match -> UUID.fromString(match.group(1)));
+  }
+
+  /** Finds the file of an operation that may have begun under another storage path or release. */
+  public Optional<Path> find(UUID operation) {
+    return names().stream()
+        .filter(name -> name.startsWith(self + "_" + operation))
+        .findFirst()
+        .map(root::resolve);
+  }
+
+  private List<String> names() {
+    return DISK.exists(root) ? DISK.list(root) : List.of();
   }
 
   /** Creates and returns the folder. */
@@ -35,8 +89,13 @@ public record TemporaryFiles(Path root, PeerId self, Supplier<UUID> ids) {
     return of(ids.get());
   }
 
-  /** Returns this peer's path for an operation. */
+  /** Returns this node's path for an operation. */
   public Path of(UUID operation) {
-    return folder().resolve(self + "_" + operation);
+    return folder().resolve(self + "_" + operation + suffix());
+  }
+
+  private String suffix() {
+    return "_"
+        + HexFormat.of().toHexDigits(storage.toAbsolutePath().normalize().toString().hashCode());
   }
 }

@@ -47,7 +47,7 @@ class BackupSweeperTest {
   private final BackupRepository repository =
       new BackupRepository(
           store,
-          new TemporaryFiles(Path.of("unused"), new PeerId(1), this::newId),
+          new TemporaryFiles(Path.of("unused"), new PeerId(1), Path.of("unused"), this::newId),
           new MemoryBudget(16 << 20, Duration.ZERO));
   private final BackupSweeper sweeper =
       new BackupSweeper(repository, new VirtualScheduler(), this::newId);
