@@ -613,7 +613,7 @@ public final class SegmentedShard implements ShardEngine {
       var manifest = writer.manifest(current.operation(), replicaState).frozen();
       // Verify on a thread of its own, because flushes of all shards share few threads.
       return flush
-          .link(manifest, folder)
+          .link(manifest, writer.segments(), folder, new FlushOwner())
           .thenApplyAsync(
               _ ->
                   HardLinkSnapshot.complete(

@@ -30,6 +30,9 @@ final class ShardFlusher {
   private volatile Manifest durable;
   private volatile CompletableFuture<Long> last = CompletableFuture.completedFuture(0L);
 
+  /** The first failed fsync, which also fails the tasks that were queued behind it. */
+  private volatile @Nullable StorageException lost;
+
   ShardFlusher(Path folder, EngineSettings settings, Manifest durable) {
     this.folder = folder;
     this.settings = settings;
@@ -53,12 +56,7 @@ final class ShardFlusher {
     last =
         last.handleAsync(
             (_, _) -> {
-              try {
-                force(segments);
-              } catch (StorageException e) {
-                owner.lost(e);
-                throw e;
-              }
+              forceOrReport(segments, owner);
               replace(manifest);
               cleanups.forEach(Runnable::run);
               for (var segment : retired) {
@@ -87,13 +85,17 @@ final class ShardFlusher {
   }
 
   /**
-   * Hard-links a manifest's files into an empty directory before a later flush can delete any. Call
-   * under the shard's lock.
+   * Fsyncs a manifest's files, and hard-links them into an empty directory before a later flush can
+   * delete any. Call under the shard's lock.
+   *
+   * <p>An fsync of the links could not replace this one: Linux does not report a write error to a
+   * descriptor that is opened after another has received it.
    */
-  CompletableFuture<Long> link(Manifest manifest, Path into) {
+  CompletableFuture<Long> link(Manifest manifest, List<Segment> segments, Path into, Owner owner) {
     last =
         last.handleAsync(
             (_, _) -> {
+              forceOrReport(segments, owner);
               HardLinkSnapshot.link(folder, manifest, into);
               return durable.logged();
             },
@@ -133,6 +135,20 @@ final class ShardFlusher {
   void writeNow(Manifest manifest, List<Segment> segments) {
     force(segments);
     replace(manifest);
+  }
+
+  private void forceOrReport(List<Segment> segments, Owner owner) {
+    var before = lost;
+    if (before != null) {
+      throw new StorageException(before.failure(), before);
+    }
+    try {
+      force(segments);
+    } catch (StorageException e) {
+      lost = e;
+      owner.lost(e);
+      throw e;
+    }
   }
 
   private static void force(List<Segment> segments) {
