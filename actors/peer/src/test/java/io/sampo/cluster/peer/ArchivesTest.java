@@ -10,11 +10,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
-import io.sampo.cluster.backup.store.S3SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
 import io.sampo.cluster.data.feed.FeedResult;
-import io.sampo.runtime.http.HttpConnector;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -86,7 +84,7 @@ class ArchivesTest extends ArchiveFixture {
   @Test
   void losingAllDisksKeepsWhatWasAcknowledgedBeforeTheSecondToLastChunk() throws Exception {
     bucket = TestBucket.start();
-    var store = S3SnapshotStore.open(bucket.settings(), HttpConnector.DEFAULT);
+    var store = bucket.store();
     var first = start(1, 2);
     first.create(2, 2, null);
     configure(first, "sampo_min_in_sync", 2L); // more than the new cluster has

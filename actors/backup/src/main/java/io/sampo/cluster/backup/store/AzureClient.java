@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -168,7 +169,14 @@ final class AzureClient implements BucketClient {
       retrier.run(() -> putBlock(key, id, block, md5));
       ids.add(id);
     }
-    retrier.run(() -> send(key, () -> blob(key).commitBlockList(ids, true)));
+    retrier.run(() -> commit(key, ids));
+  }
+
+  private void commit(String key, List<String> ids) throws IOException {
+    var lost = "InvalidBlockList";
+    if (sendUnless(lost, key, () -> blob(key).commitBlockList(ids, true)).isEmpty()) {
+      throw new LostUploadException(BucketException.ofResponse(400, lost));
+    }
   }
 
   /**

@@ -29,10 +29,14 @@ final class AzureHttpClient implements HttpClient {
   /** A page of a listing has at most 5,000 names of 1,024 characters. */
   private static final int MAX_BUFFERED_BYTES = 64 << 20;
 
-  private final BucketHttp http;
+  private final BucketHttp.Sender http;
 
   AzureHttpClient(HttpConnector connector) {
-    http = new BucketHttp(connector);
+    this(new BucketHttp(connector)::send);
+  }
+
+  AzureHttpClient(BucketHttp.Sender http) {
+    this.http = http;
   }
 
   @Override

@@ -11,7 +11,6 @@ import com.azure.core.http.HttpRequest;
 import com.azure.core.http.policy.AddDatePolicy;
 import com.azure.core.http.policy.HttpPipelinePolicy;
 import com.azure.core.http.policy.HttpPipelineSyncPolicy;
-import com.azure.core.http.policy.RetryPolicy;
 import com.azure.identity.AadCredentialBuilderBase;
 import com.azure.identity.ClientSecretCredentialBuilder;
 import com.azure.identity.ManagedIdentityCredentialBuilder;
@@ -91,7 +90,7 @@ final class AzurePipelines {
               "no key is configured, and the managed identity",
               new ManagedIdentityCredentialBuilder()
                   .clientId(clientId.orElse(null))
-                  .pipeline(forTokens(metadata))
+                  .pipeline(forTokens(TokenHttp.toMetadata(metadata)))
                   .build());
     };
   }
@@ -103,15 +102,11 @@ final class AzurePipelines {
         .tenantId(application.tenantId())
         .authorityHost(application.authority().toString())
         .disableInstanceDiscovery()
-        .pipeline(forTokens(connector));
+        .pipeline(forTokens(TokenHttp.toService(connector)));
   }
 
-  /** Retries here, because the library blocks further requests after a failure that it has seen. */
-  private static HttpPipeline forTokens(HttpConnector connector) {
-    return new HttpPipelineBuilder()
-        .httpClient(new AzureHttpClient(connector))
-        .policies(new RetryPolicy())
-        .build();
+  private static HttpPipeline forTokens(TokenHttp http) {
+    return new HttpPipelineBuilder().httpClient(new AzureHttpClient(http)).build();
   }
 
   /** The credential caches its token, and renews it before it expires. */
@@ -123,8 +118,7 @@ final class AzurePipelines {
       } catch (RuntimeException e) {
         var cause = Throwables.getRootCause(e);
         var reason = cause instanceof IOException ? cause.toString() : cause.getMessage();
-        throw new UncheckedIOException(
-            BucketException.ofSettings(source + " gave no credentials: " + reason));
+        throw new UncheckedIOException(TokenHttp.translate(source, e, reason));
       }
     });
   }

@@ -11,21 +11,29 @@ final class BucketException extends IOException {
   private static final int NOT_SENT = 0;
 
   private final int status;
+  private final boolean isTransient;
 
-  private BucketException(int status, String message) {
+  private BucketException(int status, boolean isTransient, String message) {
     super(message);
     this.status = status;
+    this.isTransient = isTransient;
   }
 
   static BucketException ofResponse(int status, String reason) {
     var hint =
         status == 401 || status == 403 ? " (check the credentials and their permissions)" : "";
-    return new BucketException(status, "answers with status " + status + ": " + reason + hint);
+    return new BucketException(
+        status, isTransient(status), "answers with status " + status + ": " + reason + hint);
   }
 
   /** Returns an error that only a change of the settings can remedy. */
   static BucketException ofSettings(String reason) {
-    return new BucketException(NOT_SENT, "cannot be reached: " + reason);
+    return new BucketException(NOT_SENT, false, "cannot be reached: " + reason);
+  }
+
+  /** Returns the error of a request that was not sent, because its token service is unavailable. */
+  static BucketException ofLoginOutage(String reason) {
+    return new BucketException(NOT_SENT, true, "cannot be reached: " + reason);
   }
 
   int status() {
@@ -33,6 +41,10 @@ final class BucketException extends IOException {
   }
 
   boolean isTransient() {
+    return isTransient;
+  }
+
+  static boolean isTransient(int status) {
     return status == 408 || status == 429 || (status >= 500 && status != 501);
   }
 }

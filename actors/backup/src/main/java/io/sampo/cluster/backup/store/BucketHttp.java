@@ -44,6 +44,14 @@ record BucketHttp(HttpConnector connector, Duration timeout) {
     this(connector, IDLE_TIMEOUT);
   }
 
+  /** Sends one attempt of a request. */
+  @FunctionalInterface
+  interface Sender {
+    Response send(
+        String method, URI url, List<Map.Entry<String, String>> headers, @Nullable Body body)
+        throws IOException;
+  }
+
   /** Writes the body of a request. */
   @FunctionalInterface
   interface BodyWriter {

@@ -17,6 +17,9 @@ record BucketRetrier(BucketSettings bucket, Consumer<Duration> pause) {
   /** Their pauses add up to three minutes. */
   static final int MAX_ATTEMPTS = 13;
 
+  /** Each attempt of an upload in parts may send the whole file. */
+  static final int MAX_UPLOADS = 4;
+
   private static final Backoff BACKOFF = Backoff.ofMillis(250, 30_000);
   private static final int MAX_ERROR_BYTES = 2048;
 
@@ -40,10 +43,7 @@ record BucketRetrier(BucketSettings bucket, Consumer<Duration> pause) {
         if (attempts == MAX_ATTEMPTS || (e instanceof BucketException it && !it.isTransient())) {
           throw toRejection(e);
         }
-        pause.accept(BACKOFF.after(attempts));
-        if (Thread.currentThread().isInterrupted()) {
-          throw toRejection(e);
-        }
+        backOff(attempts, e);
       }
     }
   }
@@ -54,6 +54,28 @@ record BucketRetrier(BucketSettings bucket, Consumer<Duration> pause) {
           action.send();
           return true;
         });
+  }
+
+  /** Runs an upload in parts, and starts it again after a {@link LostUploadException}. */
+  void upload(Runnable upload) {
+    for (int attempts = 1; ; attempts++) {
+      try {
+        upload.run();
+        return;
+      } catch (LostUploadException e) {
+        if (attempts == MAX_UPLOADS) {
+          throw toRejection(e.response());
+        }
+        backOff(attempts, e.response());
+      }
+    }
+  }
+
+  private void backOff(int attempts, IOException error) {
+    pause.accept(BACKOFF.after(attempts));
+    if (Thread.currentThread().isInterrupted()) {
+      throw toRejection(error);
+    }
   }
 
   RejectedException toRejection(IOException error) {

@@ -112,7 +112,7 @@ final class BucketSnapshotStore implements SnapshotStore {
     if (size <= BucketClient.PART_BYTES) {
       retrier.run(() -> client.put(key(name), UploadContent.of(file, 0, size), null));
     } else {
-      client.putInParts(key(name), file, size, retrier);
+      retrier.upload(() -> client.putInParts(key(name), file, size, retrier));
     }
   }
 

@@ -3,7 +3,6 @@ package io.sampo.cluster.backup.store;
 import com.google.api.client.http.HttpRequest;
 import com.google.api.client.http.HttpRequestInitializer;
 import com.google.api.services.storage.StorageScopes;
-import com.google.auth.Retryable;
 import com.google.auth.http.HttpCredentialsAdapter;
 import com.google.auth.http.HttpTransportFactory;
 import com.google.auth.oauth2.ComputeEngineCredentials;
@@ -39,13 +38,16 @@ final class GcsAuthorizer implements HttpRequestInitializer {
     return switch (credentials) {
       case GcsCredentials.Anonymous() -> _ -> {};
       case GcsCredentials.Json(var source, var content) ->
-          new GcsAuthorizer(source, () -> parse(content, () -> new GcsHttpTransport(connector)));
+          new GcsAuthorizer(
+              source,
+              () -> parse(content, () -> new GcsHttpTransport(TokenHttp.toService(connector))));
       case GcsCredentials.MetadataServer() ->
           new GcsAuthorizer(
               "no key is configured, and the metadata server",
               () ->
                   ComputeEngineCredentials.newBuilder()
-                      .setHttpTransportFactory(() -> new GcsHttpTransport(metadata))
+                      .setHttpTransportFactory(
+                          () -> new GcsHttpTransport(TokenHttp.toMetadata(metadata)))
                       .build());
     };
   }
@@ -75,14 +77,8 @@ final class GcsAuthorizer implements HttpRequestInitializer {
       request.setUnsuccessfulResponseHandler(null); // it would fetch a token for no retry
     } catch (IOException | RuntimeException e) {
       var cause = Throwables.getRootCause(e);
-      var reason =
-          source
-              + " gave no credentials: "
-              + e.getMessage()
-              + (cause.equals(e) ? "" : " (" + cause + ")");
-      throw e instanceof Retryable failure && failure.isRetryable()
-          ? BucketException.ofResponse(503, reason)
-          : BucketException.ofSettings(reason);
+      throw TokenHttp.translate(
+          source, e, e.getMessage() + (cause.equals(e) ? "" : " (" + cause + ")"));
     }
   }
 

@@ -124,7 +124,7 @@ final class GcsClient implements BucketClient {
     var session = retrier.call(() -> sendToBucket(() -> startUpload(metadata)));
     for (long stored = 0; stored < sizeBytes; ) {
       long offset = stored;
-      stored = retrier.call(() -> send(() -> putPart(session, file, offset, sizeBytes)));
+      stored = retrier.call(() -> sendToSession(() -> putPart(session, file, offset, sizeBytes)));
     }
   }
 
@@ -208,6 +208,17 @@ final class GcsClient implements BucketClient {
     } catch (BucketException e) {
       if (e.status() == 404 && !String.valueOf(e.getMessage()).contains(MISSING_BUCKET)) {
         return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  private static <T> T sendToSession(BucketRetrier.Attempt<T> request) throws IOException {
+    try {
+      return send(request);
+    } catch (BucketException e) {
+      if (e.status() == 404 || e.status() == 410) {
+        throw new LostUploadException(e);
       }
       throw e;
     }

@@ -14,10 +14,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Adapts {@link BucketHttp} to Google's libraries. */
 final class GcsHttpTransport extends HttpTransport {
-  private final BucketHttp http;
+  private final BucketHttp.Sender http;
 
   GcsHttpTransport(HttpConnector connector) {
-    http = new BucketHttp(connector);
+    this(new BucketHttp(connector)::send);
+  }
+
+  GcsHttpTransport(BucketHttp.Sender http) {
+    this.http = http;
   }
 
   @Override

@@ -25,7 +25,7 @@ public record S3BucketSettings(
 
   @Override
   public SnapshotStore open(HttpConnector connector, Scheduler scheduler) {
-    return S3SnapshotStore.open(this, connector);
+    return S3SnapshotStore.open(this, connector, scheduler::waitFor);
   }
 
   @Override

@@ -1,6 +1,10 @@
 package io.sampo.cluster.backup.store;
 
+import com.google.common.base.Throwables;
 import io.sampo.runtime.http.HttpConnector;
+import java.net.SocketException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
@@ -11,9 +15,11 @@ import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvide
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.exception.SdkClientException;
+import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.sts.StsClient;
 import software.amazon.awssdk.services.sts.auth.StsWebIdentityTokenFileCredentialsProvider;
+import software.amazon.awssdk.services.sts.model.IdpCommunicationErrorException;
 
 /**
  * Creates AWS SDK credentials providers. Providers for IAM roles fetch credentials on demand and
@@ -61,16 +67,35 @@ final class S3CredentialsProviders {
         .build();
   }
 
-  /** Wraps a credentials provider so that its error messages include the role. */
+  /**
+   * Wraps a credentials provider so that its error messages include the role. After an outage, the
+   * cause of its error is a {@link BucketException}.
+   */
   private static AwsCredentialsProvider named(String role, AwsCredentialsProvider provider) {
     return () -> {
       try {
         return provider.resolveCredentials();
       } catch (RuntimeException e) {
+        var reason =
+            "no access key is configured, and " + role + " gave no credentials: " + e.getMessage();
+        boolean isOutage =
+            Throwables.getCausalChain(e).stream().anyMatch(cause -> isOutage(cause, provider));
         throw SdkClientException.create(
-            "no access key is configured, and " + role + " gave no credentials: " + e.getMessage(),
-            e);
+            reason, isOutage ? BucketException.ofLoginOutage(reason) : e);
       }
     };
+  }
+
+  private static boolean isOutage(Throwable cause, AwsCredentialsProvider provider) {
+    if (cause instanceof SdkServiceException response) {
+      return cause instanceof IdpCommunicationErrorException
+          || response.isThrottlingException()
+          || BucketException.isTransient(response.statusCode());
+    }
+    // The instance's role is the default, so a missing service usually means a forgotten key.
+    return !(provider instanceof InstanceProfileCredentialsProvider)
+        && (cause instanceof SocketException
+            || cause instanceof SocketTimeoutException
+            || cause instanceof UnknownHostException);
   }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.core.ResponseInputStream;
@@ -32,8 +33,13 @@ import software.amazon.awssdk.services.s3.model.PutObjectResponse;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** A snapshot store in an S3 bucket. Large files are streamed from disk as multipart uploads. */
-public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implements SnapshotStore {
+/**
+ * A snapshot store in an S3 bucket. Large files are streamed from disk as multipart uploads.
+ *
+ * @param retrier repeats what the SDK does not: logins and lost uploads
+ */
+record S3SnapshotStore(S3BucketSettings settings, S3Client client, BucketRetrier retrier)
+    implements SnapshotStore {
   /**
    * The minimum part size of a multipart upload. It is above S3's minimum of 5 MiB, and small
    * enough that resending a failed part is cheap.
@@ -52,9 +58,12 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
    */
   private static final Duration MAX_REMOVAL_DELAY = Duration.ofMinutes(20);
 
-  public static S3SnapshotStore open(S3BucketSettings settings, HttpConnector connector) {
+  static S3SnapshotStore open(
+      S3BucketSettings settings, HttpConnector connector, Consumer<Duration> pause) {
     return new S3SnapshotStore(
-        settings, S3ClientFactory.of(settings, connector, S3ClientFactory.FIRST_BACKOFF));
+        settings,
+        S3ClientFactory.of(settings, connector, S3ClientFactory.FIRST_BACKOFF),
+        new BucketRetrier(settings, pause));
   }
 
   @Override
@@ -163,7 +172,7 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
     if (size <= MIN_PART_BYTES) {
       put(name, part(file, 0, size));
     } else {
-      addInParts(file, size, name);
+      retrier.upload(() -> addInParts(file, size, name));
     }
   }
 
@@ -340,13 +349,23 @@ public record S3SnapshotStore(S3BucketSettings settings, S3Client client) implem
   }
 
   private <T> T callS3(Supplier<T> call) {
-    try {
-      return call.get();
-    } catch (S3Exception e) {
-      throw failed(e);
-    } catch (SdkException e) {
-      throw failed(settings + " cannot be reached: " + e.getMessage());
-    }
+    return retrier.call(() -> {
+      try {
+        return call.get();
+      } catch (S3Exception e) {
+        var details = e.awsErrorDetails();
+        if ("NoSuchUpload".equals(details.errorCode())) {
+          throw new LostUploadException(
+              BucketException.ofResponse(e.statusCode(), details.errorCode()));
+        }
+        throw failed(e);
+      } catch (SdkException e) {
+        if (e.getCause() instanceof BucketException login) {
+          throw login;
+        }
+        throw failed(settings + " cannot be reached: " + e.getMessage());
+      }
+    });
   }
 
   private RejectedException failed(S3Exception error) {

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -29,6 +31,7 @@ class AzureCredentialsTest {
 
   private final List<URI> throughProxy = new CopyOnWriteArrayList<>();
   private final List<URI> direct = new CopyOnWriteArrayList<>();
+  private final List<Duration> pauses = new ArrayList<>();
   @TempDir Path folder;
 
   private SnapshotStore store(AzureCredentials credentials, ScriptedServer mock) {
@@ -39,12 +42,7 @@ class AzureCredentialsTest {
             settings,
             LoopbackOnly.redirectingTo(mock, throughProxy),
             LoopbackOnly.redirectingTo(mock, direct));
-    return new BucketSnapshotStore(
-        settings,
-        client,
-        _ -> {
-          throw new AssertionError("a request is retried");
-        });
+    return new BucketSnapshotStore(settings, client, pauses::add);
   }
 
   private static HttpHandler token(String token, int lifetimeSec) {
@@ -87,6 +85,7 @@ class AzureCredentialsTest {
           .isInstanceOf(RejectedException.class)
           .hasMessageContainingAll("the secret of client app gave no credentials", "AADSTS7000215")
           .hasMessageNotContaining("hidden");
+      assertThat(pauses).isEmpty();
       assertThat(direct).isEmpty();
     }
   }
@@ -126,6 +125,7 @@ class AzureCredentialsTest {
 
       assertThatThrownBy(() -> store.remove("a"))
           .hasMessageContainingAll("the workload identity of client app", file.toString());
+      assertThat(pauses).isEmpty();
       assertThat(mock.requests()).isEmpty();
     }
   }
@@ -151,7 +151,32 @@ class AzureCredentialsTest {
 
       assertThatThrownBy(() -> store.list(""))
           .hasMessageContainingAll("no key is configured, and the managed", "Identity not found");
+      assertThat(pauses).isEmpty();
       assertThat(throughProxy).isEmpty();
+    }
+  }
+
+  @Test
+  void anOutageOfAnyTokenServiceIsRetried() throws IOException {
+    var file = Files.writeString(folder.resolve("token"), "oidc");
+    for (var credentials :
+        List.of(
+            new AzureCredentials.ClientSecret(APPLICATION, "hidden"),
+            new AzureCredentials.WorkloadIdentity(APPLICATION, file),
+            new AzureCredentials.ManagedIdentity(Optional.of("delayed")))) {
+      try (var mock =
+          new ScriptedServer(
+              reply(503, ""),
+              reply(429, ""),
+              reply(408, ""),
+              reply(500, ""),
+              ScriptedServer.broken(200, "{", 9),
+              token("late", 3600),
+              DELETED)) {
+        store(credentials, mock).remove("a");
+
+        assertThat(mock.headers("Authorization")).hasSize(7).endsWith("Bearer late");
+      }
     }
   }
 }

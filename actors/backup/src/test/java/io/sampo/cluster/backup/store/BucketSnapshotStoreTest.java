@@ -364,6 +364,41 @@ class BucketSnapshotStoreTest {
   }
 
   @Test
+  void aLostSessionStartsAgainAtTheFirstByte() throws IOException {
+    var stored = reply(308, "", "Range", "bytes=0-" + (PART - 1));
+    try (var server =
+        new ScriptedServer(SESSION, stored, gcsError(410, "gone"), SESSION, stored, CREATED)) {
+      store(Cloud.GCS, server).add(twoParts(), "a");
+
+      var ranges = server.headers("Content-Range");
+      assertThat(ranges.subList(3, 6)).isEqualTo(ranges.subList(0, 3));
+    }
+  }
+
+  @Test
+  void anUploadThatLosesEverySessionEnds() throws IOException {
+    HttpHandler losing =
+        call ->
+            (call.getRequestMethod().equals("POST") ? SESSION : gcsError(404, "gone")).handle(call);
+    try (var server = new ScriptedServer(losing)) {
+      assertThatThrownBy(() -> store(Cloud.GCS, server).add(twoParts(), "a"))
+          .hasMessageEndingWith("gs://b answers with status 404: gone");
+      assertThat(server.requests()).hasSize(2 * BucketRetrier.MAX_UPLOADS);
+    }
+  }
+
+  @Test
+  void discardedBlocksAreSentAgain() throws IOException {
+    var stored = reply(201, "", "x-ms-request-server-encrypted", "true");
+    try (var server =
+        new ScriptedServer(stored, stored, azureError(400, "InvalidBlockList"), stored)) {
+      store(Cloud.AZURE, server).add(twoParts(), "a");
+
+      assertThat(server.requests()).hasSize(6);
+    }
+  }
+
+  @Test
   void aRejectedPartShowsTheReasonButNotTheSession() throws IOException {
     try (var server = new ScriptedServer(SESSION, gcsError(400, "MD5 differs"))) {
       assertThatThrownBy(() -> store(Cloud.GCS, server).add(twoParts(), "a"))

@@ -155,17 +155,19 @@ class GcsCredentialsTest {
     }
   }
 
+  private static GcsCredentials gcloudLogin() throws IOException {
+    return json(
+        Map.of(
+            "type", "authorized_user",
+            "client_id", "1",
+            "client_secret", "s",
+            "refresh_token", "r"));
+  }
+
   @Test
   void aLoginWithGcloudIsExchangedForAToken() throws IOException {
-    var login =
-        json(
-            Map.of(
-                "type", "authorized_user",
-                "client_id", "1",
-                "client_secret", "s",
-                "refresh_token", "r"));
     try (var mock = new ScriptedServer(token("user", 3600), DELETED)) {
-      store(login, mock).remove("a");
+      store(gcloudLogin(), mock).remove("a");
 
       assertThat(mock.headers("Authorization")).containsExactly("null", "Bearer user");
     }
@@ -193,6 +195,40 @@ class GcsCredentialsTest {
               "no key is configured, and the metadata server gave no credentials");
       assertThat(pauses).isEmpty();
       assertThat(throughProxy).isEmpty();
+    }
+  }
+
+  @Test
+  void anOutageOfAnyTokenServiceIsRetried() throws IOException {
+    Files.writeString(folder.resolve("token"), "oidc");
+    for (var credentials :
+        List.of(federated(), gcloudLogin(), new GcsCredentials.MetadataServer())) {
+      try (var mock =
+          new ScriptedServer(
+              reply(503, ""),
+              reply(429, ""),
+              reply(408, ""),
+              reply(500, ""),
+              ScriptedServer.broken(200, "{", 9),
+              token("late", 3600),
+              DELETED)) {
+        store(credentials, mock).remove("a");
+
+        assertThat(mock.headers("Authorization")).hasSize(7).endsWith("Bearer late");
+      }
+    }
+  }
+
+  @Test
+  void aLastingOutageIsReportedAndLeavesNoDeletionInDoubt() throws IOException {
+    try (var mock = new ScriptedServer(reply(502, ""))) {
+      var store = store(gcloudLogin(), mock);
+
+      assertThatThrownBy(() -> store.list(""))
+          .hasMessageEndingWith(
+              "the key gave no credentials: the token service answers with status 502");
+      assertThat(mock.requests()).hasSize(BucketRetrier.MAX_ATTEMPTS);
+      assertThat(store.tryRemove("a")).isEqualTo(SnapshotStore.Removal.FAILED);
     }
   }
 }

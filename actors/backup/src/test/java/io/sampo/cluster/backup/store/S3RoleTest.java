@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,7 +73,8 @@ class S3RoleTest {
       var store =
           S3SnapshotStore.open(
               new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(bucket.url())),
-              HttpConnector.DEFAULT);
+              HttpConnector.DEFAULT,
+              _ -> {});
       while (Collections.frequency(bucket.headers("X-Amz-Security-Token"), "role-token") < 2) {
         store.remove("a");
       }
@@ -117,6 +119,23 @@ class S3RoleTest {
           .isInstanceOf(RejectedException.class)
           .hasMessageContainingAll("role/backups", folder.resolve("token").toString());
       assertThat(others.requests()).isEmpty();
+    }
+  }
+
+  /** Returns more failures than the SDK retries by itself, and then a response. */
+  private static HttpHandler[] afterOutage(HttpHandler response) {
+    return Stream.concat(Collections.nCopies(6, reply(503, "")).stream(), Stream.of(response))
+        .toArray(HttpHandler[]::new);
+  }
+
+  @Test
+  void anOutageOfTheTokenServiceIsRetried() throws IOException {
+    Files.writeString(folder.resolve("token"), "oidc");
+    try (var sts = issuer(afterOutage(assumedRole("role-token", FUTURE)))) {
+      assertThat(tokensSent(webIdentity(sts))).containsOnly("role-token");
+    }
+    try (var _ = issuer(afterOutage(reply(200, JSON)))) {
+      assertThat(tokensSent(new S3Credentials.ContainerRole())).containsOnly("role-token");
     }
   }
 }

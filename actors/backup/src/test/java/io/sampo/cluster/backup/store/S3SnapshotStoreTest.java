@@ -59,7 +59,9 @@ class S3SnapshotStoreTest {
             new S3Credentials.Keys("key", "secret", Optional.of("token")),
             Optional.of(endpoint));
     return new S3SnapshotStore(
-        settings, S3ClientFactory.of(settings, connector, Duration.ofNanos(1)));
+        settings,
+        S3ClientFactory.of(settings, connector, Duration.ofNanos(1)),
+        new BucketRetrier(settings, _ -> {}));
   }
 
   @Test
@@ -71,6 +73,19 @@ class S3SnapshotStoreTest {
       assertThat(server.headers("Content-MD5")).hasSize(6).containsOnly("kAFQmDzST7DWlj99KOF/cg==");
       assertThat(server.headers("X-Amz-Security-Token")).containsOnly("token");
       assertThat(server.headers("Host")).allMatch(host -> host.startsWith("node_1.test:"));
+    }
+  }
+
+  @Test
+  void aLostUploadStartsAgain() throws IOException {
+    var started = reply(200, "<Result><UploadId>u</UploadId></Result>");
+    var lost = reply(404, error("NoSuchUpload"));
+    try (var server = new ScriptedServer(started, lost, lost, started, reply(200, "<Result/>"))) {
+      store(server).add(Files.write(folder.resolve("file"), new byte[(16 << 20) + 1]), "a");
+
+      assertThat(server.requests())
+          .map(ScriptedServer.Request::method)
+          .containsExactly("POST", "PUT", "DELETE", "POST", "PUT", "PUT", "POST");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.store;
 
+import io.sampo.runtime.http.HttpConnector;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +12,13 @@ import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
 import org.jclouds.ContextBuilder;
 import org.jclouds.blobstore.BlobStoreContext;
+import org.jclouds.blobstore.domain.Blob;
 import org.jclouds.blobstore.domain.PageSet;
 import org.jclouds.blobstore.domain.StorageMetadata;
 import org.jclouds.blobstore.options.ListContainerOptions;
+import org.jclouds.blobstore.options.PutOptions;
 import org.jclouds.blobstore.util.ForwardingBlobStore;
+import org.jclouds.rest.AuthorizationException;
 
 /** An in-memory S3 bucket, served on a free loopback port. */
 public final class TestBucket implements AutoCloseable {
@@ -22,6 +26,8 @@ public final class TestBucket implements AutoCloseable {
 
   private final BlobStoreContext files;
   private final S3Proxy server;
+  private volatile boolean isLocked;
+  private final AtomicInteger rejections = new AtomicInteger();
   private final AtomicInteger requests = new AtomicInteger();
   private final List<String> listed = new CopyOnWriteArrayList<>();
 
@@ -35,6 +41,15 @@ public final class TestBucket implements AutoCloseable {
               String container, ListContainerOptions options) {
             listed.add(String.valueOf(options.getPrefix()));
             return super.list(container, options);
+          }
+
+          @Override
+          public String putBlob(String container, Blob blob, PutOptions options) {
+            if (isLocked && blobExists(container, blob.getMetadata().getName())) {
+              rejections.incrementAndGet();
+              throw new AuthorizationException("the object is locked");
+            }
+            return super.putBlob(container, blob, options);
           }
         };
     // The server looks up the store once per request.
@@ -61,6 +76,21 @@ public final class TestBucket implements AutoCloseable {
     var bucket = new TestBucket(files, server);
     server.start();
     return bucket;
+  }
+
+  /** Opens a store with {@link #settings()}. */
+  public SnapshotStore store() {
+    return S3SnapshotStore.open(settings(), HttpConnector.DEFAULT, _ -> {});
+  }
+
+  /** Makes the bucket reject the replacement of objects, as a retention policy does. */
+  public void setLocked(boolean locked) {
+    isLocked = locked;
+  }
+
+  /** Returns the number of replacements that the lock has rejected. */
+  public int rejections() {
+    return rejections.get();
   }
 
   /** Returns the prefix of each listing so far. */
