@@ -19,6 +19,11 @@ final class BaseTaker {
 
   private @Nullable Comparison comparison;
 
+  private @Nullable Unlisted unlisted;
+
+  /** A stored base that the descriptor lacks, and the writer's count of bytes that it includes. */
+  private record Unlisted(Chain.Base base, long bytes) {}
+
   /** The definition in a base, and how an entry differs from it. */
   private record Comparison(
       String base,
@@ -112,10 +117,33 @@ final class BaseTaker {
             backup.sizeBytes(),
             checkpoint.chunk(),
             checkpoint.cursor().index());
-    chain.update(stored -> stored.with(base));
-    taken = base.backup();
-    takenBytes = checkpoint.bytes();
-    comparison = null;
+    list(new Unlisted(base, checkpoint.bytes()));
     return true;
+  }
+
+  /**
+   * Lists the base that a failed {@link #take} has stored, and returns false if there is none.
+   * Taking another instead would fill a bucket that forbids replacing the descriptor.
+   */
+  boolean resume() {
+    var last = unlisted;
+    // The retention may have deleted the base or its chunks meanwhile.
+    if (last == null
+        || last.base().chunk() < chain.stored().firstChunk()
+        || context.backups().definitionIn(last.base().backup()).isEmpty()) {
+      unlisted = null;
+      return false;
+    }
+    list(last);
+    return true;
+  }
+
+  private void list(Unlisted next) {
+    unlisted = next;
+    chain.update(stored -> stored.with(next.base()));
+    unlisted = null;
+    taken = next.base().backup();
+    takenBytes = next.bytes();
+    comparison = null;
   }
 }

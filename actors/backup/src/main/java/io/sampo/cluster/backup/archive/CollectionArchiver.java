@@ -324,7 +324,9 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     var taker =
         bases != null && bases.chain().equals(chain) ? bases : new BaseTaker(context, chain);
     bases = taker;
-    if (taker.isDue()) {
+    if (taker.resume()) {
+      flush();
+    } else if (taker.isDue()) {
       synchronized (roundLock) {
         if (isClosed || !chain.equals(open)) {
           return;
