@@ -28,6 +28,7 @@ import io.sampo.cluster.backup.store.SnapshotNames;
 import io.sampo.cluster.backup.store.SnapshotRecoveryUrlResolver;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.TemporaryFiles;
+import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.http.LenientUrlParser;
@@ -165,6 +166,12 @@ final class SnapshotService implements SnapshotsApi {
     return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
   }
 
+  private <T> CompletionStage<T> runLongTask(String action, SnapshotScope scope, Supplier<T> work) {
+    return FailureLog.watch(
+        action + scope.named().map(name -> " of collection " + name).orElse(" of the storage"),
+        CompletableFuture.supplyAsync(work, dependencies.longTasks()));
+  }
+
   private SnapshotDirectory directory(SnapshotScope scope) {
     return new SnapshotDirectory(
         store,
@@ -174,18 +181,19 @@ final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<SnapshotEntry> create(SnapshotScope scope) {
-    return CompletableFuture.supplyAsync(() -> createNow(scope), dependencies.longTasks());
+    return runLongTask("create a snapshot", scope, () -> createNow(scope));
   }
 
   @Override
   public CompletionStage<Download> createTemporary(SnapshotScope wanted) {
-    return CompletableFuture.supplyAsync(
+    return runLongTask(
+        "create a snapshot",
+        wanted,
         () -> {
           var state = dependencies.catalog().state();
           var scope = SnapshotCollectionResolver.known(state, wanted);
           return temporaryDownload(scope, file -> Optional.of(written(scope, file))).orElseThrow();
-        },
-        dependencies.longTasks());
+        });
   }
 
   /** Writes a snapshot to a temporary file that is deleted once it has been downloaded. */
@@ -214,31 +222,33 @@ final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
-    return CompletableFuture.supplyAsync(() -> partial.manifest(shard), dependencies.longTasks());
+    return runLongTask("list the files", shard, () -> partial.manifest(shard));
   }
 
   @Override
   public CompletionStage<Optional<Download>> createTemporary(
       SnapshotScope.OfShard shard, ShardManifest known) {
-    return CompletableFuture.supplyAsync(
+    return runLongTask(
+        "create a partial snapshot",
+        shard,
         () -> {
           var state = dependencies.catalog().state();
           return temporaryDownload(
               SnapshotCollectionResolver.known(state, shard),
               file -> dependencies.creator().writePartial(shard, known, file));
-        },
-        dependencies.longTasks());
+        });
   }
 
   @Override
   public CompletionStage<Boolean> follow(
       SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
-    return CompletableFuture.supplyAsync(
+    return runLongTask(
+        "restore a partial snapshot",
+        shard,
         () -> {
           requireFetching();
           return partial.follow(shard, server, apiKey);
-        },
-        dependencies.longTasks());
+        });
   }
 
   private SnapshotWriter.WrittenSnapshot written(SnapshotScope scope, Path file) {
@@ -302,13 +312,14 @@ final class SnapshotService implements SnapshotsApi {
   }
 
   private CompletionStage<Boolean> restoreInto(SnapshotScope scope, Runnable work) {
-    return CompletableFuture.supplyAsync(
+    return runLongTask(
+        "restore a snapshot",
+        scope,
         () -> {
           RestorePlan.checkTarget(scope, dependencies.catalog().state());
           work.run();
           return true;
-        },
-        dependencies.longTasks());
+        });
   }
 
   /** Restores the snapshot at the URL of a server, a bucket or a file. */

@@ -5,6 +5,7 @@ import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.schedule.BackupSchedules;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
+import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.wire.PeerCall;
@@ -75,7 +76,8 @@ public final class BackupService implements BackupsApi {
 
   @Override
   public CompletionStage<Backup> create(List<String> collections) {
-    return local.create(collections, Optional.empty()).thenApply(StoredBackup::describe);
+    return FailureLog.watch("create a backup", local.create(collections, Optional.empty()))
+        .thenApply(StoredBackup::describe);
   }
 
   CompletionStage<StoredBackup> create(StoredBackupSchedule stored) {
@@ -111,12 +113,16 @@ public final class BackupService implements BackupsApi {
 
   @Override
   public CompletionStage<Boolean> restore(String backup, List<String> collections) {
-    return route(backup, BackupCalls.RESTORE, new BackupCalls.Restore(backup, collections));
+    return FailureLog.watch(
+        "restore backup " + backup,
+        route(backup, BackupCalls.RESTORE, new BackupCalls.Restore(backup, collections)));
   }
 
   @Override
   public CompletionStage<Boolean> delete(String backup) {
-    return route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup));
+    return FailureLog.watch(
+        "delete backup " + backup,
+        route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup)));
   }
 
   private void restoreHere(BackupCalls.Restore request) {
@@ -168,7 +174,9 @@ public final class BackupService implements BackupsApi {
 
   @Override
   public CompletionStage<Verification> verify(String backup) {
-    return route(backup, BackupCalls.VERIFY, new BackupCalls.Verify(backup))
+    return FailureLog.watch(
+            "verify backup " + backup,
+            route(backup, BackupCalls.VERIFY, new BackupCalls.Verify(backup)))
         .thenApply(read -> new Verification(read.shards(), read.files(), read.sizeBytes()));
   }
 
