@@ -9,6 +9,7 @@ import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.residency.ResidencySettings;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,47 @@ class ArchiveCostTest extends ArchiveFixture {
     assertThat(bucket.listed().stream().skip(before))
         .contains("backups/")
         .doesNotContain("backups/files/0/");
+  }
+
+  @Test
+  void aLockedBucketGetsOneBaseWhichServesOnceTheLockIsGone() throws Exception {
+    bucket = TestBucket.start();
+    bucket.setLocked(true);
+    var node = start(1);
+    node.create(1, 1, null);
+    configure(node, "sampo_changes", Map.of("retain_sec", 3600));
+    Polling.await(() -> Objects.requireNonNull(bucket).rejections() >= 3);
+    write(node, "c", 0, 10, 1);
+    var locked = state(node);
+    assertThat(bases(node)).hasSize(1);
+
+    bucket.setLocked(false);
+    awaitArchived(node);
+
+    assertRestores(node, locked);
+  }
+
+  @Test
+  void aRestoreListsNoChunksOfOtherArchives() throws Exception {
+    bucket = TestBucket.start();
+    clockOffsetMillis.set(3_600_000 - System.currentTimeMillis() % 3_600_000);
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    var other = TestNode.get(archives(node).list()).getFirst().id();
+    stopPeers();
+    node = start(2); // another cluster, which leaves the first archive alone
+    node.create(1, 1, null);
+    archive(node, 3600);
+    awaitArchived(node);
+    var own = TestNode.get(archives(node).list()).getLast().id();
+    int before = bucket.listed().size();
+
+    TestNode.get(archives(node).restore(own.toString(), "latest", "copy"));
+
+    assertThat(bucket.listed().stream().skip(before))
+        .filteredOn(prefix -> prefix.contains(other.toString()))
+        .containsExactly("backups/archives/" + other + "/");
   }
 
   /** Waits without a request to the store. */

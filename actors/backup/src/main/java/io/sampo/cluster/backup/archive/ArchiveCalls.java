@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.wire.PeerCall;
@@ -68,8 +69,17 @@ public final class ArchiveCalls {
 
   record ArchivingList(List<Archiving> collections) {}
 
-  /** Lists the chains in the peer's store, except for the known ones. */
-  record ListRanges(Set<UUID> known) {}
+  /**
+   * Lists the chains in the peer's store, except for the known ones. A peer of 0.4.0 ignores the
+   * other components, and lists everything.
+   *
+   * @param collections {@code null} for all
+   * @param outline true to list no chunks, which leaves the ends of the ranges unknown
+   */
+  record ListRanges(
+      Set<UUID> known,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Set<UUID> collections,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean outline) {}
 
   static final PeerCall<ListRanges, Ranges> LIST_RANGES =
       PeerTasks.call("list_ranges", ListRanges.class, Ranges.class);

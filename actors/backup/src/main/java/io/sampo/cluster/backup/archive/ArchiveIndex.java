@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
@@ -157,6 +158,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
 
   private static boolean follows(StoredRange range, StoredRange other) {
     return range.startedMillis() >= other.startedMillis() && range.fromMillis() > other.toMillis();
+  }
+
+  Set<UUID> collections() {
+    return ranges.stream().map(StoredRange::collection).collect(Collectors.toSet());
   }
 
   /** Returns the collections that have a range which ends at damage. */

@@ -12,19 +12,35 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the ranges and the status of the archives from all peers. Methods block. */
 record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient client) {
   /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
   ArchiveIndex index(List<ArchiveCalls.Archiving> active) {
+    return collect(active, null, false);
+  }
+
+  /** Lists some collections in all stores, up to their last chunks. */
+  ArchiveIndex indexOf(Set<UUID> collections) {
+    return collect(List.of(), collections, false);
+  }
+
+  /** Reads only descriptors, which tell the names and starts of all ranges, but not their ends. */
+  ArchiveIndex outline(List<ArchiveCalls.Archiving> active) {
+    return collect(active, null, true);
+  }
+
+  private ArchiveIndex collect(
+      List<ArchiveCalls.Archiving> active, @Nullable Set<UUID> collections, boolean outline) {
     var byChain = new HashMap<UUID, List<StoredRange>>();
-    addAll(storedRanges(Set.of()), byChain);
+    addAll(storedRanges(new ArchiveCalls.ListRanges(Set.of(), collections, outline)), byChain);
     var responses =
         context
             .peers()
             .askOthers(
                 ArchiveCalls.LIST_RANGES,
-                new ArchiveCalls.ListRanges(Set.copyOf(byChain.keySet())));
+                new ArchiveCalls.ListRanges(Set.copyOf(byChain.keySet()), collections, outline));
     responses.byPeer().values().forEach(listing -> addAll(listing.ranges(), byChain));
     for (var archiving : active) {
       var ranges = byChain.get(archiving.chain());
@@ -59,19 +75,28 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
     return last.until(archiving.newestMillis(), last.endReason(), false);
   }
 
-  List<StoredRange> storedRanges(Set<UUID> known) {
-    return context.repository().chains(known).stream()
-        .gather(Gatherers.mapConcurrent(ArchiveRepository.MAX_CONCURRENT_READS, this::ranges))
+  List<StoredRange> storedRanges(ArchiveCalls.ListRanges request) {
+    var collections = request.collections();
+    var chains =
+        collections == null
+            ? context.repository().chains(request.known())
+            : context.repository().chains(collections, request.known());
+    return chains.stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                ArchiveRepository.MAX_CONCURRENT_READS,
+                (Chain chain) -> ranges(chain, request.outline())))
         .flatMap(List::stream)
         .toList();
   }
 
-  private List<StoredRange> ranges(Chain chain) {
+  private List<StoredRange> ranges(Chain chain, boolean outline) {
     return ChainRanges.of(
         chain,
         context.self(),
         chain
             .newestBase()
+            .filter(_ -> !outline)
             .map(base -> context.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
   }
 

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -74,9 +75,14 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
 
   /** Reads the valid chains, except for those with a known id. */
   List<Chain> chains(Set<UUID> known) {
+    return chains(
+        store.listFolders(ROOT).stream().flatMap(name -> parseId(name).stream()).toList(), known);
+  }
+
+  /** Reads the valid chains of some collections, except for those with a known id. */
+  List<Chain> chains(Collection<UUID> collections, Set<UUID> known) {
     return read(
-        store.listFolders(ROOT).stream()
-            .flatMap(name -> parseId(name).stream())
+        collections.stream()
             .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::descriptorsOf))
             .flatMap(List::stream)
             .filter(descriptor -> !known.contains(descriptor.chain()))

@@ -5,6 +5,7 @@ import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
+import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.shard.model.ReplicaId;
@@ -51,7 +52,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     peers.serve(
         ArchiveCalls.LIST_RANGES,
         tasks,
-        list -> new ArchiveCalls.Ranges(lister.storedRanges(list.known())));
+        list -> new ArchiveCalls.Ranges(lister.storedRanges(list)));
     peers.serve(
         ArchiveCalls.LIST_ARCHIVING,
         tasks,
@@ -123,13 +124,14 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
 
   @Override
   public CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
-    return restorer.restore(source, at, name);
+    return FailureLog.watch(
+        "restore a moment as collection " + name, restorer.restore(source, at, name));
   }
 
   @Override
   public CompletionStage<Boolean> delete(String nameOrId) {
     return context.async(() -> {
-      var index = lister.index(List.of()).only(nameOrId);
+      var index = lister.outline(List.of()).only(nameOrId);
       index.requireOneCollection();
       index.requireOwn(
           nameOrId,

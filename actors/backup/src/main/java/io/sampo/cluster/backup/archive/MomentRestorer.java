@@ -11,7 +11,6 @@ import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -71,16 +70,16 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
   private record Selection(StoredRange range, ArchiveCalls.RestoreMoment request) {}
 
   private Selection select(@Nullable String source, OptionalLong moment, String target) {
-    var all = lister.index(lister.archiving());
+    var all = lister.outline(lister.archiving());
     var name =
         source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolve(source, moment, all);
-    var index = all.only(name);
-    // Even a listed moment needs that, because it may be from a copy that has taken the chain.
-    var own = index.ranges().stream().map(StoredRange::collection).distinct();
-    for (var entry : own.flatMap(collection -> context.archived(collection).stream()).toList()) {
+    var own = all.only(name).collections();
+    // Even a stored moment needs a flush, because it may be from a copy that has taken the chain.
+    for (var entry :
+        own.stream().flatMap(collection -> context.archived(collection).stream()).toList()) {
       client.flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
-      index = lister.index(List.of()).only(name);
     }
+    var index = lister.indexOf(own).only(name);
     index.damaged().forEach(collection -> client.inspect(collection).join());
     long atMillis = moment.isPresent() ? moment.getAsLong() : index.latest();
     var range = index.at(atMillis);
@@ -90,8 +89,14 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
 
   /** An alias may have taken the name of a deleted collection, which it meant at the moment. */
   private String resolve(String name, OptionalLong moment, ArchiveIndex all) {
-    return moment.isPresent() && all.covers(name, moment.getAsLong())
-        ? name
-        : context.catalog().state().aliases().getOrDefault(name, name);
+    var target = context.catalog().state().aliases().get(name);
+    if (target == null) {
+      return name;
+    }
+    boolean wasCollection =
+        moment.isPresent()
+            && all.covers(name, moment.getAsLong())
+            && lister.indexOf(all.only(name).collections()).covers(name, moment.getAsLong());
+    return wasCollection ? name : target;
   }
 }
