@@ -2,12 +2,15 @@ package io.sampo.node;
 
 import static io.sampo.node.StandbyTest.VECTORS;
 import static io.sampo.node.StandbyTest.points;
+import static io.sampo.node.StandbyTest.upsert;
 import static io.sampo.node.TestSite.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,6 +149,60 @@ class StandbyDifferenceTest {
     east.sampo("follow", "west", "kept", "recreated").assertExit(0);
     await(() -> east.copy("late").isMissingNode());
     east.call("PUT /collections/late/points", points(0, 1, ""));
+  }
+
+  /** Lets a site follow, and returns the ids in its export. */
+  private List<Integer> failBack(TestSite site, String remote) throws Exception {
+    var saved = Files.createTempDirectory(folder, "saved");
+    site.sampo("follow", remote, "--export", saved.toString()).assertExit(0);
+    var ids = new ArrayList<Integer>();
+    for (var line : Files.readAllLines(saved.resolve("c-1.jsonl"))) {
+      ids.add(new ObjectMapper().readTree(line).path("id").asInt());
+    }
+    return ids;
+  }
+
+  @Test
+  void aLaterFailbackExportsNothingThatWasDiscardedOrReceived() throws Exception {
+    create(east, "c", 1);
+    west.sampo("follow", "east").assertExit(0);
+    west.sampo("promote", "--yes").assertExit(0);
+    upsert(east, 1, 2);
+    upsert(west, 2, 3);
+    assertThat(failBack(east, "west")).containsExactly(1);
+
+    east.sampo("promote", "--yes").assertExit(0);
+    west.call("POST /collections/c/points/delete?wait=true", "{'points': [2]}");
+    upsert(east, 3, 4);
+    east.sampo("follow", "west").assertExit(1, "--export");
+    east.sampo("promote", "--yes").assertExit(0); // point 3 is still unsent
+    upsert(east, 4, 5);
+    assertThat(failBack(east, "west")).containsExactly(3, 4);
+
+    east.sampo("promote", "--yes").assertExit(0);
+    upsert(west, 5, 6);
+    assertThat(failBack(west, "east")).containsExactly(5);
+  }
+
+  @Test
+  void aLaterFailbackExportsWhatTheRemoteHasLostSinceItSentIt() throws Exception {
+    create(east, "c", 1);
+    west.sampo("follow", "east").assertExit(0);
+    west.sampo("promote", "--yes").assertExit(0);
+    var volume = folder.resolve("west/peer-0/storage");
+    west.stop(0);
+    copy(volume, folder.resolve("older"));
+    west.start(0);
+    upsert(west, 1, 2);
+    assertThat(failBack(east, "west")).isEmpty();
+
+    east.sampo("promote", "--yes").assertExit(0);
+    west.stop(0);
+    Files.move(volume, folder.resolve("lost"));
+    Files.move(folder.resolve("older"), volume);
+    west.start(0);
+
+    assertThat(failBack(east, "west")).containsExactly(1);
   }
 
   @Test

@@ -340,6 +340,8 @@ final class Follower implements Runnable {
                 .orElseThrow(() -> StandbyErrors.unavailable("this cluster has been promoted")),
             sourceId,
             StandbyRole.State.DIVERGED);
+    // The source may have lost writes from before an earlier promotion, so no export begins there.
+    commit(StandbyKey.switchover(collection).remove());
     commit(StandbyKey.role(collection).set(role));
     LOG.warn(
         "Collection {} keeps its points and stops following, because its source was rolled back: {}."

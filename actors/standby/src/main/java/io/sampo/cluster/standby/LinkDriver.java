@@ -9,7 +9,6 @@ import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.data.feed.ChangeStream;
-import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
@@ -260,15 +259,12 @@ final class LinkDriver implements ClaimedJob.Worker {
       return;
     }
     new ReplicaVersions(site).awaitQuiet(entry.uuid());
-    var received =
-        entry.uuid().equals(source.promotedFrom())
-            ? remote.call(new SourceRequest.GetHistory(source.id())).received()
-            : null;
     var unsent =
         new StandbyStatus.Unsent(
-            received == null
-                ? null
-                : ChangeStream.cursorOf(entry.name(), FeedCursor.decode(received)));
+            new ExportCursors(site)
+                .find(entry.uuid(), remote, source)
+                .map(cursor -> ChangeStream.cursorOf(entry.name(), cursor))
+                .orElse(null));
     var definition = remote.call(new SourceRequest.Describe(source.id()));
     diverged.put(
         entry.uuid(),

@@ -110,9 +110,14 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
     if (role == null
         ? entry.uuid().equals(source.promotedFrom()) && source.follows() == null
         : role.isLeftover(entry.uuid())) {
+      // The export needs to know what an earlier link has received from this source.
+      var key = StandbyKey.checkpoint(entry.uuid());
       site.commit(
           link,
-          StandbyKey.checkpoint(entry.uuid()).remove(),
+          new ExportCursors(site)
+              .checkpointIn(source.id(), entry.uuid())
+              .map(key::set)
+              .orElseGet(key::remove),
           setRole(entry, source.id(), State.DIVERGED));
       LOG.warn(
           "Collection {} is read-only now, and may have writes that the promoted remote {} lacks",

@@ -253,6 +253,10 @@ public final class StandbyService implements StandbyApi {
   @Override
   public CompletionStage<Boolean> promote() {
     return run(() -> {
+      change(now -> {
+        requireLink(now);
+        return new ExportCursors(site).markFollowed();
+      });
       change(now ->
           List.of(
               StandbyKey.PROMOTION.set(new Promotion(requireLink(now).id(), null)),

@@ -1,18 +1,15 @@
 package io.sampo.cluster.standby;
 
-import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.Promotion;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
-import io.sampo.cluster.control.catalog.model.SwitchoverPoint;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -166,16 +163,7 @@ record Takeover(
 
   /** The cursors are taken while no client can write, so the old primary misses nothing. */
   private void promote() {
-    var commands = new ArrayList<CatalogCommand>();
-    for (var collection : followers.keySet()) {
-      commands.add(
-          StandbyKey.switchover(collection)
-              .set(
-                  new SwitchoverPoint(
-                      CommandSizes.storable(site.feed().head(collection, null).encode()),
-                      site.state().index())));
-    }
-    site.commitAll(link, commands);
+    site.commitAll(link, followers.keySet().stream().map(new ExportCursors(site)::mark).toList());
     site.commit(
         link,
         StandbyKey.PROMOTION.set(new Promotion(link.id(), id)),
