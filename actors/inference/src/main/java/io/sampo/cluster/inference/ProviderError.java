@@ -65,6 +65,8 @@ record ProviderError(int status, JsonNode body, Duration delay) {
               new Rejection.Inference(
                   "Inference failed: " + text + "; check the model's name and the configured URL"));
       case TOO_MANY_REQUESTS -> translateLimit(text);
+      // llama.cpp reports a text beyond its physical batch size as a fault of its own.
+      case 500 -> message().contains("too large to process") ? rejectInput(text) : internal(text);
       default -> internal(text);
     };
   }

@@ -26,6 +26,8 @@ class ProviderErrorTest {
           413 | <h1>too large</h1>                                          | Inference   | true  | 413: <h1>too large</h1>
           422 | {'detail': [{'msg': 'too long'}]}                           | Inference   | true  | too long
           429 | {'error': {'message': 'Request too large for m'}}           | Inference   | true  | Request too large
+          500 | {'error': {'message': 'input is too large to process'}}     | Inference   | true  | too large to process
+          500 | {'error': {'message': 'failed to decode'}}                  | Internal    | false | 500: failed to decode
           404 | ""                                                          | Inference   | false | 404; check the model
           429 | {'error': 'overloaded'}                                     | RateLimited | false | 429: overloaded
           429 | [{'error': {'message': 'check your plan and billing'}}]     | RateLimited | false | 429: check your plan
