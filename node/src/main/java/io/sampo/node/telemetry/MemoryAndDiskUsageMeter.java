@@ -26,9 +26,14 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
   private static final int RESERVED_PART = 16;
 
   private static final String V2_ROOT = "sys/fs/cgroup";
-  private static final String V2_LIMIT = "/memory.max";
   private static final String V1_ROOT = "sys/fs/cgroup/memory";
-  private static final String V1_LIMIT = "/memory.limit_in_bytes";
+
+  /**
+   * The kernel reclaims pages and throttles a group above {@code memory.high}, so it counts as a
+   * limit.
+   */
+  private static final List<String> LIMIT_FILES =
+      List.of("memory.max", "memory.high", "memory.limit_in_bytes");
 
   private final LinuxSystemFileReader files;
   private final Path storage;
@@ -91,19 +96,20 @@ public final class MemoryAndDiskUsageMeter implements Supplier<ResourceUsage> {
    * files are mounted at the root.
    */
   private LongStream cgroupLimits() {
-    var limitFiles = new ArrayList<>(List.of(V2_ROOT + V2_LIMIT, V1_ROOT + V1_LIMIT));
+    var groups = new ArrayList<>(List.of(V2_ROOT, V1_ROOT));
     for (var line : files.lines("proc/self/cgroup")) {
       var fields = line.split(":", 3); // hierarchy id, controllers, group path
       boolean isV2 = line.startsWith("0::");
       if (isV2 || (fields.length == 3 && ("," + fields[1] + ",").contains(",memory,"))) {
         var group = fields[2];
         while (group.startsWith("/")) {
-          limitFiles.add(isV2 ? V2_ROOT + group + V2_LIMIT : V1_ROOT + group + V1_LIMIT);
+          groups.add((isV2 ? V2_ROOT : V1_ROOT) + group);
           group = group.substring(0, group.lastIndexOf('/'));
         }
       }
     }
-    return limitFiles.stream()
+    return groups.stream()
+        .flatMap(group -> LIMIT_FILES.stream().map(name -> group + "/" + name))
         .flatMap(file -> files.lines(file).stream())
         .flatMapToLong(line -> LinuxSystemFileReader.number(line).stream());
   }

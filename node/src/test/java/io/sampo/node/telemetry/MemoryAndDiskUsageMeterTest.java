@@ -28,6 +28,8 @@ class MemoryAndDiskUsageMeterTest {
           0::/system.slice/sampo        | system.slice/sampo/memory.max          | 50
           0::/system.slice/sampo        | system.slice/memory.max                | 50
           0::/system.slice/sampo        | user.slice/memory.max                  | 10
+          0::/system.slice/sampo        | system.slice/sampo/memory.high         | 50
+          0::/system.slice/sampo        | system.slice/memory.high               | 50
           4:memory:/docker/a            | memory/memory.limit_in_bytes           | 50
           4:cpu,memory:/docker/a        | memory/docker/memory.limit_in_bytes    | 50
           4:cpu:/docker/a               | memory/docker/a/memory.limit_in_bytes  | 10
