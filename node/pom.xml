@@ -38,6 +38,15 @@
             <configuration><includeArtifactIds>leveldbjni-all</includeArtifactIds><includes>META-INF/native/linux64/*,META-INF/native/osx/*</includes><outputDirectory>${project.build.directory}/dist/lib/native</outputDirectory></configuration>
           </execution>
           <execution>
+            <!-- Unpacks the codecs of Parquet, which cannot load from a temporary folder that is read-only or noexec. -->
+            <id>native-codecs</id><phase>prepare-package</phase><goals><goal>unpack-dependencies</goal></goals>
+            <configuration>
+              <includeArtifactIds>zstd-jni,snappy-java,lz4-java,native-linux-x86_64,native-linux-aarch64</includeArtifactIds>
+              <includes>**/linux/amd64/*.so,**/linux/aarch64/*.so,**/Linux/x86_64/*.so,**/Linux/aarch64/*.so,lib/linux-*/*.so</includes>
+              <outputDirectory>${project.build.directory}/dist/lib/native</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <id>jar-order</id><phase>prepare-package</phase><goals><goal>build-classpath</goal></goals>
             <configuration><includeScope>runtime</includeScope><prefix>.</prefix><pathSeparator>:</pathSeparator><outputFile>${project.build.directory}/jar-order</outputFile></configuration>
           </execution>

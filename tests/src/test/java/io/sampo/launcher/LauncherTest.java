@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -240,6 +242,21 @@ class LauncherTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
+  void aParquetExportUnpacksNoLibraryIntoTheTemporaryFolder() throws IOException {
+    var server = sharedServer();
+    store(server, 1);
+    var unusable =
+        Map.of("SAMPO_CLI_OPTS", "-Djava.io.tmpdir=" + Files.createFile(folder.resolve("tmp")));
+
+    var run =
+        LauncherRun.of(
+            folder, unusable, "export", "kept", "kept.parquet", "--url", server.url().toString());
+
+    assertThat(run.exitCode()).as(run.output()).isZero();
+  }
+
+  @Test
   void worksThroughASymbolicLinkAndKeepsItsDataInTheWorkingFolder() throws IOException {
     var link = folder.resolve("elsewhere");
     Files.createSymbolicLink(link, SampoProcess.launcher().orElseThrow());
@@ -296,6 +313,8 @@ class LauncherTest {
   @CsvSource({
     "0::/a.slice/b.service, cgroup/a.slice/b.service/memory.max, 1024",
     "0::/a.slice/b.service, cgroup/a.slice/memory.max, 1024",
+    "0::/a.slice/b.service, cgroup/a.slice/b.service/memory.high, 1024",
+    "0::/a.slice/b.service, cgroup/a.slice/memory.high, 1024",
     "0::/, cgroup/memory.max, 1024",
     "0::/as/the/host/names/it, cgroup/memory.max, 1024",
     "4:memory:/a/b, cgroup/memory/a/b/memory.limit_in_bytes, 1024",
