@@ -19,6 +19,8 @@ runs:
     - shell: bash
       run: |
         go telemetry off
+        # setup-java caches below $HOME, but in a container Maven would use the home of root.
+        echo "MAVEN_OPTS=-Dmaven.repo.local=$HOME/.m2/repository" >>"$GITHUB_ENV"
         git config --global --add safe.directory "$GITHUB_WORKSPACE"
         apt-get update -qq
         apt-get install -qq --no-install-recommends maven procps python3-venv
