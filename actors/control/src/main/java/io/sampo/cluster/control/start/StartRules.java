@@ -48,7 +48,7 @@ public final class StartRules {
       boolean isApart = facts.hasMoved() || facts.own() == OwnCluster.SILENT;
       return facts.reinit() && isApart ? StartRule.REINIT : StartRule.STAY_REMOVED;
     }
-    return facts.reinit() ? reinit(facts) : resume(facts);
+    return facts.reinit() || isCopyOfOnlyMember(facts) ? reinit(facts) : resume(facts);
   }
 
   /** Decides a start without {@code cluster.enabled}. */
@@ -75,6 +75,11 @@ public final class StartRules {
         && !facts.hasBootstrap()
         && facts.rival() == Rival.NONE
         && (own == OwnCluster.SILENT || own == OwnCluster.TWIN || own == OwnCluster.REMOVED);
+  }
+
+  /** Returns true for a copy that has no members to split, and asks to join no cluster. */
+  private static boolean isCopyOfOnlyMember(StartFacts facts) {
+    return !facts.volume().isMember() && facts.own() == OwnCluster.TWIN && facts.hasMoved() && !facts.hasBootstrap();
   }
 
   /** Decides for a peer that asks to become a new member of the bootstrap peer's cluster. */

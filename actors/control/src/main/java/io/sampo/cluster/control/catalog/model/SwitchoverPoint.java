@@ -3,7 +3,7 @@ package io.sampo.cluster.control.catalog.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position in a collection's own feed at which a switchover made it writable.
+ * The position in a collection's own feed at which a switchover or promotion made it writable.
  *
  * @param cursor {@code null} if it was too large to commit
  * @param index a catalog index at which it had its last definition as a standby
