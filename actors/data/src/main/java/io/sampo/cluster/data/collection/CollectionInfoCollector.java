@@ -120,9 +120,13 @@ public record CollectionInfoCollector(
         .filter(peer -> !peer.equals(self))
         .forEach(candidates::add);
     if (candidates.isEmpty()) {
+      // The catalog lists a new replica before it opens, so the caller retries that case.
       return CompletableFuture.failedFuture(
           new RejectedException(
-              new Rejection.Internal("no peer that holds shard " + shard + " can be asked")));
+              entry.stateAt(self, shard).isPresent()
+                  ? new Rejection.ShardUnavailable(
+                      "the local replica of shard " + shard + " is not open yet")
+                  : new Rejection.Internal("no peer that holds shard " + shard + " can be asked")));
     }
     return first(
         candidates.iterator(),

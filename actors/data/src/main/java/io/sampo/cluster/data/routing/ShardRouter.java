@@ -126,9 +126,7 @@ public final class ShardRouter {
       }
     }
     long coming = set.states().values().stream().filter(ReplicaState.INITIALIZING::equals).count();
-    boolean mayResponse =
-        coming > 0 || set.states().values().stream().anyMatch(ReplicaState::servesReads);
-    if (views.isEmpty() && mayResponse && need.responses() <= Math.max(1, coming)) {
+    if (views.isEmpty() && servesOrIsNew(set) && need.responses() <= Math.max(1, coming)) {
       throw new RejectedException(
           new Rejection.ShardUnavailable(
               "shard " + id.shard() + " cannot answer: no peer that holds it can be asked"));
@@ -144,8 +142,8 @@ public final class ShardRouter {
   }
 
   /**
-   * Returns a view for a client's read, which retries briefly during failover. If the options allow
-   * partial results, an unavailable shard appears empty.
+   * Returns a view for a client's read, which retries briefly during a failover or the shard's
+   * creation. If the options allow partial results, an unavailable shard appears empty.
    */
   public ShardReader retryingView(ReadOptions options) {
     if (options.local() != null) {
@@ -167,9 +165,7 @@ public final class ShardRouter {
   }
 
   private ShardReader requiredView(ReadOptions options) {
-    var serving =
-        dependencies.sets().of(id).states().values().stream().anyMatch(ReplicaState::servesReads);
-    if (!serving) {
+    if (!servesOrIsNew(dependencies.sets().of(id))) {
       return view(options);
     }
     try {
@@ -181,6 +177,12 @@ public final class ShardRouter {
       }
       throw e;
     }
+  }
+
+  /** Returns true if a replica serves reads, or will as soon as it has been created. */
+  private static boolean servesOrIsNew(ReplicaSet set) {
+    return set.states().values().stream()
+        .anyMatch(state -> state.servesReads() || state == ReplicaState.INITIALIZING);
   }
 
   /** Returns the local replica's data, even if its state forbids ordinary reads. */

@@ -3,8 +3,10 @@ package io.sampo.cluster.data.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogFixtures;
+import io.sampo.cluster.data.routing.ReadRetryPolicy;
 import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -13,6 +15,7 @@ import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.lang.reflect.Proxy;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +64,19 @@ class CollectionInfoCollectorTest {
 
     assertThat(info.status()).isEqualTo(Status.YELLOW);
     assertThat(info.pointsCount()).isZero();
-    assertThat(infoWithoutOpenReplica(ReplicaState.ACTIVE)).isCompletedExceptionally();
+  }
+
+  @Test
+  void anActiveReplicaThatIsNotOpenYetIsAskedAgain() {
+    var states = List.of(ReplicaState.ACTIVE, ReplicaState.INITIALIZING).iterator();
+    var scheduler = SystemScheduler.INSTANCE;
+
+    ReadRetryPolicy.patient(scheduler, scheduler.nanoTime() + Duration.ofMinutes(1).toNanos())
+        .of(() -> infoWithoutOpenReplica(states.next()))
+        .toCompletableFuture()
+        .join();
+
+    assertThat(states).isExhausted();
   }
 
   private static CompletableFuture<CollectionInfo> infoWithoutOpenReplica(ReplicaState state) {

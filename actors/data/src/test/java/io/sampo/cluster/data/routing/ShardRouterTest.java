@@ -17,6 +17,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.Filter;
@@ -183,6 +184,17 @@ class ShardRouterTest {
     return new StubShardView(request ->
         views[Math.min(asked.getAndIncrement(), views.length - 1)].read(
             request, Deadline.in("Count", PATIENCE)));
+  }
+
+  @Test
+  void aReadWaitsForAShardThatIsBeingCreated() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ReplicaState.INITIALIZING))));
+    there = FIVE;
+
+    var count = patientCount();
+    catalog.publish(state(3, Map.of(0, Map.of(2L, ACTIVE))));
+
+    assertThat(count.join()).isEqualTo(5);
   }
 
   @Test
