@@ -155,6 +155,14 @@ class GrpcConnectionTest {
   }
 
   @Test
+  void acceptsLatin1BytesInAHeader() throws Exception {
+    byte[] name = RawHttp2Client.field("x-user-name", "Jose");
+    name[name.length - 1] = (byte) 'é';
+
+    assertServes(name);
+  }
+
+  @Test
   void returnsUnreadDataOfCancelledCallsToTheWindow() throws Exception {
     try (var occupied = memory.open(MemoryBudget.Use.REQUEST)) {
       occupied.grow(58 << 20);

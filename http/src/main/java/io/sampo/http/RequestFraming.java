@@ -1,6 +1,10 @@
 package io.sampo.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.pekko.util.ByteString;
@@ -8,7 +12,7 @@ import org.apache.pekko.util.ByteString;
 /**
  * Finds where the HTTP/1.1 requests of a connection end, before Pekko parses them (decision 0040).
  * It rejects lengths that a proxy could read differently, and lines that Pekko would buffer without
- * a limit. Bodies are skipped, not read. Not thread-safe.
+ * a limit, and converts Latin-1 headers to UTF-8. Bodies are skipped, not read. Not thread-safe.
  */
 final class RequestFraming {
   /** The limit on a request's line and headers together, with room for long JWTs. */
@@ -64,6 +68,9 @@ final class RequestFraming {
   private int headers;
   private int headBytes;
 
+  /** The index in {@link #line} from which it is withheld until its encoding is known, or -1. */
+  private int nonAsciiStart = -1;
+
   /**
    * Returns the next bytes of the connection, split after each request. Pekko's parser recurses
    * once per request in its input, so many pipelined requests would overflow the stack.
@@ -82,7 +89,20 @@ final class RequestFraming {
         bytesToSkip -= skipped;
         offset += skipped;
       } else {
-        state = readByte(input.apply(offset++));
+        byte next = input.apply(offset);
+        if (next < 0 && nonAsciiStart < 0 && isInField()) {
+          nonAsciiStart = line.length();
+          parts.add(input.slice(start, offset));
+        }
+        if (nonAsciiStart >= 0) {
+          start = offset;
+          if (next == '\n') {
+            parts.add(toUtf8(line.substring(nonAsciiStart)));
+            nonAsciiStart = -1;
+          }
+        }
+        offset++;
+        state = readByte(next);
       }
       if (state == State.REJECTED) {
         parts.add(input.slice(start, offset - 1).concat(INVALID));
@@ -90,7 +110,7 @@ final class RequestFraming {
         parts.add(afterHeld(input.slice(start, offset)));
         start = offset;
         startRequest();
-      } else if (offset == input.length()) {
+      } else if (offset == input.length() && nonAsciiStart < 0) {
         var rest = input.drop(start);
         if (awaitsSmallBody(rest)) {
           held = afterHeld(rest);
@@ -100,6 +120,21 @@ final class RequestFraming {
       }
     }
     return parts;
+  }
+
+  private boolean isInField() {
+    return (state == State.HEADER && headers > 0) || state == State.TRAILER;
+  }
+
+  /**
+   * Returns the bytes of a header as UTF-8, reading them as Latin-1 if they are anything else.
+   * Pekko decodes UTF-8 without checking it, and would take the line's end for a part of a
+   * character.
+   */
+  private static ByteString toUtf8(String latin1) {
+    byte[] bytes = latin1.getBytes(ISO_8859_1);
+    boolean isUtf8 = Arrays.equals(bytes, new String(bytes, UTF_8).getBytes(UTF_8));
+    return ByteString.fromArrayUnsafe(isUtf8 ? bytes : latin1.getBytes(UTF_8));
   }
 
   /** Returns true if the start of a small request waits for the rest of its body. */

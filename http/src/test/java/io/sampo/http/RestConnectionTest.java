@@ -1,6 +1,8 @@
 package io.sampo.http;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -159,6 +161,46 @@ class RestConnectionTest {
     assertThat(readStatus()).isEqualTo("HTTP/1.1 200");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"X-User-Name", "User-Agent", "Cookie", "Origin"})
+  void acceptsEveryLatin1ByteInAHeader(String name) throws IOException {
+    for (char letter = 0x80; letter <= 0xFF; letter++) {
+      write(
+          UPSERT
+              + "Content-Length: 13\r\n"
+              + name
+              + ": M"
+              + letter
+              + "ller"
+              + letter
+              + "\r\n\r\n"
+              + POINTS);
+    }
+    write(CHUNKED + "d\r\n" + POINTS + "\r\n0\r\n" + name + ": José\r\n\r\nGET /x HTTP/1.0\n\n");
+
+    assertThat(new String(client.getInputStream().readAllBytes(), US_ASCII)).contains(" 404 ");
+    assertThat(updates).hasValue(129);
+  }
+
+  @Test
+  void convertsOnlyLatin1HeadersWhereverTheInputIsSplit() {
+    var first = UPSERT + "A: Renée Café\r\n";
+    var rest =
+        ByteString.fromString("B: 東京é\r\nContent-Length: 2\r\n\r\n", UTF_8)
+            .concat(ByteString.fromString("é\n", ISO_8859_1));
+    var input = ByteString.fromString(first, ISO_8859_1).concat(rest);
+    for (int size = 1; size <= input.length(); size++) {
+      var framing = new RequestFraming();
+      var output = ByteString.emptyByteString();
+      for (int at = 0; at < input.length(); at += size) {
+        output =
+            framing.split(input.slice(at, at + size)).stream().reduce(output, ByteString::concat);
+      }
+      assertThat(output.toArray())
+          .isEqualTo(ByteString.fromString(first, UTF_8).concat(rest).toArray());
+    }
+  }
+
   @Test
   void ignoresEmptyLinesBeforeARequest() throws IOException {
     write("\r\n" + UPSERT + "Content-Length: 13\r\n\r\n" + POINTS + "\r\n\nGET /x HTTP/1.0\n\n");
@@ -257,7 +299,7 @@ class RestConnectionTest {
   }
 
   private void write(String text) throws IOException {
-    client.getOutputStream().write(text.getBytes(US_ASCII));
+    client.getOutputStream().write(text.getBytes(ISO_8859_1));
   }
 
   private String readStatus() throws IOException {
