@@ -4,6 +4,7 @@ import com.ibm.icu.lang.UScript;
 import com.ibm.icu.text.BreakIterator;
 import com.ibm.icu.util.ULocale;
 import java.text.Normalizer;
+import java.util.function.ObjIntConsumer;
 
 /**
  * The {@code multilingual} tokenizer. It splits a text at separators and where the script changes,
@@ -11,8 +12,11 @@ import java.text.Normalizer;
  * WordNormalizer}. As in Qdrant, a word without any letter is not a token.
  */
 final class MultilingualTokenizer {
-  /** Increment this whenever the tokens change, so that stored indexes are rebuilt. */
-  static final int VERSION = 2;
+  /**
+   * Increment this whenever the terms of a text index change, so that stored indexes are rebuilt.
+   * Stored BM25 vectors cannot be rebuilt, so the words of {@link #cut} must stay the same.
+   */
+  static final int VERSION = 3;
 
   private static final int ZERO_WIDTH_JOINER = 0x200D;
 
@@ -24,6 +28,11 @@ final class MultilingualTokenizer {
   private MultilingualTokenizer() {}
 
   static void cut(String text, WordTokenizer.Sink words) {
+    runs(text, (run, script) -> split(run, script, word -> normalize(word, script, words)));
+  }
+
+  /** Emits each run, a stretch of one script without separators, with its {@link UScript} code. */
+  static void runs(String text, ObjIntConsumer<String> runs) {
     int start = 0;
     int script = UScript.COMMON;
     for (int at = 0; at < text.length(); ) {
@@ -33,19 +42,19 @@ final class MultilingualTokenizer {
         int own = script(character);
         if (own != UScript.COMMON && own != script) {
           if (script != UScript.COMMON) {
-            cutRun(text.substring(start, at), script, words);
+            runs.accept(text.substring(start, at), script);
             start = at;
           }
           script = own;
         }
       } else {
-        cutRun(text.substring(start, at), script, words);
+        runs.accept(text.substring(start, at), script);
         start = next;
         script = UScript.COMMON;
       }
       at = next;
     }
-    cutRun(text.substring(start), script, words);
+    runs.accept(text.substring(start), script);
   }
 
   /** Returns true for letters, digits, marks, and letter-like symbols such as the numero sign. */
@@ -63,7 +72,7 @@ final class MultilingualTokenizer {
    * Returns a character's Unicode script, or {@code COMMON} if the character can be part of a word
    * in any script. Hiragana and Katakana count as Han.
    */
-  private static int script(int character) {
+  static int script(int character) {
     int script = UScript.getScript(character);
     return switch (script) {
       case UScript.INHERITED -> UScript.COMMON;
@@ -72,20 +81,21 @@ final class MultilingualTokenizer {
     };
   }
 
-  /** Splits a run of text into words. The run is in a single script and contains no separators. */
-  private static void cutRun(String run, int script, WordTokenizer.Sink words) {
-    WordTokenizer.Sink normalized =
-        word -> {
-          var token = WordNormalizer.normalize(word, script);
-          if (hasLetter(token)) {
-            words.take(token);
-          }
-        };
+  /** Splits a run into words, which are not normalized yet. */
+  static void split(String run, int script, WordTokenizer.Sink words) {
     switch (script) {
       case UScript.HAN, UScript.THAI, UScript.LAO, UScript.KHMER, UScript.MYANMAR ->
-          cutByDictionary(run, normalized);
-      case UScript.ARABIC -> cutArticle(run, normalized);
-      default -> normalized.take(run);
+          cutByDictionary(run, words);
+      case UScript.ARABIC -> cutArticle(run, words);
+      default -> words.take(run);
+    }
+  }
+
+  /** Emits a word's normal form, unless it has no letter. */
+  static void normalize(String word, int script, WordTokenizer.Sink tokens) {
+    var token = WordNormalizer.normalize(word, script);
+    if (hasLetter(token)) {
+      tokens.take(token);
     }
   }
 

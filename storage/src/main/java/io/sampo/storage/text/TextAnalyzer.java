@@ -5,11 +5,13 @@ import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
 import org.jspecify.annotations.Nullable;
 import org.tartarus.snowball.SnowballStemmer;
@@ -95,17 +97,107 @@ public final class TextAnalyzer {
     return tokens;
   }
 
+  /** Returns true if a text index also stores the {@link CharacterGrams} of this text. */
+  public boolean hasGrams(String text) {
+    return tokenizer == Tokenizer.MULTILINGUAL && CharacterGrams.occurIn(text);
+  }
+
   /**
-   * Tokenizes a BM25 query. The {@code code} tokenizer also emits each whole identifier, so that
-   * exact matches rank higher.
+   * Emits the n-grams of a text that {@link #hasGrams}, and the tokens of other scripts between
+   * them. The terms that have a position spell the text in order.
+   */
+  public void grams(String text, Document terms) {
+    MultilingualTokenizer.runs(
+        text,
+        (run, script) -> {
+          if (CharacterGrams.covers(script)) {
+            CharacterGrams.emit(run, script, terms);
+          } else {
+            document(run, terms);
+          }
+        });
+  }
+
+  /** Returns the words of a {@code text} or {@code text_any} condition. */
+  public List<QueryWord> words(String text) {
+    if (!hasGrams(text)) {
+      return query(text).stream().distinct().map(QueryWord::of).toList();
+    }
+    var words = new LinkedHashSet<QueryWord>();
+    MultilingualTokenizer.runs(
+        text,
+        (run, script) -> {
+          if (CharacterGrams.covers(script)) {
+            words.addAll(new RunQuery(this, run, script).words());
+          } else {
+            query(run).forEach(token -> words.add(QueryWord.of(token)));
+          }
+        });
+    return List.copyOf(words);
+  }
+
+  /** Returns the sequences of terms of which a text with this phrase has at least one. */
+  public List<List<String>> phrases(String text) {
+    var characters = new ArrayList<String>();
+    if (hasGrams(text)) {
+      grams(
+          text,
+          (term, hasPosition) -> {
+            if (hasPosition) {
+              characters.add(term);
+            }
+          });
+    }
+    // The tokens alone do not give the order if a word is not among them.
+    boolean lacksWord =
+        !characters.isEmpty() && words(text).stream().anyMatch(word -> word.tokens().isEmpty());
+    return Stream.of(lacksWord ? List.<String>of() : query(text), characters)
+        .filter(terms -> !terms.isEmpty())
+        .toList();
+  }
+
+  /** Returns true if n-grams rank in place of words whose parts are below the minimum length. */
+  public boolean ranksGrams() {
+    return minTokenLength > 1;
+  }
+
+  /**
+   * Tokenizes a ranked query of a text index. The {@code code} tokenizer also emits each whole
+   * identifier, so that exact matches rank higher.
    */
   public List<String> ranked(String text) {
+    if (ranksGrams() && hasGrams(text)) {
+      return words(text).stream()
+          .flatMap(word ->
+              word.tokens().isEmpty() ? word.spellings().stream() : Stream.of(word.tokens()))
+          .flatMap(List::stream)
+          .toList();
+    }
     if (tokenizer != Tokenizer.CODE) {
       return query(text);
     }
     var tokens = new ArrayList<String>();
     document(text, (token, _) -> tokens.add(token));
     return tokens;
+  }
+
+  /** Emits the token for a word of the multilingual tokenizer, unless a filter drops it. */
+  void filter(String word, int script, WordTokenizer.Sink tokens) {
+    MultilingualTokenizer.normalize(word, script, normal -> new Chain().pass(normal, tokens));
+  }
+
+  boolean isStopword(String word) {
+    return stopwords.contains(word);
+  }
+
+  /** Returns true if a word is within the length limits, and is no stopword. */
+  boolean keeps(String word) {
+    return hasAllowedLength(word) && !isStopword(word);
+  }
+
+  private boolean hasAllowedLength(String token) {
+    int length = token.codePointCount(0, token.length());
+    return length >= minTokenLength && length <= maxTokenLength;
   }
 
   private void cut(String text, WordTokenizer.Sink words) {
@@ -172,8 +264,7 @@ public final class TextAnalyzer {
       passWhole(
           word,
           token -> {
-            int length = token.codePointCount(0, token.length());
-            if (length >= minTokenLength && length <= maxTokenLength) {
+            if (hasAllowedLength(token)) {
               tokens.take(token);
             }
           });

@@ -34,6 +34,15 @@ class MultilingualTokenizerTest {
   }
 
   @Test
+  void bm25KeepsTheTermsOfStoredVectors() {
+    var bm25 = Bm25.of(Map.of("tokenizer", "multilingual"));
+    int[] stored = Bm25.of(Map.of()).query("退 货 政策").indices();
+
+    assertThat(bm25.document("退货政策").indices()).containsExactly(stored);
+    assertThat(bm25.query("退货政策").indices()).containsExactly(stored);
+  }
+
+  @Test
   void bm25GivesAllSpellingsTheSameTerms() {
     var bm25 = Bm25.of(Map.of("tokenizer", "multilingual"));
     assertThat(bm25.document("Ｃａｆé İstanbul").indices())

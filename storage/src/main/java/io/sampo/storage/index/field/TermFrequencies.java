@@ -98,6 +98,17 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
 
     /** Adds {@code times} occurrences of a term to a row. */
     void add(int term, int row, int times) {
+      count(term, row, times);
+      lengths[row] += times;
+    }
+
+    /** Adds an n-gram. It overlaps the row's tokens, so it adds length only if there are none. */
+    void addGram(int term, int row) {
+      count(term, row, 1);
+      lengths[row] = Math.max(1, lengths[row]);
+    }
+
+    private void count(int term, int row, int times) {
       if (term >= counts.length) {
         int capacity = Math.max(term + 1, counts.length * 2);
         pairs = memory.resize(pairs, capacity);
@@ -106,7 +117,6 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
       if (row >= lengths.length) {
         lengths = memory.resize(lengths, Math.max(row + 1, lengths.length * 2));
       }
-      lengths[row] += times;
       rows = Math.max(rows, row + 1);
       int count = counts[term];
       var list = count == 0 ? memory.ints(2) : pairs[term];
@@ -125,7 +135,11 @@ record TermFrequencies(IntFunction<Ints> pairs, Ints lengths) {
 
     TermFrequencies view() {
       return new TermFrequencies(
-          term -> Ints.of(pairs[term], 2 * counts[term]), Ints.of(lengths, rows));
+          term ->
+              term < counts.length && counts[term] > 0
+                  ? Ints.of(pairs[term], 2 * counts[term])
+                  : NONE,
+          Ints.of(lengths, rows));
     }
   }
 }

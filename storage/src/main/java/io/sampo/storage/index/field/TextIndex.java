@@ -5,11 +5,13 @@ import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.schema.FieldSchema.TextParams;
+import io.sampo.storage.text.QueryWord;
 import io.sampo.storage.text.TextAnalyzer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -61,9 +63,9 @@ record TextIndex(
   public @Nullable RoaringBitmap rows(
       Condition.Field condition, int bound, @Nullable RoaringBitmap scope) {
     return switch (condition.match()) {
-      case Match.Text(var text) -> withAll(analysis.query(text), scope);
-      case Match.TextAny(var text) -> withAny(analysis.query(text), bound, scope);
-      case Match.Phrase(var text) -> withPhrase(analysis.query(text), scope);
+      case Match.Text(var text) -> withAll(analysis.words(text), scope);
+      case Match.TextAny(var text) -> withAny(analysis.words(text), bound, scope);
+      case Match.Phrase(var text) -> withPhrase(text, scope);
       case null -> null;
       case Match.Keyword _,
           Match.Int _,
@@ -91,13 +93,38 @@ record TextIndex(
         : 0;
   }
 
+  /** Returns the number of postings that each word of a text reads. */
   private LongStream counts(String text) {
-    return analysis.query(text).stream()
-        .mapToInt(this::find)
-        .mapToLong(term -> term < 0 ? 0 : rows.count(term));
+    return analysis.words(text).stream()
+        .mapToLong(
+            word -> count(word.tokens()) + word.spellings().stream().mapToLong(this::count).sum());
   }
 
-  private RoaringBitmap withAll(List<String> tokens, @Nullable RoaringBitmap scope) {
+  private long count(List<String> tokens) {
+    return tokens.stream()
+        .mapToInt(this::find)
+        .mapToLong(term -> term < 0 ? 0 : rows.count(term))
+        .sum();
+  }
+
+  private RoaringBitmap withAll(List<QueryWord> words, @Nullable RoaringBitmap scope) {
+    RoaringBitmap all = null;
+    for (var word : words) {
+      all = withWord(word, all == null ? scope : all);
+      if (all.isEmpty()) {
+        break;
+      }
+    }
+    return all == null ? new RoaringBitmap() : all;
+  }
+
+  private RoaringBitmap withWord(QueryWord word, @Nullable RoaringBitmap scope) {
+    var found = withTerms(word.tokens(), scope);
+    word.spellings().forEach(grams -> found.or(withTerms(grams, scope)));
+    return found;
+  }
+
+  private RoaringBitmap withTerms(List<String> tokens, @Nullable RoaringBitmap scope) {
     RoaringBitmap all = null;
     for (var token : new HashSet<>(tokens)) {
       int term = find(token);
@@ -114,27 +141,40 @@ record TextIndex(
     return all == null ? new RoaringBitmap() : all;
   }
 
-  private RoaringBitmap withAny(List<String> tokens, int bound, @Nullable RoaringBitmap scope) {
+  private RoaringBitmap withAny(List<QueryWord> words, int bound, @Nullable RoaringBitmap scope) {
     var any = new RowSet(bound);
-    for (var token : tokens) {
-      int term = find(token);
-      if (term >= 0) {
-        rows.addTo(any, term, scope);
+    var spelled = new RoaringBitmap();
+    for (var word : words) {
+      for (var token : word.tokens()) {
+        int term = find(token);
+        if (term >= 0) {
+          rows.addTo(any, term, scope);
+        }
       }
+      word.spellings().forEach(grams -> spelled.or(withTerms(grams, scope)));
     }
-    return any.toBitmap();
+    var found = any.toBitmap();
+    found.or(spelled);
+    return found;
   }
 
   /** Returns the rows that contain the phrase, or none if phrase matching is disabled. */
-  private RoaringBitmap withPhrase(List<String> tokens, @Nullable RoaringBitmap scope) {
+  private RoaringBitmap withPhrase(String text, @Nullable RoaringBitmap scope) {
+    var found = new RoaringBitmap();
     if (phrases == null) {
-      return new RoaringBitmap();
+      return found;
     }
-    var candidates = withAll(tokens, scope);
-    // A one-token phrase needs no position check, so tokens indexed without a position match too.
-    return tokens.size() == 1 || candidates.isEmpty()
-        ? candidates
-        : phrases.containing(tokens.stream().mapToInt(this::find).toArray(), candidates);
+    var candidates = withAll(analysis.words(text), scope);
+    for (var tokens : analysis.phrases(text)) {
+      int[] phrase = tokens.stream().mapToInt(this::find).toArray();
+      // A one-token phrase needs no position check, so tokens indexed without a position match too.
+      if (phrase.length == 1) {
+        found.or(withTerms(tokens, candidates));
+      } else if (IntStream.of(phrase).allMatch(term -> term >= 0)) {
+        found.or(phrases.containing(phrase, candidates));
+      }
+    }
+    return found;
   }
 
   private int find(String token) {

@@ -33,19 +33,43 @@ final class TextIndexBuilder implements ValueToRowsIndex.Builder {
       phrases.add(row, PhraseMatchForwardIndex.BREAK);
     }
     indexed.add(row);
-    analysis.document(Cbor.string(bytes, at), (token, hasPosition) -> add(row, token, hasPosition));
+    var text = Cbor.string(bytes, at);
+    analysis.document(
+        text,
+        (token, hasPosition) -> {
+          int term = add(row, token, hasPosition);
+          if (frequencies != null) {
+            frequencies.add(term, row, 1);
+          }
+        });
+    if (analysis.hasGrams(text)) {
+      addGrams(row, text);
+    }
   }
 
-  private void add(int row, String token, boolean hasPosition) {
+  private int add(int row, String token, boolean hasPosition) {
     byte[] utf8 = token.getBytes(StandardCharsets.UTF_8);
     int term = terms.add(utf8, 0, utf8.length);
     rows.add(term, row);
     if (phrases != null && hasPosition) {
       phrases.add(row, term);
     }
-    if (frequencies != null) {
-      frequencies.add(term, row, 1);
+    return term;
+  }
+
+  /** Adds a text's n-grams. For phrases, its characters count as a further text of the row. */
+  private void addGrams(int row, String text) {
+    if (phrases != null) {
+      phrases.add(row, PhraseMatchForwardIndex.BREAK);
     }
+    analysis.grams(
+        text,
+        (gram, hasPosition) -> {
+          int term = add(row, gram, hasPosition);
+          if (frequencies != null && !hasPosition && analysis.ranksGrams()) {
+            frequencies.addGram(term, row);
+          }
+        });
   }
 
   @Override
