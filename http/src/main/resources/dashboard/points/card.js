@@ -1,13 +1,12 @@
 // One point with its payload and actions. Long payloads are cut; the JSON dialog has the rest.
 import { can } from "../api/access.js";
-import { path, request } from "../api/client.js";
-import { asText, isObject, parseObject, pretty } from "../api/json.js";
+import { asText, isObject, pretty } from "../api/json.js";
 import { Code } from "../ui/code.js";
 import { ask, attempt, showDetails } from "../ui/dialog.js";
 import { div, h, p, span } from "../ui/dom.js";
-import { jsonInput } from "../ui/fields.js";
 import { count, truncate } from "../ui/format.js";
 import { badge, button, card } from "../ui/widgets.js";
+import { editPoint } from "./edit.js";
 import { postPoints, reloadPoint } from "./requests.js";
 /** @import { Scope } from "./view.js" */
 
@@ -82,36 +81,11 @@ export function pointCard({ collection, using, textQuery, update }, point) {
         ),
       button("JSON", () => attempt(inspect), "quiet"),
       can.changePoints(collection) && [
-        button("Edit", () => attempt(() => edit(collection, point)), "quiet"),
+        button("Edit", () => attempt(() => editPoint(collection, point)), "quiet"),
         button("Delete", () => remove(collection, point), "quiet danger"),
       ],
     ),
   );
-}
-
-/**
- * @param {string} collection
- * @param {Api.Point} point
- */
-async function edit(collection, point) {
-  const { id, shard_key, payload } = await reloadPoint(collection, point);
-  ask({
-    title: `Edit point ${asText(id)}`,
-    fields: jsonInput(
-      "Payload",
-      "payload",
-      pretty(payload ?? {}),
-      "This replaces the whole payload. The vectors stay.",
-    ),
-    verb: "Save",
-    run: (value) =>
-      request("PUT", path`/collections/${collection}/points/payload?wait=true`, {
-        points: [id],
-        shard_key,
-        payload: parseObject(value("payload")),
-      }),
-    done: "The payload was saved.",
-  });
 }
 
 /**

@@ -1,12 +1,13 @@
 // Ranked search by text, for collections whose metadata names the models of their vectors.
-import { isObject } from "../api/json.js";
+import { asText, isObject } from "../api/json.js";
 import { vectorsOf } from "../collections/vectors.js";
 import { quoteKey } from "./filter.js";
 
 /**
  * @typedef {object} TextSearch
  * @property {string} field the path of the payload field with the text
- * @property {[vector: string, document: object][]} vectors each with its model and options
+ * @property {[vector: string, document: object, paths: string[]][]} vectors each with its model
+ *   and options, and the paths of the fields that it embeds
  * @property {number} candidates the limit of a prefetch
  */
 
@@ -28,13 +29,14 @@ export function textSearchOf(config, maxLimit) {
   const vectors = [];
   for (const { name } of vectorsOf(config)) {
     const document = documents[name];
-    if (isObject(document) && typeof document.model === "string") vectors.push([name, document]);
+    const keys = isObject(sources) ? sources[name] : undefined;
+    const paths = Array.isArray(keys) && keys.length > 0 ? keys.map(asText) : [quoteKey(field)];
+    if (isObject(document) && typeof document.model === "string")
+      vectors.push([name, document, paths]);
   }
   const candidates = Math.min(CANDIDATES, maxLimit);
-  if (!vectors[0]) return undefined;
-  const keys = isObject(sources) ? sources[vectors[0][0]] : undefined;
-  const path = Array.isArray(keys) && typeof keys[0] === "string" ? keys[0] : quoteKey(field);
-  return { field: path, vectors, candidates };
+  const path = vectors[0]?.[2][0];
+  return path === undefined ? undefined : { field: path, vectors, candidates };
 }
 
 /**

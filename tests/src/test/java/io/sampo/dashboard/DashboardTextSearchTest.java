@@ -79,6 +79,32 @@ class DashboardTextSearchTest {
   }
 
   @Test
+  void anEditedTextIsFoundOnlyByItsNewWords() throws IOException {
+    var page =
+        open(
+            "edited",
+            "{"
+                + BM25
+                + ", 'dense': {'model': 'mock/m'}}, 'sources': {'bm25': ['\\'the text\\'', 'more.tags']}");
+
+    edit(0, "{'the text': 'grey wolf', 'more': {'tags': ['wild', 7]}}");
+    edit(1, "{'the text': ' '}");
+
+    page.fill("search", "red baobab" + Keys.ENTER).click("bm25");
+    lists(2);
+    page.fill("search", "wolf" + Keys.ENTER);
+    lists(0);
+    page.fill("search", "wild kebab" + Keys.ENTER);
+    lists(3, 0);
+  }
+
+  private static void edit(int id, String payload) {
+    browser.region("Point " + id).click("Edit");
+    browser.dialog().shows("embedded again").fill("payload", payload.replace('\'', '"'));
+    browser.confirm("Save");
+  }
+
+  @Test
   void aFailingModelIsReportedAndCanBeBypassed() throws IOException {
     var page = open("failing", "{" + BM25 + ", 'dense': {'model': 'mock/status-503'}}");
 

@@ -1,0 +1,84 @@
+// The dialog that edits a payload, and keeps the vectors of its texts up to date.
+import { path, request } from "../api/client.js";
+import { asText, isObject, parseObject, pretty } from "../api/json.js";
+import { ask } from "../ui/dialog.js";
+import { jsonInput } from "../ui/fields.js";
+import { postPoints, reloadPoint } from "./requests.js";
+import { textSearchOf } from "./text-search.js";
+/** @import { TextSearch } from "./text-search.js" */
+
+/**
+ * @param {string} collection
+ * @param {Api.Point} listed
+ */
+export async function editPoint(collection, listed) {
+  /** @type {Api.CollectionInfo} */
+  const { config } = await request("GET", path`/collections/${collection}`);
+  const embedded = textSearchOf(config, Infinity)?.vectors ?? [];
+  const { id, shard_key, payload: shown } = await reloadPoint(collection, listed);
+  const effect =
+    embedded.length > 0
+      ? `A changed text is embedded again for ${embedded.map(([name]) => `“${name}”`).join(", ")}.`
+      : "The vectors stay, so a vector search still finds the point by its old content.";
+  ask({
+    title: `Edit point ${asText(id)}`,
+    fields: jsonInput(
+      "Payload",
+      "payload",
+      pretty(shown ?? {}),
+      `This replaces the whole payload. ${effect}`,
+    ),
+    verb: "Save",
+    run: async (value) => {
+      const payload = parseObject(value("payload"));
+      // The vectors come first, so that a failing model leaves the point unchanged.
+      const operations = [
+        ...vectorUpdates(embedded, await reloadPoint(collection, listed), payload),
+        { overwrite_payload: { points: [id], shard_key, payload } },
+      ];
+      return postPoints(collection, "/batch?wait=true", { operations });
+    },
+    done: "The payload was saved.",
+  });
+}
+
+/**
+ * Returns the operations that embed each changed text, or delete its vector if it is now blank.
+ * @param {TextSearch["vectors"]} embedded
+ * @param {Api.Point} point
+ * @param {Record<string, unknown>} edited
+ */
+function vectorUpdates(embedded, { id, shard_key, payload }, edited) {
+  /** @type {Record<string, object>} */
+  const vector = {};
+  const deleted = [];
+  for (const [name, document, paths] of embedded) {
+    const values = valuesAt(paths, edited);
+    if (asText(values) === asText(valuesAt(paths, payload))) continue;
+    if (values.some((value) => isObject(value) || Array.isArray(value)))
+      throw new Error(`Only texts can be embedded from ${paths.join(", ")}.`);
+    if (values.length > 0)
+      vector[name] = { ...document, text: values.map(asText).join("\n").normalize() };
+    else deleted.push(name);
+  }
+  return [
+    Object.keys(vector).length > 0 && { update_vectors: { points: [{ id, vector }], shard_key } },
+    deleted.length > 0 && { delete_vectors: { points: [id], vector: deleted, shard_key } },
+  ].filter(Boolean);
+}
+
+/**
+ * Returns the values that make up a text, by the same rules as `TextSource` of the commands.
+ * @param {string[]} paths
+ * @param {unknown} payload
+ */
+function valuesAt(paths, payload) {
+  return paths
+    .flatMap((field) =>
+      [...field.matchAll(/"(.*?)"(?=\.|$)|[^.]+/gs)].reduce(
+        (value, [plain, quoted]) => (isObject(value) ? value[quoted ?? plain] : undefined),
+        payload,
+      ),
+    )
+    .filter((value) => value != null && asText(value).trim() !== "");
+}
