@@ -98,7 +98,86 @@ class LoadIntoCollectionTest {
     assertThat(search("apple")).isEmpty();
     assertThat(values("/payload").get(1)).isEmpty();
     assertThat(values("/vector").getFirst()).isEqualTo(json("[1.0, 0.0]"));
+    assertThat(search("pear")).isEmpty();
+  }
+
+  @Test
+  void aRemovedTextIsNoLongerFound() throws Exception {
+    for (var correction :
+        List.of(
+            "id,text\n1,\n2,pear\n",
+            "id,text,price\n1,,3\n",
+            "id,text\n1,red\n1,\n",
+            "{'id': 1, 'text': null}")) {
+      load(FRUIT, "--text text");
+
+      load(correction, "--text text");
+
+      assertThat(search("red")).as(correction).isEmpty();
+      assertThat(search("pear")).containsExactly("2");
+      assertThat(values("/vector").getFirst()).isEqualTo(json("[1.0, 0.0]"));
+    }
+  }
+
+  @Test
+  void aRemovedNestedTextIsNoLongerFound() throws Exception {
+    load("{'id': 1, 'm': {'body': 'whale'}}", "--text m.body");
+
+    load("{'id': 1, 'm': {'body': null}}", "");
+
+    assertThat(search("whale")).isEmpty();
+  }
+
+  @Test
+  void aTextThatWasNeverStoredKeepsItsVector() throws Exception {
+    load(FRUIT, "--text text --skip text");
+
+    load("id,price\n2,5\n", "");
+
     assertThat(search("pear")).containsExactly("2");
+  }
+
+  @Test
+  void aShorterFileWithoutIdsNamesThePointsThatRemain() throws Exception {
+    load("text,n\na,1\nb,2\nc,3\n", "--text text");
+    assertThat(load("text,n\nz,9\n", "--first-id 100").err()).doesNotContain("warning");
+
+    load("text,n\nc,3\n", "--yes")
+        .assertExit(0, "POST /collections/c/points/delete {\"points\": [1, 2]}");
+
+    site.call("POST /collections/c/points/delete?wait=true", "{'points': [1, 2]}");
+    assertThat(load("text,n\nc,3\n", "--yes").err()).doesNotContain("warning");
+  }
+
+  @Test
+  void aShorterFileWithIdsCountsThePointsThatRemain() throws Exception {
+    load("id,text\n1,a\n2,b\n3,c\n", "--text text");
+
+    load("id,text\n1,a\n3,c\n4,d\n", "").assertExit(0, "1 of the collection's points remain");
+
+    assertThat(load("id,text\n1,e\n5,f\n", "").err()).doesNotContain("warning");
+  }
+
+  @Test
+  void aTableThatIsLoadedWithAnExportIsEmbedded() throws Exception {
+    load(FRUIT, "--text text");
+    run("export c @fruit.jsonl");
+    Files.writeString(folder.resolve("more"), "id,text\n3,plum\n");
+    for (var files : List.of("@fruit.jsonl @more", "@more @fruit.jsonl")) {
+      deleteCollection();
+
+      run("load --collection c " + files);
+
+      assertThat(search("plum")).as(files).containsExactly("3");
+      assertThat(search("pear")).containsExactly("2");
+    }
+  }
+
+  @Test
+  void rowsWhoseIdsAreAllNullAreNumbered() throws Exception {
+    load("{'id': null, 'text': 'whale'}\n{'id': null, 'text': 'shark'}", "--text text");
+
+    assertThat(search("shark")).containsExactly("1");
   }
 
   @Test

@@ -143,6 +143,7 @@ final class LoadCommand extends ClientCommand {
           List.of(
               "The rows have no ids, so they replace the points of '%s' with the ids 0 to %s."
                   .formatted(collection, preview.rows() - 1),
+              "Points with other ids remain, even if an earlier version of the file had them.",
               "To add them instead, pass --id COLUMN, or --first-id N with an unused range."));
     }
     var report = loader.run();

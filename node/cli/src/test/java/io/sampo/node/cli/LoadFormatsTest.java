@@ -162,6 +162,7 @@ class LoadFormatsTest {
         arguments(
             "a,b\n\"x \\\"y\\\"\",z\n", "--quotes backslash", "[{'a': 'x \\'y\\'', 'b': 'z'}]", ""),
         arguments("a" + " ".repeat(254) + "\nmustard\n", "", "[{'a': 'mustard'}]", ""),
+        arguments(",a\ndoc,x\n", "", "[{'column_1': 'doc', 'a': 'x'}]", "--id 'column_1'"),
         arguments(",a\n10,x\n", "", "[{'column_1': 10, 'a': 'x'}]", "--id 'column_1'"),
         arguments(
             "a\tb\nC:\\new\\table\tx\n",

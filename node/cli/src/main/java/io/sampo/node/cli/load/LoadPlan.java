@@ -84,6 +84,15 @@ record LoadPlan(
     return present.map(found -> ColumnShape.ofCollection(found.config()).keySet()).orElse(Set.of());
   }
 
+  /** Returns, by vector, the payload keys that the collection embeds. */
+  Map<String, TextSource> textSources() {
+    return TextSearch.of(collection.config())
+        .map(search ->
+            search.vectors().keySet().stream()
+                .collect(Collectors.toMap(name -> name, search::source)))
+        .orElse(Map.of());
+  }
+
   /** Describes what becomes of each column. */
   List<LoadPreview.Column> describe() {
     var columns = new ArrayList<LoadPreview.Column>();

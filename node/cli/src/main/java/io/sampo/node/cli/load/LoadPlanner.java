@@ -194,6 +194,7 @@ record LoadPlanner(
         .find("id")
         .filter(column ->
             options.firstId() == null
+                && survey.profile(column).values() > 0
                 && !skipped.contains(column)
                 && !survey.isInPayload(column)
                 && !wasNumbered(column))

@@ -293,6 +293,19 @@ final class LoadTarget {
     client.exchange("PATCH", path, body.toString().getBytes(UTF_8), MAX_RESPONSE_BYTES);
   }
 
+  /** Returns the first numeric ids from {@code first} on, in ascending order. */
+  List<Long> idsFrom(long first, long limit) throws AdminException, InterruptedException {
+    var request = Map.<String, Object>of("offset", first, "limit", limit, "with_payload", false);
+    return read("/points/scroll", request, MAX_RESPONSE_BYTES).stream()
+        .flatMap(point -> point.get("id") instanceof Long id ? Stream.of(id) : Stream.empty())
+        .toList();
+  }
+
+  /** Returns the collection's path in the REST API. */
+  String path() {
+    return path;
+  }
+
   /** Counts the points without a vector, unless the key or strict mode forbids that. */
   OptionalLong countWithout(String vector) throws InterruptedException {
     var filter = Map.of("must_not", List.of(Map.of("has_vector", vector)));

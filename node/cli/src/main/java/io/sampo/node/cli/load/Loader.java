@@ -270,6 +270,9 @@ public final class Loader {
     }
     long loaded = reached.rows() - reached.rejected();
     warnOfMissingVectors(updater, loaded - repeated - resumedAt);
+    if (!isTrial) {
+      new RemainingPoints(plan, target, context.warnings()).report(reached.rows() - repeated);
+    }
     return new LoadReport(
         options.collection(),
         plan.present().isEmpty(),
@@ -365,7 +368,9 @@ public final class Loader {
         throw changedInput();
       }
     }
-    if (incomplete > 0 && !plan.survey().points() && !plan.merge()) {
+    var survey = plan.survey();
+    boolean onlyPoints = survey.export().isPresent() ? survey.onlyExports() : survey.points();
+    if (incomplete > 0 && !onlyPoints && !plan.merge()) {
       warn(
           incomplete,
           "of the rows lack a vector, because a cell is empty (first in " + firstIncomplete + ")");

@@ -220,7 +220,7 @@ final class PointMapper {
             ? Long.toString(number.longValue())
             : String.valueOf(value).strip();
     if (value == null || text.isEmpty()) {
-      throw new BadValueException("the row has no id");
+      throw new BadValueException("the row has no id; --first-id 0 numbers all rows instead");
     } else if (!(value instanceof String
         || (value instanceof Number number && Double.isFinite(number.doubleValue())))) {
       throw new BadValueException(JsonValues.quote(value) + " cannot be an id");
@@ -301,8 +301,8 @@ final class PointMapper {
       // Several columns keep their types, and the text must be that of the payload.
       var value =
           column == null ? null : keys.size() == 1 ? value(row, column) : convert(row, column);
-      // One file may have the key in an object, and another one as a column.
-      value = value == null && key.parts().size() > 1 ? key.find(point.payload()) : value;
+      // One file may have the key in an object or a point's payload, and another one as a column.
+      value = value == null ? key.find(point.payload()) : value;
       if (value != null
           || (plan.merge()
               ? NestedKeys.sets(point.payload(), key)

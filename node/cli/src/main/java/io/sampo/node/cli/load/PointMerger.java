@@ -1,5 +1,7 @@
 package io.sampo.node.cli.load;
 
+import io.sampo.node.cli.admin.TextSearch;
+import io.sampo.node.cli.admin.TextSource;
 import io.sampo.node.cli.rows.BadValueException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -10,8 +12,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Works out what the rows with one id change in their point, as if one after the other. */
-record PointMerger(LoadPlan plan, PointMapper mapper) {
+/**
+ * Works out what the rows with one id change in their point, as if one after the other.
+ *
+ * @param sources what each vector of a text embeds, even if the input has no column for it
+ */
+record PointMerger(
+    LoadPlan plan, PointMapper mapper, Map<String, TextSource> sources, Set<String> allVectors) {
+  PointMerger(LoadPlan plan, PointMapper mapper, Set<String> allVectors) {
+    this(plan, mapper, plan.textSources(), allVectors);
+  }
+
   /**
    * What to write.
    *
@@ -30,6 +41,12 @@ record PointMerger(LoadPlan plan, PointMapper mapper) {
           .flatMap(row -> row.payload().entrySet().stream())
           .filter(member -> member.getValue() instanceof Map)
           .forEach(member -> keys.add(member.getKey()));
+    } else {
+      sources.forEach((vector, source) -> {
+        if (!embeds(vector) && rows.stream().anyMatch(row -> lacksText(row, vector, source))) {
+          source.keys().forEach(key -> keys.add(key.root()));
+        }
+      });
     }
     return keys;
   }
@@ -54,6 +71,7 @@ record PointMerger(LoadPlan plan, PointMapper mapper) {
     Map<String, @Nullable Object> kept = stored != null && plan.merge() ? stored : Map.of();
     for (var row : rows) {
       if (!plan.merge()) {
+        dropRemovedTexts(row, stored == null ? Map.of() : stored, change);
         sum.payload().clear();
         sum.texts().clear();
       }
@@ -68,16 +86,52 @@ record PointMerger(LoadPlan plan, PointMapper mapper) {
             && (!text.isExported() || replacesVector(text, row, sum, stored))) {
           var content = text.source().join(key -> sum.texts().getOrDefault(key, key.find(kept)));
           mapper.embed(text, content, vectors);
-          var names =
-              text.hasHashes() ? List.of(text.vector(), text.hashVector()) : List.of(text.vector());
-          names.forEach(sum.vectors()::remove);
-          change.emptied().addAll(names);
+          drop(text.vector(), change);
         }
       }
       sum.vectors().putAll(vectors);
     }
     change.emptied().removeAll(sum.vectors().keySet());
     return change;
+  }
+
+  /**
+   * Deletes the vectors of the texts that a row removes by replacing the payload. A vector stays if
+   * its text is neither stored nor a column of the input, as after {@code --skip}.
+   */
+  private void dropRemovedTexts(
+      LoadPoint row, Map<String, @Nullable Object> stored, Change change) {
+    sources.forEach((vector, source) -> {
+      if (lacksText(row, vector, source)
+          && (embeds(vector)
+              || hasText(stored, source)
+              || hasText(change.point().payload(), source))) {
+        drop(vector, change);
+      }
+    });
+  }
+
+  private boolean embeds(String vector) {
+    return plan.texts().stream()
+        .anyMatch(text -> text.vector().equals(vector) && !text.isExported());
+  }
+
+  private static boolean lacksText(LoadPoint row, String vector, TextSource source) {
+    return !row.vectors().containsKey(vector) && !hasText(row.payload(), source);
+  }
+
+  private static boolean hasText(Map<String, @Nullable Object> payload, TextSource source) {
+    return source.keys().stream().anyMatch(key -> key.find(payload) != null);
+  }
+
+  /** Marks a vector and the hash of its text for deletion, unless a later step sets them. */
+  private void drop(String vector, Change change) {
+    for (var name : List.of(vector, TextSearch.HASH_PREFIX + vector)) {
+      if (allVectors.contains(name)) {
+        change.point().vectors().remove(name);
+        change.emptied().add(name);
+      }
+    }
   }
 
   /**

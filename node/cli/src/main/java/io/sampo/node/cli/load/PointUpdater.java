@@ -45,8 +45,8 @@ final class PointUpdater {
   PointUpdater(LoadPlan plan, PointMapper mapper, LoadTarget target) {
     this.plan = plan;
     this.target = target;
-    merger = new PointMerger(plan, mapper);
     allVectors = ColumnShape.ofCollection(plan.collection().config()).keySet();
+    merger = new PointMerger(plan, mapper, allVectors);
     storedVectors = plan.hasPoints() ? plan.presentVectors() : Set.of();
     seen = new SeenIds(plan.idColumn() == null ? 0 : plan.survey().rows());
   }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param nested the keys inside columns that an option names or that may hold vectors
  * @param renamed the payload key of each column that the collection spells or nests differently
  * @param points true if the rows have the form of {@link PointRows}
+ * @param onlyExports true if every file is an export
  */
 record Survey(
     String file,
@@ -26,14 +27,15 @@ record Survey(
     Map<String, PayloadKey> renamed,
     boolean points,
     Optional<PandasIndex> index,
-    Optional<ExportHeader> export) {
+    Optional<ExportHeader> export,
+    boolean onlyExports) {
   private static final int MAX_LISTED_COLUMNS = 30;
 
   /** A key whose root is a top-level column. */
   record Nested(PayloadKey key, ColumnProfile profile) {}
 
   Survey withKeys(Map<String, PayloadKey> keys) {
-    return new Survey(file, rows, columns, nested, keys, points, index, export);
+    return new Survey(file, rows, columns, nested, keys, points, index, export, onlyExports);
   }
 
   /** Returns the top-level columns, and then the nested ones. */

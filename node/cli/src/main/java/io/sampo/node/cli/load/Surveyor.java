@@ -47,6 +47,7 @@ final class Surveyor {
   private final List<Long> sizes = new ArrayList<>();
   private long rows;
   private boolean points;
+  private boolean onlyExports = true;
 
   /** The first row that has a payload and is no point, which makes all rows those of a table. */
   private @Nullable Row tableRow;
@@ -85,6 +86,7 @@ final class Surveyor {
     }
     input.warnOfUnusedOptions();
     warnOfShape(warnings);
+    addEmptiedTexts();
     var profiles = new LinkedHashMap<String, ColumnProfile>();
     columns.forEach((name, column) -> profiles.put(name, column.profile()));
     if (points) {
@@ -104,7 +106,17 @@ final class Surveyor {
         Optional.ofNullable(index),
         exportHeader == null
             ? Optional.empty()
-            : Optional.of(ExportHeader.parse(exportHeader, input.firstName())));
+            : Optional.of(ExportHeader.parse(exportHeader, input.firstName())),
+        onlyExports);
+  }
+
+  /** Adds the text columns whose cells are all empty, since they remove stored texts. */
+  private void addEmptiedTexts() {
+    if (firstRow != null && !focus.choosesTokenizer() && !points) {
+      firstRow.origin().header().stream()
+          .filter(name -> focus.newProfile(name, name).isText())
+          .forEach(name -> columns.computeIfAbsent(name, this::newColumn));
+    }
   }
 
   private void requireRows() throws DataException {
@@ -137,6 +149,7 @@ final class Surveyor {
         }
       }
       exportHeader = exportHeader == null ? cursor.exportHeader().orElse(null) : exportHeader;
+      onlyExports &= cursor.exportHeader().isPresent();
     }
     return count;
   }

@@ -204,6 +204,7 @@ record TextPlanner(
     var exported =
         survey
             .export()
+            .filter(_ -> survey.onlyExports())
             .map(header -> header.collection().config())
             .filter(theirs -> TextSearch.of(theirs).isPresent())
             .map(theirs -> ColumnShape.ofCollection(theirs).keySet())

@@ -203,7 +203,13 @@ record CsvLayout(char delimiter, Quotes quotes, long firstLine) {
             && rows.stream()
                 .skip(headerIndex + 1)
                 .anyMatch(below -> dataCell(below.cells()).isPresent());
-    return row.filled() == 1 || first.startsWith("#") || first.endsWith(":") || apart || groups;
+    // The header of a data frame with one column also has one name, since its index has none.
+    boolean isFrameHeader = first.isBlank() && row.cells().size() == 2 && header.filled() == 2;
+    return (row.filled() == 1 && !isFrameHeader)
+        || first.startsWith("#")
+        || first.endsWith(":")
+        || apart
+        || groups;
   }
 
   /** Returns a cell that a header is unlikely to have. */

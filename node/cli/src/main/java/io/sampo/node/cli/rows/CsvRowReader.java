@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -53,7 +54,7 @@ final class CsvRowReader implements RowReader {
     layout = CsvLayout.detect(start, start.length() < SAMPLE_CHARS, fallback, options);
     doubtsEscapes =
         layout.delimiter() == '\t' && (doubtsQuotes || options.quotes() == TextOptions.Quotes.NONE);
-    origin = new Row.Origin(file, "line", layout.delimiter());
+    origin = new Row.Origin(file, "line", layout.delimiter(), Collections.unmodifiableList(names));
     text = new RowLimitReader(in);
     var lines = new BufferedReader(text);
     boolean hasTitle = false;

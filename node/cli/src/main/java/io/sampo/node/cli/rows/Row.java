@@ -1,5 +1,6 @@
 package io.sampo.node.cli.rows;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,11 @@ public record Row(
    *
    * @param unit what the numbers of its rows count: "line" or "row"
    * @param delimiter that of a CSV file, whose values are all strings; otherwise 0
+   * @param header the columns of a CSV file, including those without any value
    */
-  public record Origin(String file, String unit, char delimiter) {
+  public record Origin(String file, String unit, char delimiter, List<String> header) {
     public static Origin typed(String file, String unit) {
-      return new Origin(file, unit, '\0');
+      return new Origin(file, unit, '\0', List.of());
     }
 
     public boolean isUntyped() {

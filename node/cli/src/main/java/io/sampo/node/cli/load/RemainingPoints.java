@@ -1,0 +1,70 @@
+package io.sampo.node.cli.load;
+
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.importer.CollectionDefinition;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** Warns of the points that an earlier, longer version of the input may have left behind. */
+record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnings) {
+  private static final int MAX_LISTED_IDS = 50;
+
+  /** Checks the collection after the load of a whole input, which has this many different ids. */
+  void report(long ids) throws InterruptedException {
+    if (!plan.hasPoints()) {
+      return;
+    }
+    try {
+      if (plan.idColumn() == null) {
+        reportAfterLastRow(plan.firstId() + ids);
+      } else if (!plan.merge()) {
+        reportOtherIds(ids);
+      }
+    } catch (AdminException e) {
+      warnings.accept("cannot check whether points of an earlier load remain: " + e.getMessage());
+    }
+  }
+
+  /** Points after a gap in the ids belong to an input with another {@code --first-id}. */
+  private void reportAfterLastRow(long next) throws AdminException, InterruptedException {
+    long limit =
+        Math.clamp(
+            plan.collection().strictLimit("max_query_limit").asLong(MAX_LISTED_IDS),
+            1,
+            MAX_LISTED_IDS);
+    var ids = target.idsFrom(next, limit);
+    int count = 0;
+    while (count < ids.size() && ids.get(count) == next + count) {
+      count++;
+    }
+    if (count > 0) {
+      warn(
+          "the points from id " + next + " on remain after the last row",
+          count < limit && plan.shardKeyColumn() == null
+              ? "delete them with POST %s/points/delete {\"points\": %s}"
+                  .formatted(target.path(), ids.subList(0, count))
+              : generalAdvice());
+    }
+  }
+
+  /** An input that replaces less than half of the points is taken for additions or corrections. */
+  private void reportOtherIds(long ids) throws AdminException, InterruptedException {
+    long before = plan.present().map(CollectionDefinition::points).orElse(0L);
+    long remaining = target.find().map(CollectionDefinition::points).orElse(0L) - ids;
+    if (remaining > 0 && 2 * remaining <= before) {
+      warn(
+          String.format(
+              Locale.ROOT, "%,d of the collection's points remain that the input lacks", remaining),
+          generalAdvice());
+    }
+  }
+
+  private String generalAdvice() {
+    return "delete them with POST %s/points/delete, or load into a new collection"
+        .formatted(target.path());
+  }
+
+  private void warn(String finding, String advice) {
+    warnings.accept(finding + "; if their rows were removed, " + advice);
+  }
+}
