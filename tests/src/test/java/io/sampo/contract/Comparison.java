@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 public final class Comparison {
   /** Numeric tolerance: relative above 1, absolute below. */
   private static final double TOLERANCE = 1e-5;
+
+  /** What Sampo appends to Qdrant's error for an unknown vector name. */
+  private static final Pattern VECTOR_NAMES = Pattern.compile(" \\(existing vectors: .+\\)$");
 
   private final OracleStep.Mode mode;
   private final List<String[]> ignored;
@@ -264,7 +268,10 @@ public final class Comparison {
     if (expected.isNumber() && actual.isNumber()) {
       return sameNumber(expected, actual, kindMatters);
     }
-    return expected.equals(actual);
+    return expected.equals(actual)
+        || (expected.isTextual()
+            && actual.isTextual()
+            && expected.asText().equals(VECTOR_NAMES.matcher(actual.asText()).replaceFirst("")));
   }
 
   /**

@@ -90,7 +90,7 @@ final class RequestParamParser {
   /** Returns a non-negative integer query parameter, or the default. */
   static long number(RestCall call, String name, long otherwise) {
     var text = call.query().get(name);
-    return text == null ? otherwise : whole(text);
+    return text == null ? otherwise : whole(name, text);
   }
 
   /** Returns the timeout of a collection operation. Zero is a validation error. */
@@ -120,7 +120,7 @@ final class RequestParamParser {
     var consistency = consistency(call);
     var seconds = seconds(call);
     if (seconds != null && seconds == 0) {
-      throw malformed(Part.QUERY, "invalid value: integer `0`, expected a nonzero u64");
+      throw badParameter("timeout", "invalid value: integer `0`, expected a nonzero u64");
     }
     return call.context()
         .beginRead(consistency, seconds == null ? null : Duration.ofSeconds(seconds));
@@ -144,7 +144,7 @@ final class RequestParamParser {
     return switch (call.query().getOrDefault(name, Boolean.toString(otherwise))) {
       case "true" -> true;
       case "false" -> false;
-      default -> throw malformed(Part.QUERY, "provided string was not `true` or `false`");
+      default -> throw badParameter(name, "provided string was not `true` or `false`");
     };
   }
 
@@ -161,7 +161,7 @@ final class RequestParamParser {
           SnapshotRecoveryRequestReader.priority(call.query().getOrDefault("priority", "snapshot"));
       return new RestoreOptions(priority, checksum, null);
     } catch (JsonFormatException e) {
-      throw malformed(Part.QUERY, e.text());
+      throw badParameter("priority", e.text());
     }
   }
 
@@ -171,8 +171,8 @@ final class RequestParamParser {
         .filter(ordering -> ordering.name().toLowerCase(Locale.ROOT).equals(text))
         .findFirst()
         .orElseThrow(() ->
-            malformed(
-                Part.QUERY,
+            badParameter(
+                "ordering",
                 "unknown variant `" + text + "`, expected one of `weak`, `medium`, `strong`"));
   }
 
@@ -194,23 +194,24 @@ final class RequestParamParser {
     } catch (NumberFormatException _) {
       // reported below, with the same error as zero
     }
-    throw malformed(
-        Part.QUERY, "failed to deserialize read consistency query parameter value '" + text + "'");
+    throw badParameter(
+        "consistency",
+        "failed to deserialize read consistency query parameter value '" + text + "'");
   }
 
   private static @Nullable Long seconds(RestCall call) {
     var text = call.query().get("timeout");
-    return text == null ? null : whole(text);
+    return text == null ? null : whole("timeout", text);
   }
 
   /** Parses an unsigned 64-bit integer, clamped to {@link #MAX_NUMBER}. */
-  private static long whole(String text) {
+  private static long whole(String name, String text) {
     try {
       long number = Long.parseUnsignedLong(text);
       return Long.compareUnsigned(number, MAX_NUMBER) < 0 ? number : MAX_NUMBER;
     } catch (NumberFormatException e) {
-      throw malformed(
-          Part.QUERY,
+      throw badParameter(
+          name,
           text.isEmpty()
               ? "cannot parse integer from empty string"
               : "invalid digit found in string");
@@ -222,6 +223,11 @@ final class RequestParamParser {
     if (!violations.isEmpty()) {
       throw new RequestErrorException(new RequestError.Invalid(part, violations));
     }
+  }
+
+  /** The parameter's name follows Qdrant's message, which clients may match. */
+  private static RequestErrorException badParameter(String name, String why) {
+    return malformed(Part.QUERY, why + " (parameter `" + name + "`)");
   }
 
   private static RequestErrorException malformed(Part part, String why) {

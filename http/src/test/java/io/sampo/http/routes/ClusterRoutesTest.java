@@ -214,9 +214,11 @@ class ClusterRoutesTest {
             "Validation error in query parameters: [timeout: value 0 invalid, must be 1 or"
                 + " larger]");
     assertThatThrownBy(() -> get("/cluster/telemetry?timeout=abc"))
-        .hasMessage("Deserialize error in query parameters: invalid digit found in string");
+        .hasMessage(
+            "Deserialize error in query parameters: invalid digit found in string (parameter `timeout`)");
     assertThatThrownBy(() -> get("/cluster/telemetry?details_level=-1"))
-        .hasMessage("Deserialize error in query parameters: invalid digit found in string");
+        .hasMessage(
+            "Deserialize error in query parameters: invalid digit found in string (parameter `details_level`)");
   }
 
   @Test

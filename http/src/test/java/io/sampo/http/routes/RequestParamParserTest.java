@@ -30,9 +30,25 @@ class RequestParamParserTest {
   void wordsThatNobodyKnowsAreMalformed() {
     assertThatThrownBy(() -> RequestParamParser.writeOptions(query("wait", "1")))
         .hasMessage(
-            "Deserialize error in query parameters: provided string was not `true` or `false`");
+            "Deserialize error in query parameters: provided string was not `true` or `false` (parameter `wait`)");
     assertThatThrownBy(() -> RequestParamParser.writeOptions(query("ordering", "hard")))
         .hasMessageContaining("unknown variant `hard`");
+  }
+
+  @Test
+  void aBadParameterIsNamed() {
+    for (var name :
+        new String[] {"wait", "ordering", "timeout", "consistency", "priority", "limit"}) {
+      var call = query(name, "x");
+      assertThatThrownBy(
+              () -> {
+                RequestParamParser.writeOptions(call);
+                RequestParamParser.readOptions(call);
+                RequestParamParser.recovery(call);
+                RequestParamParser.number(call, "limit", 0);
+              })
+          .hasMessageEndingWith(" (parameter `" + name + "`)");
+    }
   }
 
   @Test

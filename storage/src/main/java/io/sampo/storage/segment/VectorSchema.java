@@ -1,8 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardSchema;
+import io.sampo.storage.model.UnknownVector;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.schema.VectorVersions;
 import java.util.ArrayList;
@@ -53,8 +53,7 @@ public record VectorSchema(List<VectorField> fields, int nextNumber, VectorVersi
   public VectorField require(String name) {
     var field = find(name);
     if (field == null) {
-      throw new RejectedException(
-          new Rejection.BadInput("Not existing vector name error: " + name));
+      throw new RejectedException(new UnknownVector(name, shapes().keySet()).notExisting());
     }
     return field;
   }

@@ -126,7 +126,9 @@ public class SegmentedShardTest {
               new Rejection.BadInput(
                   "Vector dimension error: expected dim: 3, got 2 for vector 'b'"));
       assertThat(rig.apply(upsert(point(1, 1, 1))))
-          .hasValue(new Rejection.BadInput("Not existing vector name error: "));
+          .hasValue(
+              new Rejection.BadInput(
+                  "Not existing vector name error:  (existing vectors: `a`, `b`)"));
       assertThat(
               rig.apply(
                   upsert(
@@ -144,7 +146,8 @@ public class SegmentedShardTest {
                           Payload.EMPTY))))
           .hasValue(new Rejection.BadInput("Conversion between multi and regular vectors failed"));
       assertThatThrownBy(() -> rig.search("zz", new float[2], 1).size())
-          .hasRootCauseMessage("Wrong input: Not existing vector name error: zz");
+          .hasRootCauseMessage(
+              "Wrong input: Not existing vector name error: zz (existing vectors: `a`, `b`)");
       assertThatThrownBy(() -> rig.search("b", new float[2], 1).size())
           .hasRootCauseMessage("Wrong input: Vector dimension error: expected dim: 3, got 2");
     }

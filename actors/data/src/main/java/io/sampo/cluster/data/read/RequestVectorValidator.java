@@ -2,11 +2,12 @@ package io.sampo.cluster.data.read;
 
 import io.sampo.storage.engine.VectorWriteValidator;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UnknownVector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.schema.CollectionParams;
+import java.util.HashSet;
 
 /**
  * Validates the vectors of a request against the collection. Updates are checked before they reach
@@ -42,10 +43,14 @@ public final class RequestVectorValidator {
   /** Checks that the vector named by {@code using} exists. */
   static void configured(CollectionParams params, String using) {
     if (!exists(params, using)) {
-      throw new RejectedException(
-          new Rejection.BadInput(
-              "Vector with name " + using + " is not configured in this collection"));
+      throw new RejectedException(unknown(params, using).notConfigured());
     }
+  }
+
+  private static UnknownVector unknown(CollectionParams params, String name) {
+    var existing = new HashSet<>(params.vectors().byName().keySet());
+    existing.addAll(params.sparseVectors().keySet());
+    return new UnknownVector(name, existing);
   }
 
   static boolean exists(CollectionParams params, String name) {
@@ -57,8 +62,7 @@ public final class RequestVectorValidator {
     if (selector instanceof VectorSelector.Named(var names)) {
       for (var name : names) {
         if (!exists(params, name)) {
-          throw new RejectedException(
-              new Rejection.BadInput("Not existing vector name error: " + name));
+          throw new RejectedException(unknown(params, name).notExisting());
         }
       }
     }
