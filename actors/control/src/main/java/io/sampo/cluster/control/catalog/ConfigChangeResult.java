@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UnknownVector;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionDiff.ParamsDiff;
@@ -19,6 +20,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 sealed interface ConfigChangeResult {
@@ -34,7 +36,7 @@ sealed interface ConfigChangeResult {
       for (var change : diff.vectors().entrySet()) {
         var old = vectors.get(change.getKey());
         if (old == null) {
-          return unknown(change.getKey());
+          return unknown(change.getKey(), vectors.keySet());
         }
         vectors.put(change.getKey(), merge(old, change.getValue()));
       }
@@ -44,7 +46,7 @@ sealed interface ConfigChangeResult {
       for (var change : diff.sparseVectors().entrySet()) {
         var old = sparse.get(change.getKey());
         if (old == null) {
-          return unknown(change.getKey());
+          return unknown(change.getKey(), sparse.keySet());
         }
         sparse.put(change.getKey(), merge(old, change.getValue()));
       }
@@ -76,8 +78,8 @@ sealed interface ConfigChangeResult {
     }
   }
 
-  private static Rejected unknown(String vector) {
-    return new Rejected(new Rejection.BadInput("Not existing vector name error: " + vector));
+  private static Rejected unknown(String vector, Set<String> existing) {
+    return new Rejected(new UnknownVector(vector, existing).notExisting());
   }
 
   private static VectorParams merge(VectorParams old, VectorDiff diff) {
