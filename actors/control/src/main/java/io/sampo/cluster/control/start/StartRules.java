@@ -79,7 +79,10 @@ public final class StartRules {
 
   /** Returns true for a copy that has no members to split, and asks to join no cluster. */
   private static boolean isCopyOfOnlyMember(StartFacts facts) {
-    return !facts.volume().isMember() && facts.own() == OwnCluster.TWIN && facts.hasMoved() && !facts.hasBootstrap();
+    return !facts.volume().isMember()
+        && facts.own() == OwnCluster.TWIN
+        && facts.hasMoved()
+        && !facts.hasBootstrap();
   }
 
   /** Decides for a peer that asks to become a new member of the bootstrap peer's cluster. */
