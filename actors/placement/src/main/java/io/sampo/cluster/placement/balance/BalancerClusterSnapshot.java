@@ -100,9 +100,9 @@ record BalancerClusterSnapshot(
     var id = entry.replica(shard);
     var replicas = new TreeMap<PeerId, ReplicaHealth>(ReplicaSet.BY_ID);
     states(entry, shard).forEach((peer, state) -> replicas.put(peer, held(peer, state)));
-    // Skip a shard during resharding, unless it has a lost replica. Resharding cannot finish until
-    // that replica is replaced.
-    boolean busy = entry.resharding() != null && !replicas.containsValue(ReplicaHealth.LOST);
+    // Skip a shard during resharding, unless it has a replica that will not return. Resharding
+    // cannot finish until that replica is replaced.
+    boolean busy = entry.resharding() != null && replicas.keySet().stream().noneMatch(this::isGone);
     for (var transfer : entry.transfers()) {
       busy |= transfer.shard() == shard.value() || transfer.target() == shard.value();
       if (transfer.shard() == shard.value() && !transfer.sync()) {
@@ -121,6 +121,14 @@ record BalancerClusterSnapshot(
         weights.bytes().getOrDefault(id, 0L),
         weights.traffic().getOrDefault(id, 0.0) / Math.max(1, replicas.size()),
         busy);
+  }
+
+  /**
+   * Returns true if a peer is down, and the grace period or an operator's drain has given it up.
+   */
+  private boolean isGone(PeerId peer) {
+    return !reachable.contains(peer)
+        && (lost.contains(peer) || balancerState.draining().contains(peer));
   }
 
   static Map<PeerId, ReplicaState> states(CollectionEntry entry, ShardId shard) {

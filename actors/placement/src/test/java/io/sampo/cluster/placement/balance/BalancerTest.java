@@ -60,6 +60,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests the balancer on real metadata with a fake clock. Transfers finish between balancer passes.
@@ -281,6 +282,21 @@ class BalancerTest {
     look(balancer(BalanceMode.PLAN), 630);
 
     assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
+  }
+
+  @ParameterizedTest
+  @EnumSource(BalanceMode.class)
+  void aPeerThatIsDownIsDrainedWhileAReshardingWaitsForIt(BalanceMode mode) {
+    collection(2);
+    execute(CatalogFixtures.reshard(LIFE, CLUSTER, false, null, List.of(new PeerId(1))));
+    here.remove(new PeerId(2));
+    var balancer = balancer(mode);
+
+    var _ = balancer.drain(new PeerId(2), null);
+    look(balancer, 30);
+
+    assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
+    assertThat(members()).doesNotContain(new PeerId(2));
   }
 
   @Test
