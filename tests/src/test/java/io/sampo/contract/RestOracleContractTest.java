@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RestOracleContractTest {
   /** Number of REST steps whose responses match the recording. */
-  private static final int EQUAL = 3824;
+  private static final int EQUAL = 3823;
 
   /**
    * Names of the steps whose responses differ from the recording. Version 1.20 matches whole words
@@ -40,6 +40,8 @@ class RestOracleContractTest {
               steps("groups_lookup groups", 23),
               // Depends on ICU's dictionaries.
               steps("payload_index text_multilingual", 19),
+              // MMR fills the page after an offset.
+              steps("fusion_formula mmr", 12),
               // IDF term counts also reflect deletions.
               steps("sparse idf", 17),
               // The limit cuts through texts with equal scores.

@@ -108,12 +108,9 @@ public final class QueryPlan {
 
   /**
    * Returns how many hits to fetch: the limit plus the offset, because the offset is applied after
-   * ranking. For an MMR query, returns only the limit, as in Qdrant.
+   * ranking.
    */
   private static int wanted(QueryRequest request) {
-    if (request.query() instanceof Query.Nearest(_, var mmr) && mmr != null) {
-      return request.limit();
-    }
     return (int) Math.min(Integer.MAX_VALUE - 1L, (long) request.limit() + offset(request));
   }
 
@@ -182,7 +179,7 @@ public final class QueryPlan {
         : new QueryStage.Rescore(inner, request, asked.limit());
   }
 
-  /** Plans a nearest-neighbor search. MMR's candidate limit defaults to the query's limit. */
+  /** Plans a nearest-neighbor search. MMR's candidate limit defaults to the stage's limit. */
   private QueryStage nearest(Prefetch asked, List<QueryStage> inner, @Nullable Mmr mmr) {
     if (mmr == null) {
       return asking(asked, inner);

@@ -96,6 +96,14 @@ class QueryPlanTest {
   }
 
   @Test
+  void mmrAlsoPicksTheHitsThatTheOffsetSkips() {
+    var input = new VectorInput.Raw(new VectorValue.Dense(new float[] {1, 0}));
+    var stage = plan(request(new Query.Nearest(input, new Query.Mmr(null, 50L)), Filter.ALL));
+
+    assertThat(((QueryStage.Diversify) stage).limit()).isEqualTo(15);
+  }
+
+  @Test
   void filtersOfAllStagesHoldWhereShardsAreSearched() {
     var innermost = prefetch(null, only(3));
     var stage = plan(request(nearest(1, 0), only(1), prefetch(nearest(0, 1), only(2), innermost)));
