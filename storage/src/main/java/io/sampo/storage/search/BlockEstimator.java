@@ -17,6 +17,11 @@ final class BlockEstimator {
   private final float middle;
   private final float slack;
   private final long errorsAt;
+  private final float minScore;
+
+  /** The strict error margin, as a multiple of the target's. */
+  private final float strictness;
+
   private long at;
   private int blocks;
 
@@ -27,6 +32,8 @@ final class BlockEstimator {
     signs.set(target.query().dense());
     middle = signs.centroidSimilarity();
     slack = target.errors() * signs.centroidDistance();
+    minScore = target.query().minScore();
+    strictness = SearchPlan.STRICT_ERROR_MARGIN / target.errors();
     errorsAt = BinaryQuantizedBlockEncoder.bytes(table.space().size());
   }
 
@@ -47,7 +54,29 @@ final class BlockEstimator {
   }
 
   /** Writes the current block's upper bounds from index {@code to}, and returns the highest. */
-  float bound(float[] bounds, int to) {
+  float plainBound(float[] bounds, int to) {
     return codes.bound(signs, table.memory(), at + errorsAt, slack, bounds, to);
+  }
+
+  /**
+   * Like {@link #plainBound}, but keeps a bound just above the score threshold unless the row
+   * misses that by the strict margin. The usual margin would lose even a best hit that barely
+   * passes.
+   */
+  float bound(float[] bounds, int to) {
+    float highest = plainBound(bounds, to);
+    if (minScore == Float.NEGATIVE_INFINITY) {
+      return highest;
+    }
+    var estimates = signs.estimates();
+    for (int place = 0; place < BinaryQuantizedBlockEncoder.BLOCK; place++) {
+      float bound = bounds[to + place];
+      if (estimates[place] + strictness * (bound - estimates[place]) > minScore
+          && bound <= minScore) {
+        bounds[to + place] = Math.nextUp(minScore);
+        highest = Math.max(highest, bounds[to + place]);
+      }
+    }
+    return highest;
   }
 }

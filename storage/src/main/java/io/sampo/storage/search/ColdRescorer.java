@@ -4,16 +4,18 @@ import io.sampo.storage.search.ColdCandidates.Candidate;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
 /**
  * Scores candidates by their vectors on disk, in rounds whose reads run in parallel. It reads in
- * the order of the estimates, and stops once further reads no longer find hits. Not thread-safe.
+ * the order of the estimates, and stops once further reads no longer find hits. It judges that by
+ * the best distinct vectors that it has read, whether or not they pass the score threshold. Not
+ * thread-safe.
  */
 final class ColdRescorer {
   /** Fewer hits than this cannot tell how well the codes rank. */
@@ -34,6 +36,9 @@ final class ColdRescorer {
    */
   private static final double MIN_SPREAD = 0.7;
 
+  /** Rows that differ by less than this are a cluster, even if their reads find no hits. */
+  private static final double CLUSTER_SPREAD = 0.3;
+
   /** With fewer reads, it is unknown whether the later ones would gain. */
   private static final int CERTAIN_READS_PER_HIT = 2;
 
@@ -53,12 +58,20 @@ final class ColdRescorer {
   private final TopHits best;
   private final TopHits judged;
   private final int judgedHits;
-  private final float minScore;
+
+  /** The score that the hits of other searches of the shard have reached. */
+  private final float outerFloor;
+
   private final UsageCounter tally;
   private final Map<ColdSegment, ColdRows> rows = new LinkedHashMap<>();
 
   /** The scores of the current candidates, in the order of their reads. */
   private final List<Float> scores = new ArrayList<>();
+
+  /** A scored candidate with several rows, of which only one has been offered. */
+  private record Repeated(Candidate candidate, float score) {}
+
+  private final List<Repeated> repeated = new ArrayList<>();
 
   ColdRescorer(NearestQuery query, Effort effort, TopHits best, UsageCounter tally) {
     this.query = query;
@@ -67,22 +80,38 @@ final class ColdRescorer {
     this.tally = tally;
     judgedHits = Math.max(MIN_JUDGED_HITS, query.search().limit());
     judged = best.another(judgedHits);
-    minScore = query.search().limit() < judgedHits ? query.minScore() : best.floor();
+    outerFloor = best.size() < judgedHits ? Float.NEGATIVE_INFINITY : best.floor();
   }
 
   /** Scores candidates. Returns false if the rows that it has not read may well hold more hits. */
   boolean rescore(ColdCandidates found) {
+    boolean isSettled = read(found);
+    offerCopies();
+    return isSettled;
+  }
+
+  /** Scores the candidates that are within reach, however few hits they yield. */
+  void rescoreAll(ColdCandidates found) {
+    var candidates = found.sorted();
+    for (int next = 0; next < candidates.size(); ) {
+      next = readRound(candidates, next, effort.usual());
+    }
+    offerCopies();
+  }
+
+  private boolean read(ColdCandidates found) {
     var candidates = found.sorted();
     scores.clear();
     for (int next = 0; next < candidates.size(); ) {
       if (next > 0
           && !isGaining()
           && (scores.size() >= effort.usual()
-              || candidates.get(next).bound(effort.errors()) < floor())) {
+              || candidates.get(next).bound(effort.errors()) < floor())
+          && !ranksBadly(candidates.get(next))) {
         return true;
       }
       if (scores.size() >= effort.most()) {
-        return !ranksBadly(candidates.get(next));
+        return isOutOfReach(candidates.get(next)) || !ranksBadly(candidates.get(next));
       }
       int size = Math.max(Math.max(MIN_ROUND, judgedHits), scores.size() / 2);
       next = readRound(candidates, next, Math.min(size, effort.most() - scores.size()));
@@ -91,13 +120,18 @@ final class ColdRescorer {
       return true;
     }
     return !candidates.isEmpty()
-        && (candidates.getLast().bound(CERTAIN_ERRORS) < floor()
+        && (isOutOfReach(candidates.getLast())
             || (scores.size() >= CERTAIN_READS_PER_HIT * judgedHits
                 && !ranksBadly(candidates.getLast())));
   }
 
   private float floor() {
-    return Math.max(judged.floor(), minScore);
+    return Math.max(judged.floor(), outerFloor);
+  }
+
+  private boolean isOutOfReach(Candidate candidate) {
+    return candidate.bound(CERTAIN_ERRORS) < floor()
+        || candidate.bound(SearchPlan.STRICT_ERROR_MARGIN) < query.minScore();
   }
 
   private boolean isGaining() {
@@ -106,7 +140,7 @@ final class ColdRescorer {
 
   /** Returns the share of the hits that is from the later half of the reads. */
   private double gain() {
-    float floor = floor();
+    float floor = judged.floor();
     return (double) laterScores().filter(score -> score > floor).count() / judgedHits;
   }
 
@@ -120,7 +154,7 @@ final class ColdRescorer {
     double variance =
         laterScores().map(score -> (score - mean) * (score - mean)).average().orElse(0);
     return gain() >= CHANCE_GAIN
-        || (isGaining() && Math.sqrt(variance) < MIN_SPREAD * last.standardError());
+        || Math.sqrt(variance) < (isGaining() ? MIN_SPREAD : CLUSTER_SPREAD) * last.standardError();
   }
 
   /** Reads candidates of which about {@code size} match, and returns the index after them. */
@@ -131,7 +165,7 @@ final class ColdRescorer {
     int next = from;
     for (; next < candidates.size() && matches < size; next++) {
       var candidate = candidates.get(next);
-      if (!(candidate.bound(CERTAIN_ERRORS) < floor()) && rowsOf(candidate).take(candidate.row())) {
+      if (!isOutOfReach(candidate)) {
         round.add(candidate);
         matches += candidate.segment().passRate();
       }
@@ -139,14 +173,54 @@ final class ColdRescorer {
     var untested = round.stream().filter(one -> one.segment().defersTests()).toList();
     untested.forEach(one -> rowsOf(one).prefetchMetadata(one.row()));
     untested.forEach(one -> rowsOf(one).prefetchPayload(one.row()));
-    round.removeIf(one -> one.segment().defersTests() && !rowsOf(one).matches(one.row()));
-    round.forEach(one -> rowsOf(one).prefetchVector(one.row()));
-    for (var candidate : round) {
-      float score = rowsOf(candidate).score(candidate.row());
-      scores.add(score);
-      offer(candidate.segment(), candidate.row(), score);
+    var chosen = round.stream().mapToInt(this::firstMatch).toArray();
+    for (int i = 0; i < chosen.length; i++) {
+      if (chosen[i] >= 0) {
+        rowsOf(round.get(i)).prefetchVector(chosen[i]);
+      }
+    }
+    for (int i = 0; i < chosen.length; i++) {
+      if (chosen[i] >= 0) {
+        score(round.get(i), chosen[i]);
+      }
     }
     return next;
+  }
+
+  /** Returns the row that stands for a candidate, or -1 if none matches. */
+  private int firstMatch(Candidate candidate) {
+    var matches = rowsOf(candidate).matches(candidate, 1);
+    return matches.length == 0 ? -1 : matches[0];
+  }
+
+  /** Scores a row. One from an earlier list of candidates counts again in judging this list. */
+  private void score(Candidate candidate, int row) {
+    float score = rowsOf(candidate).score(row);
+    scores.add(score);
+    if (rowsOf(candidate).take(row)) {
+      offer(candidate.segment(), row, score);
+    }
+    if (candidate.rows() != null) {
+      repeated.add(new Repeated(candidate, score));
+    }
+  }
+
+  /** Offers the copies of the hits. Their vectors are read, as equal codes prove no equality. */
+  private void offerCopies() {
+    repeated.sort(Comparator.comparingDouble(Repeated::score).reversed());
+    for (var one : repeated) {
+      if (!(one.score < best.floor())) {
+        var reader = rowsOf(one.candidate);
+        var copies = reader.matches(one.candidate, query.search().limit());
+        Arrays.stream(copies).forEach(reader::prefetchVector);
+        for (int row : copies) {
+          if (reader.take(row)) {
+            best.offer(reader.score(row), one.candidate.segment().index(), row);
+          }
+        }
+      }
+    }
+    repeated.clear();
   }
 
   private ColdRows rowsOf(Candidate candidate) {
@@ -160,17 +234,17 @@ final class ColdRescorer {
     }
   }
 
-  /** Follows the links of the hits so far, for data whose codes cannot rank the nearest rows. */
+  /**
+   * Searches the graphs by their vectors, for data whose codes cannot rank the nearest rows. The
+   * hits so far are then a matter of chance, so a segment without any is searched too.
+   */
   void searchAroundHits(int budget) {
-    var starts = new LinkedHashMap<ColdSegment, int[]>();
-    rows.keySet().forEach(segment -> starts.put(segment, hitsOf(judged, segment)));
-    int hits = judged.size();
     rows.forEach((segment, reader) -> {
-      var first = Objects.requireNonNull(starts.get(segment));
-      if (first.length > 0) {
-        int share = (int) ((long) budget * first.length / hits);
-        reader.searchAround(first, share, (row, score) -> offer(segment, row, score));
-      }
+      var first = hitsOf(judged, segment);
+      var beam = segment.beam();
+      int ef = beam.isTooNarrow(first.length, judged.size()) ? beam.unscaledEf() : beam.ef();
+      int share = (int) ((long) budget * ef / Math.max(1, beam.unscaledEf()));
+      reader.searchAround(first, ef, share, (row, score) -> offer(segment, row, score));
     });
   }
 

@@ -3,21 +3,31 @@ package io.sampo.storage.search;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.QuerySimilarityFunction;
 import io.sampo.storage.memory.MappedFilePrefetcher;
+import io.sampo.storage.search.ColdCandidates.Candidate;
 import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.lang.foreign.MemorySegment;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Reads the vectors and payloads of one cold segment for one search. Not thread-safe. */
 final class ColdRows implements QuerySimilarityFunction {
+  /** The heap of a remembered score. */
+  private static final long SCORE_BYTES = 72;
+
+  /** The number of scores for which memory is reserved at a time. */
+  private static final int RESERVED_SCORES = 256;
+
   private final NearestQuery query;
   private final ColdSegment segment;
   private final FilterMatchingRows matching;
   private final RowScorer scorer;
   private final UsageCounter tally;
   private final RoaringBitmap taken = new RoaringBitmap();
-  private int reads;
+  private final Map<Integer, Float> scores = new HashMap<>();
   private int maxReads;
 
   ColdRows(NearestQuery query, ColdSegment segment, UsageCounter tally) {
@@ -35,7 +45,7 @@ final class ColdRows implements QuerySimilarityFunction {
 
   /** Returns the number of vectors that it has scored. */
   int reads() {
-    return reads;
+    return scores.size();
   }
 
   void prefetchMetadata(int row) {
@@ -46,18 +56,43 @@ final class ColdRows implements QuerySimilarityFunction {
     segment.view().payloads().of(row).prefetch();
   }
 
-  boolean matches(int row) {
-    return matching.matches(row);
+  /**
+   * Returns up to {@code most} matching rows of a candidate. Ids mostly ascend with the rows, so
+   * these are the copies that win the ties.
+   */
+  int[] matches(Candidate candidate, int most) {
+    var rows = candidate.rows();
+    if (rows == null) {
+      return passes(candidate.row()) ? new int[] {candidate.row()} : new int[0];
+    }
+    var found = new int[Math.min(most, rows.getCardinality())];
+    var left =
+        query.distance().largerIsBetter() ? rows.getReverseIntIterator() : rows.getIntIterator();
+    int count = 0;
+    while (count < found.length && left.hasNext()) {
+      query.deadline().check();
+      int row = left.next();
+      if (passes(row)) {
+        found[count++] = row;
+      }
+    }
+    return Arrays.copyOf(found, count);
+  }
+
+  private boolean passes(int row) {
+    return !segment.defersTests() || matching.matches(row);
   }
 
   void prefetchVector(int row) {
-    MappedFilePrefetcher.prefetch(segment.vectors().rows().file().whole(), memory(row));
+    if (!scores.containsKey(row)) {
+      MappedFilePrefetcher.prefetch(segment.vectors().rows().file().whole(), memory(row));
+    }
   }
 
   @Override
   public int prefetch(int[] rows, int count) {
     query.deadline().check();
-    int allowed = Math.clamp(maxReads - reads, 0, count);
+    int allowed = Math.clamp(maxReads - reads(), 0, count);
     for (int i = 0; i < allowed; i++) {
       prefetchVector(rows[i]);
     }
@@ -66,7 +101,18 @@ final class ColdRows implements QuerySimilarityFunction {
 
   @Override
   public float score(int row) {
-    reads++;
+    return scores.computeIfAbsent(row, this::read);
+  }
+
+  @Override
+  public boolean scoresCopiesAlike() {
+    return true;
+  }
+
+  private float read(int row) {
+    if (reads() % RESERVED_SCORES == 0) {
+      query.deadline().memory().grow(RESERVED_SCORES * SCORE_BYTES);
+    }
     tally.vectorsCompared(segment.vectors().rows().strideBytes());
     return scorer.score(row);
   }
@@ -77,21 +123,23 @@ final class ColdRows implements QuerySimilarityFunction {
   }
 
   /**
-   * Searches the graph by the vectors themselves, from the given rows and with at most {@code
-   * budget} reads. Passes on the hits that have not been taken before.
+   * Searches the graph by the vectors themselves, from its entry points and the given rows, with at
+   * most {@code budget} reads. Passes on the hits that have not been taken before.
    */
-  void searchAround(int[] first, int budget, BiConsumer<Integer, Float> hits) {
-    maxReads = reads + budget;
+  void searchAround(int[] first, int ef, int budget, BiConsumer<Integer, Float> hits) {
+    maxReads = reads() + budget;
     var view = segment.view();
     boolean isWhole = segment.filter().matchesAll() && view.live() == view.bound();
-    var scope = new GraphSearchFilter(isWhole ? null : matching::matches, first, false, budget);
+    var hints = Arrays.copyOf(first, Math.min(first.length, GraphSearch.MAX_HINTS));
+    var scope =
+        new GraphSearchFilter(isWhole ? null : matching::matches, null, false, budget, hints);
     var _ =
         segment
             .graph()
             .searchBy(
                 query.dense(),
                 this,
-                segment.beam().ef(),
+                ef,
                 scope,
                 query.search().limit(),
                 (row, score) -> {

@@ -18,7 +18,7 @@ final class ColdSearch implements SegmentSearchStrategy {
   /** The reads of candidates, over the usual ones, if the codes rank badly. */
   private static final int CANDIDATE_FACTOR = 2;
 
-  /** The most reads, over the usual ones, that are then spent on the graphs or more candidates. */
+  /** The most reads, over the usual ones, that are then spent on each graph or more candidates. */
   private static final int MAX_FACTOR = 16;
 
   /** If fewer rows match, a graph search by vectors would spend its reads on the others. */
@@ -80,8 +80,12 @@ final class ColdSearch implements SegmentSearchStrategy {
 
   private ColdCandidates newCandidates() {
     double passRate = segments.stream().mapToDouble(ColdSegment::passRate).min().orElse(1);
-    long rows = segments.stream().mapToLong(one -> one.filter().estimate().max()).sum();
     double wanted = Math.max(effort.most(), CANDIDATE_FACTOR * effort.usual() / passRate);
+    return newCandidates(wanted);
+  }
+
+  private ColdCandidates newCandidates(double wanted) {
+    long rows = segments.stream().mapToLong(one -> one.filter().estimate().max()).sum();
     int capacity = (int) Math.max(1, Math.min((long) wanted, rows));
     query.deadline().memory().grow(capacity * ColdCandidates.ENTRY_BYTES);
     return new ColdCandidates(capacity);
@@ -112,11 +116,14 @@ final class ColdSearch implements SegmentSearchStrategy {
     var reader = new ColdRescorer(query, effort, best, tally);
     rescorer = reader;
     boolean isSettled = reader.rescore(candidates);
-    if (!isSettled && segments.stream().anyMatch(ColdSegment::defersTests)) {
-      // The rows near the query fail the filter more often than others.
-      var deferring = segments.stream().filter(ColdSegment::defersTests).toList();
+    var rescanned =
+        isSettled ? List.<ColdSegment>of() : segments.stream().filter(this::needsScan).toList();
+    if (!rescanned.isEmpty()) {
       var matches = newCandidates();
-      deferring.forEach(segment -> segment.scanAndTest(matches, tally));
+      candidates.sorted().stream()
+          .filter(one -> !rescanned.contains(one.segment()))
+          .forEach(matches::offer);
+      rescanned.forEach(segment -> segment.scanAndTest(matches, tally));
       isSettled = reader.rescore(matches);
     }
     if (isSettled) {
@@ -128,8 +135,31 @@ final class ColdSearch implements SegmentSearchStrategy {
       }
     } else if (followsLinks) {
       reader.searchAroundHits((MAX_FACTOR - CANDIDATE_FACTOR) * effort.usual());
+      searchBeyondCluster(reader, tally);
     }
     reader.prefetchIds();
+  }
+
+  /**
+   * Spends the remaining reads on more candidates if the graph search ended early. Its beam was
+   * then filled by a small cluster, such as near copies of one vector, which may hide a nearer one.
+   */
+  private void searchBeyondCluster(ColdRescorer reader, UsageCounter tally) {
+    int reads = segments.stream().mapToInt(reader::reads).sum();
+    int remaining = MAX_FACTOR * effort.usual() - reads;
+    if (remaining > reads) {
+      var more = newCandidates(remaining + effort.most());
+      segments.stream().filter(ColdSegment::isScanned).forEach(one -> one.scanAndTest(more, tally));
+      reader.rescoreAll(more);
+    }
+  }
+
+  /**
+   * Returns true if only a scan gives an unsettled search enough candidates: the rows near the
+   * query may fail the filter more often than others, and a beam holds only a part of a cluster.
+   */
+  private boolean needsScan(ColdSegment segment) {
+    return segment.defersTests() || (!followsLinks && !segment.isScanned());
   }
 
   @Override

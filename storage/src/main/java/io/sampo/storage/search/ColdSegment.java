@@ -77,7 +77,8 @@ final class ColdSegment {
       FilterPlan filter,
       GraphIndex graph,
       ColdGraph.Cached cached,
-      HnswSearchBeamWidth beam) {
+      HnswSearchBeamWidth beam,
+      PlanOption.Policy policy) {
     this.query = query;
     this.view = view;
     this.index = index;
@@ -89,15 +90,14 @@ final class ColdSegment {
     if (!filter.exact()) {
       double rate = (double) filter.estimate().expected() / Math.max(1, filter.estimate().max());
       double tests = beam.ef() / rate;
+      boolean isCheaper = tests <= Math.min(MAX_TESTS, MAX_TESTED_SHARE * view.bound());
       passRate =
-          tests <= Math.min(MAX_TESTS, MAX_TESTED_SHARE * view.bound())
-              ? Math.min(rate, MAX_PASS_RATE)
-              : 1;
+          policy.uses(PlanOption.DEFERRED_TESTS, isCheaper) ? Math.min(rate, MAX_PASS_RATE) : 1;
     }
-    guide = chooseGuide();
+    guide = chooseGuide(policy);
   }
 
-  private ColdGraph.@Nullable Guide chooseGuide() {
+  private ColdGraph.@Nullable Guide chooseGuide(PlanOption.Policy policy) {
     if (graph.settings().group() != 0 || (!filter.exact() && !defersTests())) {
       return null;
     }
@@ -108,11 +108,12 @@ final class ColdSegment {
       return null;
     }
     if (inMemory != null) {
-      return walkNanos(chosen) < scanNanos() ? chosen : null;
+      return policy.uses(PlanOption.GRAPH, walkNanos(chosen) < scanNanos()) ? chosen : null;
     }
     var table = graph.table().memory();
     long scanBytes = Math.min(table.byteSize(), filter.estimate().max() * PageSize.BYTES);
-    return view.segment().cache().drops(table) && width * DISK_BYTES_PER_EF < scanBytes
+    return view.segment().cache().drops(table)
+            && policy.uses(PlanOption.GRAPH, width * DISK_BYTES_PER_EF < scanBytes)
         ? chosen
         : null;
   }
@@ -201,7 +202,7 @@ final class ColdSegment {
             null,
             false,
             HnswSearchBeamWidth.maxWidening(ef, accepted(), scanCost));
-    int limit = defersTests() ? ef : Math.min(query.search().limit(), ef);
+    int limit = defersTests() ? view.bound() : query.search().limit();
     ColdGraph.Estimates estimates =
         (row, estimate, error) -> candidates.offer(new Candidate(this, row, estimate, error));
     if (graph.cold().search(codes, query.dense(), ef, scope, limit, estimates)) {
@@ -245,7 +246,7 @@ final class ColdSegment {
       if (isEstimated) {
         readAhead(start);
         var _ = estimator.estimate(start, Float.POSITIVE_INFINITY);
-        open = estimator.bound(bounds, 0) < candidates.floor() ? 0 : open;
+        open = estimator.plainBound(bounds, 0) < candidates.floor() ? 0 : open;
       }
       for (; open != 0; open &= open - 1) {
         int place = Integer.numberOfTrailingZeros(open);
@@ -277,6 +278,10 @@ final class ColdSegment {
   /** Returns true if the candidates have yet to pass the test of their payloads. */
   boolean defersTests() {
     return passRate < 1;
+  }
+
+  boolean isScanned() {
+    return isScanned;
   }
 
   double passRate() {

@@ -25,7 +25,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private static final int MAX_ENTRY_POINTS = 64;
 
   /** With the graph's own entry points, this many fit into the first step of a walk. */
-  private static final int MAX_HINTS = 32;
+  static final int MAX_HINTS = 32;
 
   /** Rows that enter the beam, and are tested, for each one that stays in it. */
   private static final int TESTS_PER_BEAM_ROW = 4;

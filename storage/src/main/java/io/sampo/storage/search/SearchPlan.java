@@ -34,7 +34,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 public final class SearchPlan {
   /** Error margin for quantized scans, in standard errors; see {@link BinaryQuantizedScan}. */
-  private static final float STRICT_ERROR_MARGIN = 5;
+  static final float STRICT_ERROR_MARGIN = 5;
 
   private static final float ERROR_MARGIN = 2.5f;
 
@@ -64,6 +64,7 @@ public final class SearchPlan {
   private final int segment;
   private final int slot;
   private final FilterPlan filter;
+  private final PlanOption.Policy policy;
 
   /** What the page cache holds, if an ordinary search would wait for the disk. */
   private final ColdGraph.@Nullable Cached cached;
@@ -78,7 +79,13 @@ public final class SearchPlan {
   private final boolean isApproximate;
 
   private SearchPlan(
-      NearestQuery query, SegmentView view, int segment, int slot, boolean isApproximate) {
+      NearestQuery query,
+      SegmentView view,
+      int segment,
+      int slot,
+      boolean isApproximate,
+      PlanOption.Policy policy) {
+    this.policy = policy;
     this.query = query;
     this.view = view;
     this.segment = segment;
@@ -126,6 +133,11 @@ public final class SearchPlan {
    * large segments raise the score threshold, which prunes the search of the smaller ones.
    */
   public static List<SegmentSearchStrategy> of(List<SegmentView> views, NearestQuery given) {
+    return of(views, given, PlanOption.Policy.CHEAPEST);
+  }
+
+  static List<SegmentSearchStrategy> of(
+      List<SegmentView> views, NearestQuery given, PlanOption.Policy policy) {
     var query = given.withIdf(views).pruned();
     boolean isApproximate = views.stream().anyMatch(view -> hasGraph(view, query.field()));
     var plans = new ArrayList<SearchPlan>();
@@ -133,7 +145,8 @@ public final class SearchPlan {
       var view = views.get(i);
       var slot = view.slot(query.field());
       if (slot >= 0 && view.bound() > 0 && query.search().limit() > 0) {
-        plans.add(new SearchPlan(query.limitedTo(view.bound()), view, i, slot, isApproximate));
+        plans.add(
+            new SearchPlan(query.limitedTo(view.bound()), view, i, slot, isApproximate, policy));
       }
     }
     double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
@@ -247,7 +260,8 @@ public final class SearchPlan {
     if (sparse.isApproximate() && query.search().params().exact()) {
       return rows;
     }
-    return filter.candidates() != null && rows.costNanos() < postings.costNanos() ? rows : postings;
+    boolean isCheaper = filter.candidates() == null || postings.costNanos() <= rows.costNanos();
+    return policy.uses(PlanOption.INVERTED_INDEX, isCheaper) ? postings : rows;
   }
 
   private @Nullable SegmentSearchStrategy choose(DenseFieldStorage dense) {
@@ -298,7 +312,7 @@ public final class SearchPlan {
         Math.max(
             ef, Math.min(ef, Integer.MAX_VALUE) * oversampled / (OVERSAMPLING_PER_BEAM * least));
     var beam = HnswSearchBeamWidth.of(wide, least + least / 2, share).atMost(graph.linked());
-    return new ColdSegment(query, view, segment, filter, graph, cached, beam);
+    return new ColdSegment(query, view, segment, filter, graph, cached, beam, policy);
   }
 
   private boolean isLeftOut() {
@@ -313,7 +327,7 @@ public final class SearchPlan {
       return rows;
     }
     var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, scanPrefilter);
-    return scan.costNanos() < rows.costNanos() ? scan : rows;
+    return policy.uses(PlanOption.PRUNED_SCAN, scan.costNanos() < rows.costNanos()) ? scan : rows;
   }
 
   /** Returns a scan of the quantized vectors of all matching rows. */
@@ -378,7 +392,7 @@ public final class SearchPlan {
     long nanos =
         SearchCostModel.codes(blocks, dense.rows().scoringCostBytes(), query.search().limit());
     var packed =
-        nanos < MAX_PACKED_COST * chosen.costNanos()
+        policy.uses(PlanOption.PACKED_SCAN, nanos < MAX_PACKED_COST * chosen.costNanos())
             ? view.segment().packedCodes().find(graph.table(), rows, chosen.costNanos())
             : null;
     return packed == null
@@ -407,11 +421,15 @@ public final class SearchPlan {
     }
     var graphSearch = graphSearch(vectors.graph(), wanted, scoringMode, scan);
     var within = graphSearch(vectors.groups(), wanted, scoringMode, scan);
-    if (within != null && (graphSearch == null || within.costNanos() < graphSearch.costNanos())) {
+    if (within != null
+        && (graphSearch == null
+            || policy.uses(
+                PlanOption.PAYLOAD_GRAPH, within.costNanos() < graphSearch.costNanos()))) {
       graphSearch = within;
     }
     return graphSearch != null
-            && (graphSearch.skips() || graphSearch.costNanos() < scan.costNanos())
+            && (graphSearch.skips()
+                || policy.uses(PlanOption.GRAPH, graphSearch.costNanos() < scan.costNanos()))
         ? graphSearch
         : scan;
   }
@@ -504,12 +522,14 @@ public final class SearchPlan {
       var estimates = scan(dense, few, own);
       // The filter lookups count only between scans, because a graph search has them too.
       long lookupNanos = blocks * SearchCostModel.FILTERED_BLOCK_NANOS;
-      if (estimates.costNanos() < Math.min(rows.costNanos(), least + lookupNanos)) {
+      if (policy.uses(
+          PlanOption.CANDIDATE_SCAN,
+          estimates.costNanos() < Math.min(rows.costNanos(), least + lookupNanos))) {
         return new OversampleAndRescoreSearch(
             estimates, widened(own), dense, query.vector(), segment);
       }
     }
-    if (rows.costNanos() == least) {
+    if (!policy.uses(PlanOption.BINARY_SCAN, least < rows.costNanos())) {
       return rows;
     }
     if (graph == null && !catchUp(dense.codes(), view.bound(), rows)) {
@@ -518,7 +538,9 @@ public final class SearchPlan {
     var table = graph == null ? dense.codes().upTo(view.bound()) : graph.table();
     var target = coded(dense, table, blocks);
     var bestFirst = new BestFirstScan(target);
-    return bestFirst.isApplicable() ? bestFirst : new BinaryQuantizedScan(target);
+    return !filter.exact() && policy.uses(PlanOption.BEST_FIRST_SCAN, bestFirst.isApplicable())
+        ? bestFirst
+        : new BinaryQuantizedScan(target);
   }
 
   /** Returns the cheapest scan, exact or quantized, of a multivector field. */
@@ -530,7 +552,7 @@ public final class SearchPlan {
     var codes =
         new QuantizedMultivectorScan(
             query, view, segment, multi, filter, multi.rowScoringNanos(query.vector()));
-    return codes.costNanos() < rows.costNanos() ? codes : rows;
+    return policy.uses(PlanOption.BINARY_SCAN, codes.costNanos() < rows.costNanos()) ? codes : rows;
   }
 
   /**

@@ -136,6 +136,19 @@ class ColdSearchTest {
   }
 
   @Test
+  @Tag("long")
+  void scansBeyondTheNearCopiesOfOneVector() {
+    var params = VectorParams.of(64, Distance.COSINE);
+    try (var rig = new RecallHarness(folder, VectorDistribution.NEAR_DUPLICATES, params, 7_000)) {
+      rig.fill();
+      rig.index(null);
+      rig.engine().limitPageCache(CacheLevel.CODES);
+
+      assertThat(rig.recall(PARAMS, 1)).isGreaterThan(0.95);
+    }
+  }
+
+  @Test
   void readsFewerVectorsTheMoreIsCached() {
     try (var rig = indexed()) {
       var request = request(Filter.ALL, PARAMS, 10);

@@ -76,7 +76,10 @@ public final class RecallHarness implements AutoCloseable {
             .toList();
     truth =
         queries.stream()
-            .map(query -> points.stream().mapToDouble(point -> maxSim(query, point)).toArray())
+            .map(query ->
+                points.stream()
+                    .mapToDouble(point -> maxSim(params.distance(), query, point))
+                    .toArray())
             .toArray(double[][]::new);
     rig = new EngineHarness(folder, config(0, null), LocalDisk.INSTANCE, 1 << 24);
   }
@@ -205,7 +208,7 @@ public final class RecallHarness implements AutoCloseable {
     return hits / (double) (QUERIES * LIMIT);
   }
 
-  private static int number(PointId id) {
+  static int number(PointId id) {
     return Integer.parseInt(id.toString());
   }
 
@@ -221,30 +224,30 @@ public final class RecallHarness implements AutoCloseable {
     return new VectorValue.Multi(flat, size);
   }
 
-  private double maxSim(float[][] query, float[][] point) {
+  static double maxSim(Distance distance, float[][] query, float[][] point) {
     double sum = 0;
     for (var part : query) {
       double best = Double.NEGATIVE_INFINITY;
       for (var vector : point) {
-        best = Math.max(best, similarity(part, vector));
+        best = Math.max(best, similarity(distance, part, vector));
       }
       sum += best;
     }
     return sum;
   }
 
-  private double similarity(float[] a, float[] b) {
+  private static double similarity(Distance distance, float[] a, float[] b) {
     double sum = 0;
     for (int i = 0; i < a.length; i++) {
       double gap = (double) a[i] - b[i];
       sum +=
-          switch (params.distance()) {
+          switch (distance) {
             case COSINE, DOT -> (double) a[i] * b[i];
             case EUCLID -> -gap * gap;
             case MANHATTAN -> -Math.abs(gap);
           };
     }
-    return params.distance() == Distance.COSINE ? sum / norm(a) / norm(b) : sum;
+    return distance == Distance.COSINE ? sum / norm(a) / norm(b) : sum;
   }
 
   private static double norm(float[] vector) {

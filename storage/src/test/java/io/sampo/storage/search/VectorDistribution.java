@@ -25,7 +25,15 @@ public enum VectorDistribution {
   /** Lengths are log-normal and far above the query's, like those of a recommender. */
   UNEQUAL_LENGTHS,
   /** One row in 200 is a thousand times longer than the others. */
-  OUTLIERS;
+  OUTLIERS,
+  /** Three tight clusters, like texts from a few templates. */
+  FEW_CLUSTERS,
+  /** Two dimensions have thirty times the scale of the others. */
+  DOMINATED,
+  /** Every row repeats one of thirty vectors, like log messages. */
+  REPEATED,
+  /** Like {@link #REPEATED}, with a little noise in each row. */
+  NEAR_DUPLICATES;
 
   /** Number of latent factors: embeddings vary in fewer directions than they have dimensions. */
   private static final int FACTORS = 16;
@@ -38,7 +46,15 @@ public enum VectorDistribution {
   public float[] point(Random random, int dimension) {
     var vector = query(random, dimension);
     return switch (this) {
-      case ORDINARY, SHIFTED, TINY, HUGE, CLUSTERED, SKEWED -> vector;
+      case ORDINARY, SHIFTED, TINY, HUGE, CLUSTERED, SKEWED, FEW_CLUSTERS, DOMINATED -> vector;
+      case REPEATED -> embedding(new Random(1000L * random.nextInt(30)), dimension);
+      case NEAR_DUPLICATES -> {
+        var repeated = REPEATED.point(random, dimension);
+        for (int i = 0; i < dimension; i++) {
+          repeated[i] += 0.01f * vector[i];
+        }
+        yield repeated;
+      }
       case DUPLICATES ->
           random.nextBoolean()
               ? embedding(new Random(1000L * random.nextInt(20)), dimension)
@@ -51,11 +67,20 @@ public enum VectorDistribution {
 
   public float[] query(Random random, int dimension) {
     var vector = embedding(random, dimension);
-    var centre = CENTRES[random.nextInt(CENTRES.length)];
+    var centre = CENTRES[random.nextInt(this == FEW_CLUSTERS ? 3 : CENTRES.length)];
     for (int i = 0; i < dimension; i++) {
       vector[i] =
           switch (this) {
-            case ORDINARY, DUPLICATES, ZEROS, UNEQUAL_LENGTHS, OUTLIERS -> vector[i];
+            case ORDINARY,
+                DUPLICATES,
+                ZEROS,
+                UNEQUAL_LENGTHS,
+                OUTLIERS,
+                REPEATED,
+                NEAR_DUPLICATES ->
+                vector[i];
+            case FEW_CLUSTERS -> 10 * centre[i] + vector[i];
+            case DOMINATED -> i < 2 ? 30 * vector[i] : vector[i];
             case SHIFTED, SHIFTED_WITH_ZEROS -> 100 + vector[i];
             case TINY -> 1e-9f * vector[i];
             case HUGE -> 1e9f * vector[i];

@@ -129,7 +129,8 @@ public final class ColdGraph {
    * Passes the best rows by their codes to {@code estimates}, and reads no vector.
    *
    * @param ef number of accepted rows in the candidate list
-   * @param limit the number of hits that the caller selects from them
+   * @param limit the number of hits that the caller selects from them, and the most rows that it
+   *     gets for one vector
    * @return false, without any rows, if the filter rejected too many rows near the query
    */
   public boolean search(
@@ -137,8 +138,9 @@ public final class ColdGraph {
     var distance = content.graph().rows().distance();
     var reach =
         scope.accepted() == null && !isCoarse(guide)
-            ? GraphSearchStopCriteria.of(content.settings(), ef, limit, distance)
+            ? GraphSearchStopCriteria.of(content.settings(), ef, Math.min(limit, ef), distance)
             : GraphSearchStopCriteria.of(ef);
-    return Objects.requireNonNull(searchers.get(guide)).estimate(query, reach, scope, estimates);
+    return Objects.requireNonNull(searchers.get(guide))
+        .estimate(query, reach, scope, limit, estimates);
   }
 }

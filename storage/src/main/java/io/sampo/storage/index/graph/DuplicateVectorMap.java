@@ -7,6 +7,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -165,6 +166,21 @@ final class DuplicateVectorMap {
                 return similarity == null && score <= best.floor();
               });
     }
+  }
+
+  /** Visits up to {@code most} accepted rows that have the vector of this original. */
+  void forEach(int original, GraphSearchFilter scope, int most, IntConsumer action) {
+    var count = new int[1];
+    var _ =
+        any(
+            original,
+            row -> {
+              if (scope.has(row)) {
+                action.accept(row);
+                count[0]++;
+              }
+              return count[0] >= most;
+            });
   }
 
   /** Returns true if the row or any row with an identical vector passes the test. */

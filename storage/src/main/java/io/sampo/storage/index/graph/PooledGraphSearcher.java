@@ -71,7 +71,7 @@ final class PooledGraphSearcher {
             new StandardGraphSearch(
                 graph.space(), new CustomSimilarityQueryScorer(similarity), null),
         false,
-        similarity);
+        similarity.scoresCopiesAlike() ? null : similarity);
   }
 
   /** Searches the graph and passes the top {@code most} rows to {@code hits}. */
@@ -87,13 +87,18 @@ final class PooledGraphSearcher {
   /**
    * Passes on the rows that remain in the beam, however imprecise their scores are.
    *
+   * @param copies the most rows to pass on for one vector
    * @return false, without any rows, if the search is incomplete
    */
   boolean estimate(
-      float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, Estimates estimates) {
+      float[] query,
+      GraphSearchStopCriteria reach,
+      GraphSearchFilter scope,
+      int copies,
+      Estimates estimates) {
     var polled = idle.poll();
     var search = polled == null ? new Search() : polled;
-    boolean isComplete = search.estimate(query, reach, scope, estimates);
+    boolean isComplete = search.estimate(query, reach, scope, copies, estimates);
     idle.add(search);
     return isComplete;
   }
@@ -132,14 +137,16 @@ final class PooledGraphSearcher {
         float[] query,
         GraphSearchStopCriteria reach,
         GraphSearchFilter scope,
+        int copies,
         Estimates estimates) {
       if (traverse(query, reach, ofOriginals(scope), reach.rows()) != SearchOutcome.COMPLETE) {
         return false;
       }
-      var best = addCopies(scope, reach.rows());
-      for (int i = 0; i < best.size(); i++) {
-        int row = BeamCandidateList.row(best.get(i));
-        estimates.take(row, BeamCandidateList.score(best.get(i)), walk.scorer().standardError(row));
+      for (int i = 0; i < found.size(); i++) {
+        int original = BeamCandidateList.row(found.get(i));
+        float score = BeamCandidateList.score(found.get(i));
+        float error = walk.scorer().standardError(original);
+        graph.copies().forEach(original, scope, copies, row -> estimates.take(row, score, error));
       }
       return true;
     }

@@ -10,6 +10,11 @@ public interface QuerySimilarityFunction {
   /** Returns the memory that scoring the row reads, for prefetching. */
   MemorySegment memory(int row);
 
+  /** Returns true if a row's score depends only on its vector in the graph. */
+  default boolean scoresCopiesAlike() {
+    return false;
+  }
+
   /**
    * Announces the rows {@code rows[0..count)}, and returns how many of them may be scored. The
    * search ignores the others.
