@@ -250,7 +250,7 @@ public final class Balancer {
   private List<CatalogCommand> replicaTargetCommands(BalancerClusterSnapshot now) {
     var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
     now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
-    for (var peer : now.lost()) {
+    for (var peer : now.gone()) {
       replacement(now, peer).ifPresent(commands::add);
     }
     return commands;

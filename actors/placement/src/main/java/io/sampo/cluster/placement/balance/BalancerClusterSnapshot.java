@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * An immutable snapshot of the cluster, from which the balance planner's input is derived.
@@ -124,6 +125,17 @@ record BalancerClusterSnapshot(
   }
 
   /**
+   * Returns the peers whose replicas are replaced by copying other replicas. Their shards need
+   * stored targets, or each new copy would raise the number of replicas to keep.
+   */
+  List<PeerId> gone() {
+    return Stream.concat(lost.stream(), balancerState.draining().stream())
+        .distinct()
+        .filter(this::isGone)
+        .toList();
+  }
+
+  /**
    * Returns true if a peer is down, and the grace period or an operator's drain has given it up.
    */
   private boolean isGone(PeerId peer) {
@@ -174,11 +186,21 @@ record BalancerClusterSnapshot(
           .forEach((shard, states) -> {
             if (states.containsKey(peer.value())) {
               var id = entry.replica(new ShardId(shard));
-              held.put(id, balancerState.replicaTarget(id).orElse(states.size()));
+              held.put(
+                  id, balancerState.replicaTarget(id).orElse(states.size() - moves(entry, shard)));
             }
           });
     }
     return held;
+  }
+
+  /** Counts a shard's running moves, each of which lists one replica on two peers. */
+  private static int moves(CollectionEntry entry, int shard) {
+    return (int)
+        entry.transfers().stream()
+            .filter(transfer ->
+                !transfer.sync() && transfer.toShard() == null && transfer.shard() == shard)
+            .count();
   }
 
   /**

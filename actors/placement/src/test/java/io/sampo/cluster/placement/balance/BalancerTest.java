@@ -61,6 +61,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the balancer on real metadata with a fake clock. Transfers finish between balancer passes.
@@ -292,7 +293,7 @@ class BalancerTest {
     here.remove(new PeerId(2));
     var balancer = balancer(mode);
 
-    var _ = balancer.drain(new PeerId(2), null);
+    balancer.drain(new PeerId(2), Duration.ZERO).toCompletableFuture().join();
     look(balancer, 30);
 
     assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
@@ -441,6 +442,26 @@ class BalancerTest {
         .as("asked again")
         .isTrue();
     look(balancer, 2);
+    assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void drainingAPeerThatIsDownKeepsTheNumberOfReplicas(boolean isMoving) {
+    collection(3);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    if (isMoving) {
+      execute(
+          new CatalogCommand.StartTransfer(
+              LIFE, new ShardId(0), new PeerId(1), new PeerId(3), false, TransferMethod.SNAPSHOT));
+    }
+    here.remove(new PeerId(2));
+
+    balancer.drain(new PeerId(2), Duration.ZERO).toCompletableFuture().join();
+    look(balancer, 30);
+
+    assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
     assertThat(metadata.catalog().state().keys()).isEmpty();
   }
 
