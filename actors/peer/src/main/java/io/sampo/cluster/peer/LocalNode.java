@@ -73,6 +73,7 @@ import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.MemoryBudget;
@@ -149,6 +150,11 @@ public final class LocalNode {
       return config.path(StorageKeys.STORAGE_PATH);
     }
 
+    /** Returns the node's disk budget. Keep it: the lookup may read the disk. */
+    DiskBudget diskBudget() {
+      return DiskBudget.of(storagePath());
+    }
+
     long pageCacheBytes() {
       return get(StorageKeys.PAGE_CACHE_BYTES).orElseGet(freeForFiles::getAsLong);
     }
@@ -182,6 +188,7 @@ public final class LocalNode {
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   private final Settings settings;
+  private final DiskBudget diskBudget;
   private final PeerId self;
   private final NodeExecutors executors;
   private final MetadataServices plane;
@@ -216,6 +223,7 @@ public final class LocalNode {
       NodeExecutors executors,
       MetadataServices plane) {
     this.settings = settings;
+    diskBudget = settings.diskBudget();
     this.self = self;
     this.executors = executors;
     this.plane = plane;
@@ -666,6 +674,7 @@ public final class LocalNode {
         .stop()
         .thenCompose(_ -> data.stop())
         .thenCompose(_ -> plane.stop())
-        .thenRun(executors::stop);
+        .thenRun(executors::stop)
+        .thenRun(diskBudget::close);
   }
 }
