@@ -214,6 +214,9 @@ storage:
   # Rate at which the checksums of sealed files are verified in the background, starting a minute
   # after startup and then weekly. 0 turns the scrub off.
   scrub_mb_per_sec: 16
+  # Seconds in which no fsync has finished, after which the disk counts as hung. Beside a healthy
+  # majority, writes then stop waiting for this peer, and it is not ready.
+  disk_stall_limit_sec: 7
   residency:
     # Seconds without requests after which a replica closes its files, until the next request. A
     # replica with more than 10 MiB of points waits ten times as long. 0 means never.

@@ -1,5 +1,7 @@
 package io.sampo.shard.core;
 
+import io.sampo.shard.model.Fitness;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -17,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,40 +40,51 @@ public final class ReplicaRoutingAndConsistencyRules {
    * Returns the peers that may lead a write, best first. With weak ordering this peer is preferred;
    * otherwise all peers select the same leader: the elected one, or the highest peer id.
    *
-   * @param alive whether a peer has sent a recent heartbeat
+   * @param fitness how well a peer suits {@link PeerUse#LEAD}
    */
-  public static List<PeerId> leaders(ReplicaSet set, Ordering ordering, Predicate<PeerId> alive) {
+  public static List<PeerId> leaders(
+      ReplicaSet set, Ordering ordering, Function<PeerId, Fitness> fitness) {
     return switch (ordering) {
-      case WEAK -> {
-        var able = eligibleLeaders(set);
-        var order = new ArrayList<PeerId>();
-        if (able.contains(set.self())) {
-          order.add(set.self());
-        }
-        able.stream().filter(alive).filter(peer -> !order.contains(peer)).forEach(order::add);
-        able.stream().filter(peer -> !order.contains(peer)).forEach(order::add);
-        yield order;
-      }
-      case MEDIUM -> orderedLeaders(set, alive);
+      case WEAK -> byFitness(eligibleLeaders(set), fitness, peer -> peer.equals(set.self()));
+      case MEDIUM -> orderedLeaders(set, fitness);
       case STRONG -> {
         if (set.states().isEmpty() || set.settings().isLinearizable()) {
-          yield orderedLeaders(set, alive);
+          yield orderedLeaders(set, fitness);
         }
-        // As in Qdrant, these writes fail while the highest peer is down.
         var highest = set.states().lastKey();
-        yield eligibleLeaders(set).contains(highest) || !alive.test(highest)
-            ? List.of(highest)
-            : orderedLeaders(set, alive);
+        yield switch (fitness.apply(highest)) {
+          case FIT ->
+              eligibleLeaders(set).contains(highest)
+                  ? List.of(highest)
+                  : orderedLeaders(set, fitness);
+          case LAST_RESORT -> orderedLeaders(set, fitness);
+          // As in Qdrant, these writes fail while the highest peer is down.
+          case UNFIT -> List.of(highest);
+        };
       }
     };
   }
 
-  private static List<PeerId> orderedLeaders(ReplicaSet set, Predicate<PeerId> alive) {
-    return eligibleLeaders(set).reversed().stream()
-        .sorted(
-            Comparator.comparing((PeerId peer) -> !alive.test(peer))
-                .thenComparing(peer -> !set.leader().isOn(peer)))
-        .toList();
+  private static List<PeerId> orderedLeaders(ReplicaSet set, Function<PeerId, Fitness> fitness) {
+    return byFitness(eligibleLeaders(set).reversed(), fitness, set.leader()::isOn);
+  }
+
+  /**
+   * Sorts peers by their fitness, which it reads once because it may change. Among equally fit
+   * peers, the preferred one is first and the others keep their order.
+   */
+  private static List<PeerId> byFitness(
+      List<PeerId> peers, Function<PeerId, Fitness> fitness, Predicate<PeerId> isPreferred) {
+    if (peers.size() < 2) {
+      return peers;
+    }
+    record Ranked(PeerId peer, Fitness fitness, boolean isOther) {}
+    var ranked = new ArrayList<Ranked>(peers.size());
+    for (var peer : peers) {
+      ranked.add(new Ranked(peer, fitness.apply(peer), !isPreferred.test(peer)));
+    }
+    ranked.sort(Comparator.comparing(Ranked::fitness).thenComparing(Ranked::isOther));
+    return ranked.stream().map(Ranked::peer).toList();
   }
 
   /** Returns true if {@code sampo_min_in_sync} replicas are in sync, usable and {@code counted}. */
@@ -109,30 +123,22 @@ public final class ReplicaRoutingAndConsistencyRules {
   }
 
   /**
-   * Returns the peers that can serve a read, live ones first.
+   * Returns the peers that can serve a read, the fittest first.
    *
-   * @param preferred the order of preference among equally live peers
-   * @param selfFirst whether this peer comes before all others
+   * @param preferred the order of preference among equally fit peers
+   * @param fitness how well a peer suits {@link PeerUse#READ}
+   * @param selfFirst whether this peer comes before all equally fit ones
    */
   public static List<PeerId> readers(
-      ReplicaSet set, List<PeerId> preferred, Predicate<PeerId> alive, boolean selfFirst) {
-    var order = new ArrayList<PeerId>();
-    var silent = new ArrayList<PeerId>();
-    for (var peer : preferred) {
-      boolean self = peer.equals(set.self());
-      if (!set.isEnabled(peer) || !reads(set.states().get(peer))) {
-        continue;
-      }
-      if (self && selfFirst) {
-        order.addFirst(peer);
-      } else if (self || alive.test(peer)) {
-        order.add(peer);
-      } else {
-        silent.add(peer);
-      }
-    }
-    order.addAll(silent);
-    return order;
+      ReplicaSet set,
+      List<PeerId> preferred,
+      Function<PeerId, Fitness> fitness,
+      boolean selfFirst) {
+    var serving =
+        preferred.stream()
+            .filter(peer -> set.isEnabled(peer) && reads(set.states().get(peer)))
+            .toList();
+    return byFitness(serving, fitness, peer -> selfFirst && peer.equals(set.self()));
   }
 
   private static boolean reads(@Nullable ReplicaState state) {

@@ -1,5 +1,9 @@
 package io.sampo.shard.replication;
 
+import io.sampo.shard.core.HealthPolicy;
+import io.sampo.shard.model.Fitness;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -7,28 +11,46 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
-/** This peer's view of cluster membership, liveness and clocks. */
+/** This peer's view of the cluster's members, their health and their clocks. */
 public interface ClusterMembershipView {
-  /** Returns this peer and all peers with a recent heartbeat. */
-  List<PeerId> alive();
+  /** Returns the health of this or another peer. One that is not a member is silent. */
+  PeerHealth health(PeerId peer);
 
-  /** Returns the live peers that may receive new replicas, which excludes draining ones. */
+  /** Returns how well a peer suits a use, by {@link HealthPolicy}. */
+  default Fitness fitness(PeerUse use, PeerId peer) {
+    return HealthPolicy.fitness(use, health(peer), this::hasHealthyMajority);
+  }
+
+  /** Returns true if the peer suits a use, at least as a last resort. */
+  default boolean allows(PeerUse use, PeerId peer) {
+    return fitness(use, peer) != Fitness.UNFIT;
+  }
+
+  /** Returns the members that {@linkplain #allows allow} a use, in the order of {@link #known}. */
+  default List<PeerId> allowing(PeerUse use) {
+    return known().stream().filter(peer -> allows(use, peer)).toList();
+  }
+
+  /** Like {@link #allowing}, without the peers that are draining or leaving. */
+  default List<PeerId> candidates(PeerUse use) {
+    return allowing(use);
+  }
+
+  /** Returns the peers that may receive new replicas. */
   default List<PeerId> placementCandidates() {
-    return alive();
+    return candidates(PeerUse.TAKE);
+  }
+
+  /** Returns true if most voters are heard and can commit metadata changes. */
+  default boolean hasHealthyMajority() {
+    return HealthPolicy.isHealthyMajority(voters().stream().map(this::health).toList());
   }
 
   /** Returns the known peers whose removal has not begun. No others can get a replica. */
   default List<PeerId> staying() {
     return known();
-  }
-
-  /** Returns true for this peer and for peers with a recent heartbeat. */
-  boolean isAlive(PeerId peer);
-
-  /** Returns true if another peer reports that it is still warming up after a restart. */
-  default boolean isCold(PeerId peer) {
-    return false;
   }
 
   /** Returns all members of the cluster, alive or not, including this peer. */
@@ -39,7 +61,9 @@ public interface ClusterMembershipView {
     return known();
   }
 
-  /** Completes when all live peers have applied the metadata up to the index. */
+  /**
+   * Completes when all peers that allow {@link PeerUse#APPLY} have the metadata up to the index.
+   */
   CompletionStage<Void> awaitCatalog(long index, Duration limit);
 
   /** Returns the current time on this peer's clock. */
@@ -75,12 +99,6 @@ public interface ClusterMembershipView {
   boolean hasQuorum();
 
   /**
-   * Returns true if this peer is currently receiving Raft updates, and so will learn of new
-   * metadata changes.
-   */
-  boolean receivesMetadataUpdates();
-
-  /**
    * Returns true if this peer can reach a quorum and no other peer has newer metadata. Returns
    * false right after startup.
    */
@@ -102,15 +120,15 @@ public interface ClusterMembershipView {
 
   /** Returns the implementation for a standalone node, which is its cluster's only member. */
   static ClusterMembershipView alone(PeerId self) {
+    return alone(self, () -> PeerHealth.HEALTHY);
+  }
+
+  /** Like {@link #alone(PeerId)}, for a node that measures its own health. */
+  static ClusterMembershipView alone(PeerId self, Supplier<PeerHealth> own) {
     return new ClusterMembershipView() {
       @Override
-      public List<PeerId> alive() {
-        return List.of(self);
-      }
-
-      @Override
-      public boolean isAlive(PeerId peer) {
-        return peer.equals(self);
+      public PeerHealth health(PeerId peer) {
+        return peer.equals(self) ? own.get() : PeerHealth.UNKNOWN;
       }
 
       @Override
@@ -130,11 +148,6 @@ public interface ClusterMembershipView {
 
       @Override
       public boolean hasQuorum() {
-        return true;
-      }
-
-      @Override
-      public boolean receivesMetadataUpdates() {
         return true;
       }
 

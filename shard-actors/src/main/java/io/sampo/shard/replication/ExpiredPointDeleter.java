@@ -6,6 +6,7 @@ import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaReads;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
@@ -170,7 +171,7 @@ public final class ExpiredPointDeleter {
 
   private boolean isLeader(ReplicaId id) {
     return ReplicaRoutingAndConsistencyRules.leaders(
-            sets.of(id), WriteOptions.Ordering.MEDIUM, peers::isAlive)
+            sets.of(id), WriteOptions.Ordering.MEDIUM, peer -> peers.fitness(PeerUse.LEAD, peer))
         .stream()
         .findFirst()
         .equals(Optional.of(sets.self()));
@@ -190,9 +191,9 @@ public final class ExpiredPointDeleter {
             .allMatch(replica ->
                 replica.getValue() == ReplicaState.LISTENER
                     || (replica.getValue() == ReplicaState.ACTIVE
-                        && peers.isAlive(replica.getKey())))
+                        && peers.allows(PeerUse.WORK, replica.getKey())))
         && peers.hasQuorum()
-        && (peers.known().size() == 1 || peers.alive().size() > 1);
+        && (peers.known().size() == 1 || peers.allowing(PeerUse.CALL).size() > 1);
   }
 
   private boolean hasExpired(ReplicaReads local, ExpiryCutoff cutoff) {

@@ -62,6 +62,9 @@ public interface ReplicaClient {
    */
   CompletionStage<ReplicaVersion> fence(PeerId peer, ReplicaId replica, long index, Duration limit);
 
+  /** Completes when that peer's replica serves no more reads. Its disk need not respond. */
+  CompletionStage<Void> withdraw(PeerId peer, ReplicaId replica, Duration limit);
+
   /** Requests the replica's receipts. */
   CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit);
 

@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -18,11 +19,16 @@ import org.slf4j.LoggerFactory;
 /**
  * Marks replicas that missed a write as Dead through Raft, retrying with backoff until the change
  * is committed. Until then this peer disables them locally. Thread-safe.
+ *
+ * <p>A peer whose disk hangs can apply neither the write nor that change, and would go on serving
+ * reads. Its replica is therefore withdrawn first, so that every committed Dead state implies that
+ * the replica serves no reads, or that its peer could not be reached.
  */
 public final class ReplicaDeactivator {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDeactivator.class);
   private static final String NO_MAJORITY = "no majority of the peers is there";
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration WITHDRAW_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 10_000);
 
@@ -32,6 +38,7 @@ public final class ReplicaDeactivator {
   private final ReplicaSetTracker sets;
   private final ReplicaMetadataView committed;
   private final DeadProposer declaring;
+  private final ReplicaClient client;
   private final ClusterMembershipView peers;
   private final Scheduler scheduler;
   private final Map<Target, Attempts> attempts = new ConcurrentHashMap<>();
@@ -61,11 +68,13 @@ public final class ReplicaDeactivator {
       ReplicaSetTracker sets,
       ReplicaMetadataView committed,
       DeadProposer declaring,
+      ReplicaClient client,
       ClusterMembershipView peers,
       Scheduler scheduler) {
     this.sets = sets;
     this.committed = committed;
     this.declaring = declaring;
+    this.client = client;
     this.peers = peers;
     this.scheduler = scheduler;
   }
@@ -172,8 +181,8 @@ public final class ReplicaDeactivator {
     if (!begun[0]) {
       return;
     }
-    declaring
-        .execute(replica, peer, from, sets.self(), PROPOSAL_TIMEOUT)
+    withdrawIfStalled(replica, peer)
+        .thenCompose(_ -> declaring.execute(replica, peer, from, sets.self(), PROPOSAL_TIMEOUT))
         .whenComplete((_, failure) -> {
           if (failure != null) {
             LOG.warn(
@@ -187,6 +196,16 @@ public final class ReplicaDeactivator {
             attempts.remove(target);
           }
         });
+  }
+
+  private CompletionStage<?> withdrawIfStalled(ReplicaId replica, PeerId peer) {
+    var health = peers.health(peer);
+    // A peer that does not respond to this is as good as partitioned, and must not block writes.
+    return !peer.equals(sets.self())
+            && health.contact() == PeerHealth.Contact.HEARD
+            && health.disk() == PeerHealth.Disk.STALLED
+        ? client.withdraw(peer, replica, WITHDRAW_TIMEOUT).exceptionally(_ -> null)
+        : CompletableFuture.completedFuture(null);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.sampo.shard.replication;
 
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaLog;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -96,7 +97,7 @@ record ReplicaExchange(
     var set = sets.of(id);
     if (peer.equals(ShardLeader.NONE.peer())
         || set.settings().isLinearizable()
-        || !view.isAlive(peer)) {
+        || !view.allows(PeerUse.CALL, peer)) {
       return CompletableFuture.completedFuture(null);
     }
     return client

@@ -41,6 +41,7 @@ public record ReplicationComponents(
             sets,
             dependencies.agreed(),
             dependencies.declaring(),
+            dependencies.client(),
             dependencies.peers(),
             dependencies.scheduler());
     var catchUp = new WalCatchUp(dependencies.replicas(), sets, dependencies.client());

@@ -6,6 +6,7 @@ import io.sampo.shard.handle.ReplicaFreshness;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ReplicaReadinessRule.CatchUpResponse;
@@ -141,6 +142,17 @@ public final class StaleReplicaReadGuard {
   }
 
   /**
+   * Keeps a replica from serving reads, because a leader has stopped waiting for it. It serves
+   * again once it has caught up. Neither blocks nor touches the disk, which may hang.
+   */
+  public void withdraw(ReplicaId id) {
+    if (replicas.find(id).isPresent() && sets.hasOthers(id)) {
+      behind.add(id);
+      onMissedWrite(id);
+    }
+  }
+
+  /**
    * Marks all replicated shards stale, because this process was paused or lost contact with
    * consensus and may have missed writes. Runs on the heartbeat thread, so it must do little per
    * replica: a late heartbeat counts as another pause.
@@ -216,7 +228,7 @@ public final class StaleReplicaReadGuard {
 
   /** Catches up from an out-of-sync replica, which may have taken writes before it became Dead. */
   private CompletableFuture<CatchUpResponse> catchUpFromOutOfSync(ReplicaId id, PeerId peer) {
-    if (!peers.isAlive(peer)) {
+    if (!peers.allows(PeerUse.CALL, peer)) {
       return CompletableFuture.completedFuture(CatchUpResponse.OUT_OF_SYNC);
     }
     var said =
@@ -243,7 +255,7 @@ public final class StaleReplicaReadGuard {
   }
 
   private CatchUpResponse outOfSyncResponse(Optional<ReplicaState> yours) {
-    return peers.receivesMetadataUpdates() || servesAs(yours)
+    return followsLog() || servesAs(yours)
         ? CatchUpResponse.OUT_OF_SYNC
         : CatchUpResponse.NEEDS_RECOVERY;
   }
@@ -269,13 +281,18 @@ public final class StaleReplicaReadGuard {
 
   private CatchUpResponse pending(PeerId peer, Throwable failure) {
     var cause = Futures.cause(failure);
-    return cause instanceof RejectedException && peers.isAlive(peer)
+    return cause instanceof RejectedException && peers.allows(PeerUse.CALL, peer)
         ? CatchUpResponse.NOT_OPEN
         : CatchUpResponse.UNREACHABLE;
   }
 
+  /** Returns false if the other peers can mark a replica Dead without this peer learning of it. */
+  private boolean followsLog() {
+    return peers.allows(PeerUse.WORK, sets.self());
+  }
+
   private Connectivity connectivity() {
-    if (peers.receivesMetadataUpdates()) {
+    if (followsLog()) {
       return Connectivity.FOLLOWS_LOG;
     }
     return peers.hasQuorum() ? Connectivity.MAJORITY : Connectivity.NO_QUORUM;
@@ -326,7 +343,7 @@ public final class StaleReplicaReadGuard {
       confirm(id);
       return;
     }
-    if (!said.isEmpty() && !peers.receivesMetadataUpdates()) {
+    if (!said.isEmpty() && !followsLog()) {
       scheduler.later(LATER_PAUSE, executor, () -> recheck(id));
     }
   }

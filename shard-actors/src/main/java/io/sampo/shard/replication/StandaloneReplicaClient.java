@@ -59,6 +59,11 @@ final class StandaloneReplicaClient implements ReplicaClient {
   }
 
   @Override
+  public CompletionStage<Void> withdraw(PeerId peer, ReplicaId replica, Duration limit) {
+    return noSuchPeer(peer);
+  }
+
+  @Override
   public CompletionStage<Boolean> requestCatchUp(PeerId peer, ReplicaId replica, Duration limit) {
     return noSuchPeer(peer);
   }

@@ -4,6 +4,7 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaWrites;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteId;
@@ -61,7 +62,8 @@ public final class WriteLeader {
       ReplicaId id, ReplicaHandle local, LeaderWrite write, WriteOptions options) {
     var set = sets.of(id);
     if (!LeaderWrite.isBarrier(write.draft(), write.terms())
-        && !ReplicaRoutingAndConsistencyRules.hasMinInSync(set, peers::isAlive)) {
+        && !ReplicaRoutingAndConsistencyRules.hasMinInSync(
+            set, peer -> peers.allows(PeerUse.REPLICATE, peer))) {
       return reject(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
     }
     if (set.settings().isLinearizable() && sets.fences() && !peers.hasQuorum()) {

@@ -2,6 +2,7 @@ package io.sampo.shard.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ShardLeader;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -41,28 +43,28 @@ class ReplicaRoutingAndConsistencyRulesTest {
   @Test
   void aWeakWritePrefersTheLocalReplicaThenLiveOnes() {
     var set = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
-    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.WEAK, THREE::equals))
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.WEAK, only(ONE, THREE)))
         .containsExactly(ONE, THREE, TWO);
     var dead = set(1, ReplicaState.DEAD, ReplicaState.ACTIVE, ReplicaState.PARTIAL);
-    assertThat(ReplicaRoutingAndConsistencyRules.leaders(dead, Ordering.WEAK, THREE::equals))
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(dead, Ordering.WEAK, only(THREE)))
         .containsExactly(TWO);
   }
 
   @Test
   void anOrderedWriteHasOneLeaderForAll() {
     var set = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.DEAD);
-    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, _ -> false))
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, _ -> Fitness.UNFIT))
         .containsExactly(TWO, ONE);
-    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.STRONG, _ -> false))
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.STRONG, _ -> Fitness.UNFIT))
         .containsExactly(THREE);
   }
 
   @Test
   void orderedWritesStayWithTheElectedLeaderWhileItIsAlive() {
     var set = elected(ONE, CollectionSettings.DEFAULTS);
-    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, _ -> true))
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, _ -> Fitness.FIT))
         .containsExactly(ONE, THREE, TWO);
-    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, TWO::equals))
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.MEDIUM, only(TWO)))
         .startsWith(TWO);
   }
 
@@ -71,12 +73,30 @@ class ReplicaRoutingAndConsistencyRulesTest {
     var linearizable = new CollectionSettings(Map.of("sampo_consistency", "linearizable"));
     assertThat(
             ReplicaRoutingAndConsistencyRules.leaders(
-                elected(THREE, linearizable), Ordering.STRONG, TWO::equals))
+                elected(THREE, linearizable), Ordering.STRONG, only(TWO)))
         .startsWith(TWO);
     assertThat(
             ReplicaRoutingAndConsistencyRules.leaders(
-                elected(THREE, CollectionSettings.DEFAULTS), Ordering.STRONG, TWO::equals))
+                elected(THREE, CollectionSettings.DEFAULTS), Ordering.STRONG, only(TWO)))
         .containsExactly(THREE);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Ordering.class)
+  void aSickPeerLeadsOnlyAfterTheHealthyOnes(Ordering ordering) {
+    for (var sick : List.of(ONE, THREE)) {
+      var order =
+          ReplicaRoutingAndConsistencyRules.leaders(
+              elected(sick, CollectionSettings.DEFAULTS),
+              ordering,
+              peer -> peer.equals(sick) ? Fitness.LAST_RESORT : Fitness.FIT);
+
+      assertThat(order.getFirst()).isNotEqualTo(sick);
+    }
+  }
+
+  private static Function<PeerId, Fitness> only(PeerId... fit) {
+    return peer -> List.of(fit).contains(peer) ? Fitness.FIT : Fitness.UNFIT;
   }
 
   @Test
@@ -116,16 +136,16 @@ class ReplicaRoutingAndConsistencyRulesTest {
     var set = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
     assertThat(
             ReplicaRoutingAndConsistencyRules.readers(
-                set, List.of(TWO, THREE, ONE), THREE::equals, true))
+                set, List.of(TWO, THREE, ONE), only(ONE, THREE), true))
         .containsExactly(ONE, THREE, TWO);
     var fewer = without(THREE, set);
     assertThat(
             ReplicaRoutingAndConsistencyRules.readers(
-                fewer, List.of(THREE, TWO, ONE), _ -> true, true))
+                fewer, List.of(THREE, TWO, ONE), _ -> Fitness.FIT, true))
         .containsExactly(ONE, TWO);
     assertThat(
             ReplicaRoutingAndConsistencyRules.readers(
-                set, List.of(TWO, THREE, ONE), THREE::equals, false))
+                set, List.of(TWO, THREE, ONE), only(ONE, THREE), false))
         .containsExactly(THREE, ONE, TWO);
   }
 

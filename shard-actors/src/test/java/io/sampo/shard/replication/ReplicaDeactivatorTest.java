@@ -7,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,11 +21,24 @@ import org.junit.jupiter.api.Test;
 
 class ReplicaDeactivatorTest {
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
+  private static final PeerHealth HUNG =
+      new PeerHealth(
+          PeerHealth.Contact.HEARD,
+          PeerHealth.Report.NORMAL.with(PeerHealth.Disk.STALLED),
+          Duration.ZERO);
 
   private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
   private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF, true);
   private final List<PeerId> claims = new ArrayList<>();
+  private PeerHealth health = PeerHealth.HEALTHY;
+  private final CompletableFuture<Void> withdrawn = new CompletableFuture<>();
+  private final ReplicaClient client =
+      (ReplicaClient)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {ReplicaClient.class},
+              (_, _, _) -> withdrawn);
   private long nanos;
 
   /** The subject under test; every commit that it requests times out. */
@@ -35,7 +50,8 @@ class ReplicaDeactivatorTest {
             claims.add(peer);
             return CompletableFuture.failedFuture(new TimeoutException("not now"));
           },
-          ClusterMembershipView.alone(SELF),
+          client,
+          ClusterMembershipView.alone(OTHER, () -> health),
           new TestScheduler());
 
   private void claim() {
@@ -70,6 +86,27 @@ class ReplicaDeactivatorTest {
     assertThat(claims).hasSize(3);
     deactivation.hurry(SHARD, OTHER);
     assertThat(claims).as("and not again and again").hasSize(3);
+  }
+
+  @Test
+  void aReplicaOnAHungDiskIsClaimedOnlyOnceItServesNoReads() {
+    health = HUNG;
+    claim();
+    assertThat(claims).isEmpty();
+
+    withdrawn.complete(null);
+
+    assertThat(claims).containsExactly(OTHER);
+  }
+
+  @Test
+  void aHungPeerThatDoesNotRespondIsClaimedAllTheSame() {
+    health = HUNG;
+    claim();
+
+    withdrawn.completeExceptionally(new TimeoutException());
+
+    assertThat(claims).containsExactly(OTHER);
   }
 
   @Test

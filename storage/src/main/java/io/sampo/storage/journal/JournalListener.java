@@ -10,4 +10,10 @@ public interface JournalListener {
 
   /** Reports the bytes of deleted events that the WAL retains for replica catch-up. */
   void historyRetained(long bytes);
+
+  /** Reports the error after which the WAL rejects all writes. */
+  default void stopped(String error) {}
+
+  /** Reports that the WAL accepts writes again after it has {@linkplain #stopped stopped}. */
+  default void resumed() {}
 }

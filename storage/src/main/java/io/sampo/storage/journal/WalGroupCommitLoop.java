@@ -419,6 +419,7 @@ final class WalGroupCommitLoop {
   private void stop(StorageException failure) {
     if (stopped == null) {
       stopped = failure;
+      listener.stopped(failure.failure().describe());
       LOG.error("the WAL rejects all writes until it is reopened", failure);
     }
   }

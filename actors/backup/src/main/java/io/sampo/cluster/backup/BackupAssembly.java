@@ -24,6 +24,7 @@ import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.memory.MemoryBudget;
@@ -104,7 +105,7 @@ public final class BackupAssembly {
             services.self(),
             services.replicas(),
             dependencies.others(),
-            services.members()::isAlive,
+            peer -> services.members().allows(PeerUse.WORK, peer),
             frozen,
             ids);
     var ofBackups = backupDependencies();

@@ -49,6 +49,7 @@ import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.placement.operator.DistributedClusterApi;
 import io.sampo.cluster.placement.operator.PeerRemover;
 import io.sampo.cluster.placement.operator.TransferProgressTracker;
+import io.sampo.cluster.placement.recovery.RecoveryDemand;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.placement.resharding.ReshardingJob;
 import io.sampo.cluster.raft.MemberId;
@@ -60,6 +61,8 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
@@ -111,7 +114,9 @@ final class ClusterMetadataServices implements MetadataServices {
   private final RemoteCallMetricsRecorder calls;
   private final ClusterProtocolVersionCheck readers;
   private final TransferRateLimiter throttle;
-  private final ClusterMembershipView peers;
+  private final LocalHealth health;
+  private final HealthMonitor monitor;
+  private final HeartbeatMembershipView peers;
   private final PeerDirectory directory;
 
   /** Its messages are small and urgent, so they are decoded on the thread that receives them. */
@@ -119,11 +124,11 @@ final class ClusterMetadataServices implements MetadataServices {
 
   private final PeerShardRequestClient remote;
   private final PeerStatusService status;
+  private final RecoveryDemand demand;
   private final RecoveryAndBalancerWiring care;
   private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
   private final CompletionStage<Void> superseded;
   private volatile boolean removed;
-  private volatile boolean cold;
 
   /** Starts heartbeats and membership on a running Raft group. */
   ClusterMetadataServices(
@@ -137,6 +142,7 @@ final class ClusterMetadataServices implements MetadataServices {
       PeerLivenessTracker liveness,
       PeerRaftTransport transport,
       PeerRemovedMarkerFile removal,
+      LocalHealth health,
       NodeExecutors executors) {
     var lineage = started.membership().lineage();
     this.group = group;
@@ -144,6 +150,7 @@ final class ClusterMetadataServices implements MetadataServices {
     this.settings = settings;
     this.self = started.membership().member().peer();
     this.liveness = liveness;
+    this.health = health;
     this.network = network;
     this.transport = transport;
     this.executors = executors;
@@ -161,12 +168,20 @@ final class ClusterMetadataServices implements MetadataServices {
     this.calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
     this.peers =
         new HeartbeatMembershipView(
-            self, group, metadata, liveness, () -> removed, settings.clock(), settings.scheduler());
+            self,
+            group,
+            metadata,
+            liveness,
+            network,
+            health::get,
+            () -> removed,
+            settings.clock(),
+            settings.scheduler());
     this.directory =
         new PeerDirectory(
             self,
             peers::known,
-            peers::isAlive,
+            this::isHeard,
             peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::member));
     this.controlCalls = PeerClient.over(network, directory, Runnable::run);
     this.remote = new PeerShardRequestClient(network, metadata, calls);
@@ -182,7 +197,8 @@ final class ClusterMetadataServices implements MetadataServices {
                 group,
                 new RaftBackedPekkoMembershipStore(group, metadata, log),
                 liveness,
-                this::belongsInControlCluster,
+                peers::mustNotCoordinate,
+                () -> belongsInControlCluster() && peers.allows(PeerUse.READY, self),
                 settings.scheduler(),
                 settings.metrics()::controlPlaneRestarted));
     this.commands =
@@ -206,6 +222,19 @@ final class ClusterMetadataServices implements MetadataServices {
                 setup.version(),
                 settings.clock(),
                 settings.nanoTime()));
+    this.monitor =
+        new HealthMonitor(
+            new HealthMonitor.Dependencies(
+                health,
+                peers,
+                liveness,
+                group,
+                metadata,
+                network,
+                status,
+                settings.get(ClusterKeys.SILENCE_LIMIT)),
+            settings.scheduler().nanoTime());
+    this.demand = RecoveryDemand.start(controlCalls, this::controlPeers, settings.nanoTime());
     this.care =
         new RecoveryAndBalancerWiring(
             self,
@@ -214,6 +243,7 @@ final class ClusterMetadataServices implements MetadataServices {
             metadata,
             liveness,
             peers,
+            demand,
             command -> commands.execute(command, PROPOSAL_TIMEOUT),
             () -> status.replicaLoads(PROPOSAL_TIMEOUT),
             executors.management());
@@ -265,6 +295,17 @@ final class ClusterMetadataServices implements MetadataServices {
     this.superseded = network.whenSuperseded().thenAccept(this::stepAside);
   }
 
+  private boolean isHeard(PeerId peer) {
+    return peers.allows(PeerUse.CALL, peer);
+  }
+
+  /** Returns true if a peer runs, but refuses this process and so leaves it without a cluster. */
+  private boolean keepsOut(PeerId peer) {
+    var member = metadata.state().peers().of(peer).map(PeerRegistry.Peer::memberId);
+    return network.isContested()
+        || (group.view().leader().isEmpty() && member.filter(peers::rejects).isPresent());
+  }
+
   private void startAdmission(Lineage lineage) {
     AdmissionService.start(
         new AdmissionService.Dependencies(
@@ -274,7 +315,7 @@ final class ClusterMetadataServices implements MetadataServices {
             metadata,
             controlCalls,
             lineage,
-            peers::isAlive,
+            this::isHeard,
             member -> network.liveRunOf(member.value()),
             care::replace),
         executors.joins());
@@ -314,7 +355,7 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<RemoteFileDownloader> files() {
     var files =
         new PatientFileClient(
-            new PeerFileClient(remote), this::activePeers, peers::isAlive, settings.scheduler());
+            new PeerFileClient(remote), this::activePeers, this::isHeard, settings.scheduler());
     return Optional.of(new RemoteFileDownloader(files, throttle));
   }
 
@@ -354,7 +395,9 @@ final class ClusterMetadataServices implements MetadataServices {
       if (!liveness.hasJustResumed(settings.scheduler().nanoTime())) {
         observer.accept(
             new PeerLivenessSnapshot(
-                peers.known(), peers.alive(), group.view().leader().map(MemberId::peer)));
+                peers.known(),
+                peers.allowing(PeerUse.CALL),
+                group.view().leader().map(MemberId::peer)));
       }
     });
   }
@@ -429,8 +472,8 @@ final class ClusterMetadataServices implements MetadataServices {
                 status,
                 self,
                 replicas,
-                // A peer that refuses this process sends it no heartbeats, but is not down.
-                peer -> peers.isAlive(peer) || network.isContested(),
+                peers,
+                this::keepsOut,
                 joined,
                 move::isPending,
                 settings.scheduler()));
@@ -507,6 +550,16 @@ final class ClusterMetadataServices implements MetadataServices {
     return !isRelayed() || group.view().votes();
   }
 
+  /** Returns the peers that belong in the control cluster. */
+  private List<PeerId> controlPeers() {
+    return isRelayed() ? peers.voters() : peers.known();
+  }
+
+  @Override
+  public void requestRecovery(ReplicaId shard) {
+    demand.report(shard);
+  }
+
   private void beat() {
     long now = settings.scheduler().nanoTime();
     liveness.tick(now);
@@ -514,7 +567,7 @@ final class ClusterMetadataServices implements MetadataServices {
     network.onHeartbeat(isRelayed);
     requireHelloIfAllSendIt();
     var view = group.view();
-    var own = heartbeat(view);
+    var own = heartbeat(view, monitor.check(view, now));
     heartbeats.beat(own, view, isRelayed ? control.singletonHost() : Optional.empty(), now);
     // A restarted peer that finds no leader serves the metadata that it has stored.
     if (!caughtUp.isDone()
@@ -536,7 +589,7 @@ final class ClusterMetadataServices implements MetadataServices {
     return CompletableFuture.anyOf(caughtUp, timeout);
   }
 
-  private Heartbeat heartbeat(RaftMemberStatus view) {
+  private Heartbeat heartbeat(RaftMemberStatus view, PeerHealth.Report report) {
     return new Heartbeat(
         view.self(),
         settings.clock().instant().toEpochMilli(),
@@ -544,13 +597,12 @@ final class ClusterMetadataServices implements MetadataServices {
         view.condition() instanceof RaftMemberStatus.Condition.Working && view.leader().isPresent(),
         metadata.catalog().state().index(),
         control.announced(),
-        care.opensNothing(),
-        cold);
+        report);
   }
 
   @Override
-  public void announceWarmingUp(boolean cold) {
-    this.cold = cold;
+  public LocalHealth health() {
+    return health;
   }
 
   private CompletionStage<RaftGroup.Applied> propose(
@@ -589,15 +641,8 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public CompletionStage<Void> handOver() {
-    var view = group.view();
-    var heir =
-        view.matched().entrySet().stream()
-            .filter(_ -> view.leads())
-            .filter(member -> view.voters().contains(member.getKey()))
-            .filter(member -> view.steady().contains(member.getKey()))
-            .max(Map.Entry.comparingByValue());
-    return heir.map(member -> group.transferLeadership(member.getKey()))
-        .orElseGet(() -> CompletableFuture.completedStage(null))
+    return monitor
+        .transferLeadership()
         .handleAsync((_, _) -> { // if the transfer failed, an election replaces this leader
           control.leave();
           return null;

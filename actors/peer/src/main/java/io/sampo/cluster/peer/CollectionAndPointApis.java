@@ -90,6 +90,7 @@ record CollectionAndPointApis(
                 replication.verifier(),
                 replication.deactivation(),
                 new ReshardingWriteFence(catalog),
+                plane::requestRecovery,
                 scheduler));
     replicas.onClosed(routes::evictIdle);
     var infos = new CollectionInfoCollector(self, replicas, others, peers, executors.management());

@@ -30,6 +30,7 @@ import io.sampo.shard.actor.ReplicaSettings;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.shard.replication.ExpiredPointDeleter;
 import io.sampo.shard.replication.ReplicaClient;
@@ -113,7 +114,8 @@ final class DataPlane {
     this.plane = plane;
     catalog = plane.metadata().catalog();
     retention = new HistoryRetention(catalog::state, archivers::unarchivedSince, settings.clock());
-    JournalExtension.install(system, retention::sinceMillis, settings.metrics().journal());
+    JournalExtension.install(
+        system, retention::sinceMillis, plane.health().watching(settings.metrics().journal()));
     schemas = new CatalogSchemas(catalog, this::mayCompareVectors, settings.scheduler());
     registry = new ReplicaRegistry(settings.scheduler(), settings.memory(), schemas);
     IncarnationFence.start(catalog, registry, self);
@@ -329,7 +331,9 @@ final class DataPlane {
 
   private boolean hasCurrentCatalog() {
     var peers = plane.peers();
-    return peers.isUpToDate() && peers.receivesMetadataUpdates() && !peers.isRemoved();
+    return peers.isUpToDate()
+        && peers.health(self).metadata() == PeerHealth.Metadata.CURRENT
+        && !peers.isRemoved();
   }
 
   private boolean mayCompareVectors() {

@@ -7,8 +7,12 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
-import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.core.HealthPolicy;
+import io.sampo.shard.model.Fitness;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -21,12 +25,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Reports the membership and liveness of the cluster's peers, based on their heartbeats.
- * Thread-safe.
+ * Reports the membership and health of the cluster's peers, based on their heartbeats and on this
+ * peer's connections to them. Thread-safe.
  *
+ * @param own this peer's health
  * @param removed true once this peer has been removed from the cluster
  */
 record HeartbeatMembershipView(
@@ -34,6 +40,8 @@ record HeartbeatMembershipView(
     RaftGroup group,
     ClusterStateHolder metadata,
     PeerLivenessTracker liveness,
+    PeerNetwork network,
+    Supplier<PeerHealth> own,
     BooleanSupplier removed,
     InstantSource clock,
     Scheduler scheduler)
@@ -41,21 +49,41 @@ record HeartbeatMembershipView(
   private static final Duration CATALOG_POLL = Duration.ofMillis(20);
 
   @Override
-  public List<PeerId> alive() {
-    long now = scheduler.nanoTime();
-    var others =
-        metadata.state().peers().known().values().stream()
-            .map(PeerRegistry.Peer::memberId)
-            .filter(member -> !member.peer().equals(self) && liveness.isAlive(member, now))
-            .map(MemberId::peer);
-    return Stream.concat(Stream.of(self), others).toList();
+  public PeerHealth health(PeerId peer) {
+    if (peer.equals(self)) {
+      return own.get();
+    }
+    var registered = metadata.state().peers().of(peer);
+    return registered.isEmpty() ? PeerHealth.UNKNOWN : health(registered.get().memberId());
+  }
+
+  private PeerHealth health(MemberId member) {
+    return member.peer().equals(self) ? own.get() : liveness.health(member, scheduler.nanoTime());
+  }
+
+  /** Returns true if the member closes this peer's connections for its key or certificate. */
+  boolean rejects(MemberId member) {
+    return false;
+  }
+
+  /** Returns true if the member is known to be unfit to lead Raft or to host the coordinator. */
+  boolean mustNotCoordinate(MemberId member) {
+    return liveness.canJudge(member, scheduler.nanoTime())
+        && HealthPolicy.fitness(PeerUse.COORDINATE, health(member), this::hasHealthyMajority)
+            == Fitness.UNFIT;
   }
 
   @Override
-  public List<PeerId> placementCandidates() {
+  public boolean hasHealthyMajority() {
+    return HealthPolicy.isHealthyMajority(
+        group.view().voters().stream().map(this::health).toList());
+  }
+
+  @Override
+  public List<PeerId> candidates(PeerUse use) {
     var draining = Balancer.draining(metadata.catalog().state());
     var peers = metadata.state().peers();
-    return alive().stream()
+    return allowing(use).stream()
         .filter(peer -> !draining.contains(peer) && !peers.isLeaving(peer))
         .toList();
   }
@@ -64,28 +92,6 @@ record HeartbeatMembershipView(
   public List<PeerId> staying() {
     var peers = metadata.state().peers();
     return known().stream().filter(peer -> !peers.isLeaving(peer)).toList();
-  }
-
-  @Override
-  public boolean isAlive(PeerId peer) {
-    return peer.equals(self)
-        || metadata
-            .state()
-            .peers()
-            .of(peer)
-            .filter(at -> liveness.isAlive(at.memberId(), scheduler.nanoTime()))
-            .isPresent();
-  }
-
-  @Override
-  public boolean isCold(PeerId peer) {
-    return metadata
-        .state()
-        .peers()
-        .of(peer)
-        .flatMap(at -> liveness.heartbeat(at.memberId(), scheduler.nanoTime()))
-        .filter(Heartbeat::cold)
-        .isPresent();
   }
 
   @Override
@@ -133,18 +139,12 @@ record HeartbeatMembershipView(
 
   @Override
   public boolean hasQuorum() {
-    long now = scheduler.nanoTime();
     var voters = group.view().voters();
     long heard =
         voters.stream()
-            .filter(member -> member.peer().equals(self) || liveness.isAlive(member, now))
+            .filter(member -> health(member).contact() != PeerHealth.Contact.SILENT)
             .count();
     return heard > voters.size() / 2;
-  }
-
-  @Override
-  public boolean receivesMetadataUpdates() {
-    return group.view().condition() instanceof RaftMemberStatus.Condition.Working;
   }
 
   @Override
@@ -183,7 +183,9 @@ record HeartbeatMembershipView(
   }
 
   private void check(long index, long deadlineNanos, CompletableFuture<Void> done) {
-    if (heartbeats().allMatch(heartbeat -> heartbeat.catalogIndex() >= index)) {
+    if (heartbeats()
+        .allMatch(heartbeat ->
+            heartbeat.catalogIndex() >= index || !allows(PeerUse.APPLY, heartbeat.from().peer()))) {
       done.complete(null);
     } else if (scheduler.nanoTime() > deadlineNanos) {
       done.completeExceptionally(new TimeoutException("not all peers have the metadata"));

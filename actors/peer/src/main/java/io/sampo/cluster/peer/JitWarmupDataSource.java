@@ -222,6 +222,6 @@ public final class JitWarmupDataSource {
    * replicas for reads.
    */
   public void announceWarmingUp(boolean cold) {
-    plane.announceWarmingUp(cold);
+    plane.health().setCold(cold);
   }
 }

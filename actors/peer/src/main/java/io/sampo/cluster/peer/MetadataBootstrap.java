@@ -69,14 +69,19 @@ final class MetadataBootstrap {
     var boot = new MetadataBootstrap(settings, disk);
     return settings.cluster().isPresent()
         ? boot.clustered(settings.cluster().get(), executors, assemble)
-        : assemble.apply(boot.starter.self(), boot.single(system));
+        : assemble.apply(boot.starter.self(), boot.single(system, executors));
   }
 
-  private MetadataServices single(ActorSystem<?> system) {
+  private MetadataServices single(ActorSystem<?> system, NodeExecutors executors) {
     var membership = startStandalone().membership();
     var metadata = publish(membership);
     var group = startRaft(membership, SINGLE, new NoTransport(), metadata);
-    return StandaloneMetadataServices.start(system, settings, starter.self(), group, metadata);
+    return StandaloneMetadataServices.start(
+        system, settings, starter.self(), group, metadata, newHealth(executors));
+  }
+
+  private LocalHealth newHealth(NodeExecutors executors) {
+    return new LocalHealth(settings, volume.disk(), executors.probes());
   }
 
   /** A member of a cluster first finds out whether that runs, over a network of its own. */
@@ -172,6 +177,7 @@ final class MetadataBootstrap {
             liveness,
             transport,
             volume.removal(),
+            newHealth(executors),
             executors);
     if (!isRemoved && membership.isSole()) {
       register(setup, membership, plane);

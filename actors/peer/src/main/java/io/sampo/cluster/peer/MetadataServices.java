@@ -17,6 +17,7 @@ import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
@@ -90,6 +91,9 @@ interface MetadataServices {
     return List.of();
   }
 
+  /** Has the shard's Dead replicas recovered before others, because a request needs them. */
+  default void requestRecovery(ReplicaId shard) {}
+
   /** Starts hosting collection supervisors and, in a cluster, the singletons. Called once. */
   void start(CollectionSupervisor.Dependencies supervisors);
 
@@ -118,8 +122,8 @@ interface MetadataServices {
     return new CompletableFuture<>();
   }
 
-  /** Tells the other peers whether this peer is still warming up. */
-  default void announceWarmingUp(boolean cold) {}
+  /** Returns this node's own health, which a peer reports in its heartbeats. */
+  LocalHealth health();
 
   /**
    * Transfers Raft leadership and the Pekko cluster singletons to other peers before shutdown, so

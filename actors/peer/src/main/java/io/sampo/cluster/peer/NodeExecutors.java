@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * The node's thread pools, separated by workload so that none starves another: reads and searches,
  * management requests, applying small and large updates, flushes, optimization, optimization on
  * idle cores, short chores, opening shards, joins, waiting for other peers, snapshot copies, backup
- * files, steps of restores and resharding, and samples of recall.
+ * files, steps of restores and resharding, samples of recall, and probes of the disk.
  */
 record NodeExecutors(
     ThreadPoolExecutor reads,
@@ -33,7 +33,8 @@ record NodeExecutors(
     ExecutorService backups,
     ExecutorService restores,
     ExecutorService moves,
-    ExecutorService recall) {
+    ExecutorService recall,
+    ExecutorService probes) {
 
   /** The limit on flush threads; the disk gains little from more concurrent fsyncs. */
   private static final int MAX_FLUSH_THREADS = 8;
@@ -83,7 +84,8 @@ record NodeExecutors(
         pool("backups", COPY_THREADS, ThreadPriority.BULK),
         restorePool(),
         pool("moves", Math.max(1, readThreads / 2), ThreadPriority.BULK),
-        pool("recall", 1, ThreadPriority.BULK));
+        pool("recall", 1, ThreadPriority.BULK),
+        pool("disk-probe", 1));
   }
 
   private static ThreadPoolExecutor pool(String name, int threads) {
@@ -126,6 +128,7 @@ record NodeExecutors(
   void stop() {
     var all =
         List.of(
+            probes,
             recall,
             moves,
             restores,

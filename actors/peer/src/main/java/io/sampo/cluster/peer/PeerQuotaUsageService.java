@@ -8,6 +8,7 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -49,7 +50,7 @@ record PeerQuotaUsageService(
   /** Requests the quota usage of all live peers, omitting those that do not respond. */
   CompletionStage<Map<PeerId, PeerUsage>> askAll() {
     return client
-        .askAll(peers.alive(), USAGE, catalog.state().index(), LIMIT)
+        .askAll(peers.allowing(PeerUse.WORK), USAGE, catalog.state().index(), LIMIT)
         .thenApplyAsync(
             responses -> {
               var sorted = new TreeMap<PeerId, PeerUsage>(ReplicaSet.BY_ID);

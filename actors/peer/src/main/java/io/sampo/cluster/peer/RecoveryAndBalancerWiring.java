@@ -2,21 +2,21 @@ package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.settings.ClusterKeys;
-import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.data.collection.ReshardingAdmission;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.placement.balance.ShardSplitter;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
+import io.sampo.cluster.placement.recovery.RecoveryDemand;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -39,6 +39,7 @@ final class RecoveryAndBalancerWiring {
   private final PeerLivenessTracker liveness;
   private final ClusterMembershipView peers;
   private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
+  private final RecoveryDemand demand;
   private final Balancer balancer;
 
   /** {@code uses} fetches replica sizes and search load from all peers. */
@@ -49,6 +50,7 @@ final class RecoveryAndBalancerWiring {
       ClusterStateHolder metadata,
       PeerLivenessTracker liveness,
       ClusterMembershipView peers,
+      RecoveryDemand demand,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
       Executor executor) {
@@ -58,6 +60,7 @@ final class RecoveryAndBalancerWiring {
     this.metadata = metadata;
     this.liveness = liveness;
     this.peers = peers;
+    this.demand = demand;
     this.propose = propose;
     this.balancer =
         new Balancer(
@@ -66,6 +69,7 @@ final class RecoveryAndBalancerWiring {
                 settings.config(),
                 metadata,
                 this::isAvailable,
+                peer -> peers.allows(PeerUse.TAKE, peer),
                 this::voters,
                 peers::isRemoved,
                 new CommandBatcher(propose)::submit,
@@ -82,7 +86,7 @@ final class RecoveryAndBalancerWiring {
   RaftVoterLiveness voters() {
     return new RaftVoterLiveness(
         group.view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
-        Set.copyOf(peers.alive()));
+        Set.copyOf(peers.allowing(PeerUse.CALL)));
   }
 
   private ShardSplitter splitter() {
@@ -107,6 +111,8 @@ final class RecoveryAndBalancerWiring {
     return new RecoveryScheduler.Dependencies(
         () -> policy,
         this::silence,
+        peer -> peers.allows(PeerUse.TAKE, peer),
+        demand::of,
         new CommandBatcher(propose)::submit,
         settings.nanoTime(),
         balancer::isSmall);
@@ -120,29 +126,22 @@ final class RecoveryAndBalancerWiring {
         .orElseGet(() -> CompletableFuture.completedStage(true));
   }
 
-  /** Returns true if the peer is up and opens its shards. */
+  /** Returns true if the peer can take part in transfers, and so may keep its replicas. */
   boolean isAvailable(PeerId peer) {
-    return silence(peer).isPresent();
+    return peers.allows(PeerUse.HOLD, peer);
   }
 
-  boolean opensNothing() {
-    return settings.get(StorageKeys.RECOVERY_MODE).isPresent();
-  }
-
-  /**
-   * Returns the time since a peer's last heartbeat. Returns empty if the peer cannot take part in
-   * transfers, because it is down or in recovery mode.
-   */
+  /** Returns the time since a peer's last heartbeat, or empty if it is not available. */
   private Optional<Duration> silence(PeerId peer) {
-    long now = settings.scheduler().nanoTime();
+    if (!isAvailable(peer)) {
+      return Optional.empty();
+    }
     return peer.equals(self)
-        ? Optional.of(Duration.ZERO).filter(_ -> !opensNothing())
+        ? Optional.of(Duration.ZERO)
         : metadata
             .state()
             .peers()
             .of(peer)
-            .map(PeerRegistry.Peer::memberId)
-            .filter(member -> liveness.opensShards(member, now))
-            .flatMap(member -> liveness.age(member, now));
+            .flatMap(at -> liveness.age(at.memberId(), settings.scheduler().nanoTime()));
   }
 }

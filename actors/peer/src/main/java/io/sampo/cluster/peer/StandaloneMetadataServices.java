@@ -18,8 +18,10 @@ import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.placement.operator.StandaloneClusterApi;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
@@ -42,11 +44,13 @@ record StandaloneMetadataServices(
     ClusterStateHolder metadata,
     MetadataCommandClient commands,
     ClusterMembershipView peers,
+    LocalHealth health,
     RemoteCallMetricsRecorder calls,
     ActorSystem<?> system,
     Scheduler scheduler,
     CompletionStage<Void> recovered)
     implements MetadataServices {
+  private static final Duration HEALTH_PERIOD = Duration.ofSeconds(1);
   private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
   static StandaloneMetadataServices start(
@@ -54,7 +58,9 @@ record StandaloneMetadataServices(
       LocalNode.Settings settings,
       PeerId self,
       RaftGroup group,
-      ClusterStateHolder metadata) {
+      ClusterStateHolder metadata,
+      LocalHealth health) {
+    checkHealth(health, group, ConsensusHealth.of(group), settings.scheduler());
     RaftLeaderClient nobody =
         (_, _, _) -> CompletableFuture.failedFuture(new IllegalStateException("no other peer"));
     RaftJournalExtension.of(system)
@@ -84,11 +90,24 @@ record StandaloneMetadataServices(
             settings.clock(),
             settings.uuids(),
             settings.scheduler()),
-        ClusterMembershipView.alone(self),
+        ClusterMembershipView.alone(self, health::get),
+        health,
         new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime()),
         system,
         settings.scheduler(),
         recovery(group, settings.scheduler()));
+  }
+
+  /** Updates the node's health periodically, until the node stops. */
+  private static void checkHealth(
+      LocalHealth health, RaftGroup group, ConsensusHealth consensus, Scheduler scheduler) {
+    if (!(group.view().condition() instanceof RaftMemberStatus.Condition.Stopped)) {
+      long now = scheduler.nanoTime();
+      var metadata =
+          consensus.isHealthy() ? PeerHealth.Metadata.CURRENT : PeerHealth.Metadata.FAILED;
+      health.update(PeerHealth.Contact.HEARD, health.checkDisk(now), metadata, now);
+      scheduler.later(HEALTH_PERIOD, () -> checkHealth(health, group, consensus, scheduler));
+    }
   }
 
   /** Completes once the whole log is applied. With a single member, every entry is committed. */

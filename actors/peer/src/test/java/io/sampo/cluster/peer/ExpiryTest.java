@@ -12,6 +12,7 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
@@ -301,7 +302,7 @@ class ExpiryTest {
 
     first.awaitVoters();
     close(second);
-    Polling.await(() -> !wrong.node().metadataPlane().peers().isAlive(second.id()));
+    Polling.await(() -> !wrong.node().metadataPlane().peers().allows(PeerUse.CALL, second.id()));
     write(first, upsert(ids(100, 150), LONG_AGO));
     runDeletion();
     assertThat(stored(wrong)).as("a replica may hold renewals").isEqualTo(100);

@@ -9,6 +9,7 @@ import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Payload;
@@ -67,7 +68,7 @@ class IncarnationsTest {
     delete(60);
     stop(3);
     execute(new CatalogCommand.DropReplica(entry(1).uuid(), SHARD, peer(3).id()));
-    Polling.await(() -> !peer(1).node().metadataPlane().peers().isAlive(peer(3).id()));
+    Polling.await(() -> !peer(1).node().metadataPlane().peers().allows(PeerUse.CALL, peer(3).id()));
     get(backups.restore(backup.name(), List.of()));
 
     restart(3);

@@ -187,7 +187,7 @@ class JobHandoverTest {
                   case "migratePoints" -> CompletableFuture.completedFuture(StepResult.DONE);
                   case "versions" -> CompletableFuture.completedFuture(VersionVector.NONE);
                   case "within" -> arguments[1];
-                  case "isAlive" -> true;
+                  case "canWork" -> true;
                   default -> CompletableFuture.completedFuture(null);
                 });
   }
@@ -245,6 +245,8 @@ class JobHandoverTest {
                 new RecoveryScheduler.Dependencies(
                     () -> ShardTransferSettings.DEFAULT,
                     _ -> Optional.of(Duration.ZERO),
+                    _ -> true,
+                    _ -> List.of(),
                     host::commit,
                     System::nanoTime,
                     (_, _) -> false)),

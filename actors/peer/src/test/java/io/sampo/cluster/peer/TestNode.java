@@ -12,6 +12,7 @@ import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
@@ -129,7 +130,8 @@ record TestNode(
               0));
     }
     for (var peer : peers) {
-      Polling.await(() -> peer.node().metadataPlane().peers().alive().size() == number);
+      Polling.await(
+          () -> peer.node().metadataPlane().peers().allowing(PeerUse.TAKE).size() == number);
     }
   }
 

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.MembershipChangePlanner;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.model.PeerId;
 import java.nio.charset.StandardCharsets;
@@ -128,7 +129,8 @@ final class LargeClusterSimulation implements AutoCloseable {
     }
 
     boolean hears(Peer other) {
-      return other == this || liveness.isAlive(other.member.id(), scheduler.nowNanos());
+      return other == this
+          || liveness.heartbeat(other.member.id(), scheduler.nowNanos()).isPresent();
     }
 
     @Override
@@ -173,8 +175,7 @@ final class LargeClusterSimulation implements AutoCloseable {
           view.leader().isPresent(),
           view.applied(),
           Optional.of(new Heartbeat.Control(address, uid, view.votes() ? 1 : 0, view.votes())),
-          false,
-          false);
+          PeerHealth.Report.NORMAL);
     }
 
     private long clockMillis() {

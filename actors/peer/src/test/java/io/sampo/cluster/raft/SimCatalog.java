@@ -81,6 +81,7 @@ final class SimCatalog {
                 CONFIG,
                 metadata,
                 alive,
+                _ -> true,
                 () -> new RaftVoterLiveness(Set.of(), Set.of()),
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),

@@ -133,6 +133,7 @@ final class SimMemberProcess {
             NodeConfig.DEFAULTS,
             metadata,
             this::isAlive,
+            _ -> true,
             this::voters,
             () -> hasLeft,
             this::execute,

@@ -3,6 +3,7 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.data.read.ReshardingReadRetrier;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
@@ -179,7 +180,7 @@ final class CollectionClients {
         ReplicaRoutingAndConsistencyRules.readers(
             set,
             new ArrayList<>(set.states().keySet()),
-            entry.life().view::isAlive,
+            peer -> entry.life().view.fitness(PeerUse.READ, peer),
             random.nextBoolean());
     if (peers.isEmpty()) {
       return pending();

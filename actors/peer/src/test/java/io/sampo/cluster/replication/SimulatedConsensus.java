@@ -192,6 +192,8 @@ final class SimulatedConsensus {
               new RecoveryScheduler.Dependencies(
                   () -> ShardTransferSettings.DEFAULT,
                   peer.life()::silence,
+                  _ -> true,
+                  _ -> List.of(),
                   recover -> peer.life().commands.execute(recover, PROPOSAL_TIMEOUT),
                   cluster.time()::nowNanos,
                   (_, _) -> false));

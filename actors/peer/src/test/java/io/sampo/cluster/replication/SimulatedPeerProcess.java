@@ -32,6 +32,7 @@ import io.sampo.shard.hosting.ModelledDisk;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.hosting.SimulatedReplicas;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
@@ -273,6 +274,7 @@ final class SimulatedPeerProcess {
             replication.verifier(),
             replication.deactivation(),
             new ReshardingWriteFence(catalog),
+            _ -> {},
             process));
   }
 
@@ -384,8 +386,7 @@ final class SimulatedPeerProcess {
             cluster.consensus().leaderOf(peer).isPresent(),
             catalog.state().index(),
             Optional.empty(),
-            false,
-            false);
+            view.report());
     for (var other : cluster.peers()) {
       if (other != peer) {
         cluster.network().send(peer, other, () -> other.life().hear(heartbeat));
@@ -410,7 +411,7 @@ final class SimulatedPeerProcess {
     return other.equals(peer.id())
         ? Optional.of(Duration.ZERO)
         : Optional.of(MemberId.of(other, 0))
-            .filter(member -> liveness.opensShards(member, now))
+            .filter(_ -> view.allows(PeerUse.HOLD, other))
             .flatMap(member -> liveness.age(member, now));
   }
 

@@ -3,6 +3,8 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -28,14 +30,17 @@ final class SimulatedPeerView implements ClusterMembershipView {
   }
 
   @Override
-  public List<PeerId> alive() {
-    return known().stream().filter(this::isAlive).toList();
+  public PeerHealth health(PeerId peer) {
+    return peer.equals(self.id())
+        ? new PeerHealth(PeerHealth.Contact.HEARD, report(), Duration.ZERO)
+        : liveness.health(MemberId.of(peer, 0), cluster.time().nowNanos());
   }
 
-  @Override
-  public boolean isAlive(PeerId peer) {
-    return peer.equals(self.id())
-        || liveness.isAlive(MemberId.of(peer, 0), cluster.time().nowNanos());
+  /** A simulated disk that is full has no ballast, so Raft fails on it too. */
+  PeerHealth.Report report() {
+    return self.isFull()
+        ? PeerHealth.Report.NORMAL.with(PeerHealth.Disk.FULL).with(PeerHealth.Metadata.FAILED)
+        : PeerHealth.Report.NORMAL;
   }
 
   @Override
@@ -91,16 +96,11 @@ final class SimulatedPeerView implements ClusterMembershipView {
 
   @Override
   public boolean hasQuorum() {
-    boolean majority = alive().size() > known().size() / 2;
+    boolean majority = allowing(PeerUse.CALL).size() > known().size() / 2;
     if (!majority) {
       self.isAlone();
     }
     return majority;
-  }
-
-  @Override
-  public boolean receivesMetadataUpdates() {
-    return !self.isFull();
   }
 
   @Override

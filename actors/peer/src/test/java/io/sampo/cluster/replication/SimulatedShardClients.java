@@ -8,6 +8,7 @@ import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.data.routing.ReadQuorum;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
@@ -100,7 +101,7 @@ final class SimulatedShardClients {
           ReplicaRoutingAndConsistencyRules.readers(
               set,
               new ArrayList<>(set.states().keySet()),
-              entry.life().view::isAlive,
+              peer -> entry.life().view.fitness(PeerUse.READ, peer),
               random.nextInt(4) > 0);
       peers.stream().limit(responses).forEach(peer -> read(entry, peer, point));
     });

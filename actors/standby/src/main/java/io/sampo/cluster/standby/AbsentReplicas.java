@@ -2,6 +2,7 @@ package io.sampo.cluster.standby;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.incarnation.RestoreIncarnation;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -60,6 +61,6 @@ record AbsentReplicas(Site site, UUID collection) {
             replica.getValue() != ReplicaState.LISTENER
                 && replica.getValue() != ReplicaState.INITIALIZING)
         .map(Map.Entry::getKey)
-        .filter(peer -> !set.isInSync(peer) || !site.peers().isAlive(peer));
+        .filter(peer -> !set.isInSync(peer) || !site.peers().allows(PeerUse.WORK, peer));
   }
 }

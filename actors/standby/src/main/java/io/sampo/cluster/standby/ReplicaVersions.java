@@ -1,6 +1,7 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
@@ -68,7 +69,8 @@ record ReplicaVersions(Site site) {
         .forEach((shard, replicas) ->
             replicas.forEach((peer, state) -> {
               if (state != ReplicaState.LISTENER
-                  && !(state == ReplicaState.ACTIVE && site.peers().isAlive(new PeerId(peer)))) {
+                  && !(state == ReplicaState.ACTIVE
+                      && site.peers().allows(PeerUse.WORK, new PeerId(peer)))) {
                 throw StandbyErrors.rejected(
                     ("the replica of shard %s of collection `%s` on peer %s is not active, and may have writes that the"
                             + " others lack. Let it recover, or drop it")
@@ -81,7 +83,10 @@ record ReplicaVersions(Site site) {
     var id = entry.replica(shard);
     var set = site.replicas().sets().of(id);
     var peers =
-        set.states().keySet().stream().filter(set::isInSync).filter(site.peers()::isAlive).toList();
+        set.states().keySet().stream()
+            .filter(set::isInSync)
+            .filter(peer -> site.peers().allows(PeerUse.CALL, peer))
+            .toList();
     if (peers.isEmpty() && entry.hasActive(shard)) {
       throw StandbyErrors.unavailable(
           "shard %s of collection `%s` has no live replica".formatted(shard, entry.name()));

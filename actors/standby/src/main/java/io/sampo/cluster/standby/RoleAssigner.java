@@ -13,6 +13,7 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.standby.remote.SourceRequest;
+import io.sampo.shard.model.PeerUse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -183,7 +184,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
 
   void mirrorReplicas(Listing.Item source) {
     var state = site.state();
-    int peers = site.peers().placementCandidates().size();
+    int peers = site.peers().candidates(PeerUse.CALL).size();
     Optional.ofNullable(state.collections().get(source.name()))
         .map(entry -> new ReplicaMirror(entry, source, peers))
         .flatMap(replicas -> replicas.command(state))

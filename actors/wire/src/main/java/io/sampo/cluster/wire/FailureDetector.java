@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,6 +23,10 @@ import java.util.function.Supplier;
  * heartbeats stop or its port refuses connections. Where heartbeats are relayed, pings take their
  * place while a request is pending. Pauses of this process and delays of its event loops are not
  * blamed on other peers. Peers are named by their member ids. Thread-safe.
+ *
+ * <p>A peer whose disk hangs still sends heartbeats, so the cluster {@linkplain #setStalled names}
+ * it. Requests that need its disk then fail. One that it may answer from memory fails only if it
+ * was sent before, so that its caller can choose again.
  */
 final class FailureDetector {
   /**
@@ -69,9 +74,20 @@ final class FailureDetector {
   private final LongFunction<Optional<PeerAddress>> addresses;
   private final Supplier<CompletionStage<Void>> awaitReads;
   private final Map<Long, PeerContact> peers = new ConcurrentHashMap<>();
-  private volatile long lastStallNanos;
-  private volatile boolean stalled;
+  private volatile long lastPauseNanos;
+  private volatile boolean hasPaused;
   private volatile boolean usesPings;
+
+  /** The time since which each peer's disk is known to hang. */
+  private final Map<Long, Long> stalledSince = new ConcurrentHashMap<>();
+
+  /**
+   * What a request tolerates.
+   *
+   * @param maxSilence the time without any frame from the peer
+   * @param needsDisk false if the peer may respond while its disk hangs
+   */
+  record Patience(Duration maxSilence, boolean needsDisk) {}
 
   /** The last contact with one peer, and the result of the last port probe. */
   private static final class PeerContact {
@@ -114,6 +130,12 @@ final class FailureDetector {
     usesPings = enabled;
   }
 
+  /** Sets the peers whose disks hang, and for which requests should not wait. */
+  void setStalled(Set<Long> members) {
+    stalledSince.keySet().retainAll(members);
+    members.forEach(member -> stalledSince.putIfAbsent(member, nanoTime.getAsLong()));
+  }
+
   /** Records that a frame has arrived from a peer. */
   void recordActivity(long peer, long now) {
     var known = peers.get(peer);
@@ -145,15 +167,15 @@ final class FailureDetector {
   }
 
   /**
-   * Fails a pending request with {@link PeerRequestException} if its peer refuses connections or
-   * has been silent for {@code maxSilence}.
+   * Fails a pending request with {@link PeerRequestException} if its peer refuses connections, or
+   * exhausts its patience.
    */
-  void watch(long peer, CompletableFuture<?> request, Duration maxSilence) {
-    later(new Watch(peer, request, nanoTime.getAsLong(), maxSilence), FIRST_CHECK_DELAY);
+  void watch(long peer, CompletableFuture<?> request, Patience patience) {
+    later(new Watch(peer, request, nanoTime.getAsLong(), patience), FIRST_CHECK_DELAY);
   }
 
   private record Watch(
-      long peer, CompletableFuture<?> request, long askedNanos, Duration maxSilence) {}
+      long peer, CompletableFuture<?> request, long askedNanos, Patience patience) {}
 
   private void later(Watch watch, Duration pause) {
     long dueNanos = nanoTime.getAsLong() + pause.toNanos();
@@ -166,17 +188,24 @@ final class FailureDetector {
     var request = watch.request();
     long now = nanoTime.getAsLong();
     if (now - dueNanos > PAUSE_THRESHOLD.toNanos()) {
-      lastStallNanos = now;
-      stalled = true;
+      lastPauseNanos = now;
+      hasPaused = true;
     }
-    boolean grace = stalled && now - lastStallNanos < GRACE.toNanos();
+    var stalledNanos = stalledSince.get(peer);
+    if (stalledNanos != null
+        && (watch.patience().needsDisk() || watch.askedNanos() - stalledNanos < 0)) {
+      request.completeExceptionally(
+          PeerRequestException.stalled(peer, watch.patience().needsDisk()));
+      return;
+    }
+    boolean grace = hasPaused && now - lastPauseNanos < GRACE.toNanos();
     var known = peers.computeIfAbsent(peer, _ -> new PeerContact(watch.askedNanos()));
     pingIfDue(peer, known, now);
     long heardNanos = known.nanos;
     long silentSinceNanos = known.pings.silentSinceNanos(heardNanos);
     long silence = now - silentSinceNanos;
     boolean silent = silence >= SILENCE.toNanos();
-    if (!grace && silent && silence >= watch.maxSilence().toNanos()) {
+    if (!grace && silent && silence >= watch.patience().maxSilence().toNanos()) {
       awaitReads
           .get()
           .thenRunAsync(() -> failIfStillSilent(watch, known, heardNanos), probeExecutor);

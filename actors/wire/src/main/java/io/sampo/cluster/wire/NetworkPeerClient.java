@@ -76,7 +76,7 @@ final class NetworkPeerClient implements PeerClient {
   @Override
   public boolean canAsk(PeerId peer) {
     return peer.equals(self())
-        || (peers.isAlive().test(peer) && peers.memberOf().apply(peer).isPresent());
+        || (peers.isHeard().test(peer) && peers.memberOf().apply(peer).isPresent());
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 public record PeerDirectory(
     PeerId self,
     Supplier<List<PeerId>> known,
-    Predicate<PeerId> isAlive,
+    Predicate<PeerId> isHeard,
     Function<PeerId, Optional<Long>> memberOf) {
 
   /** Returns the directory of a peer that has not joined, and so calls others by their address. */

@@ -2,12 +2,14 @@ package io.sampo.cluster.wire;
 
 import io.netty.channel.Channel;
 import io.sampo.cluster.wire.ConnectionHandler.Target;
+import io.sampo.cluster.wire.FailureDetector.Patience;
 import io.sampo.cluster.wire.ServiceRegistry.Responses;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -238,6 +240,11 @@ public final class PeerNetwork implements AutoCloseable {
     }
   }
 
+  /** Names the members whose disks hang. Watched requests stop waiting for them. */
+  public void setStalled(Set<Long> members) {
+    failureDetector.setStalled(members);
+  }
+
   private void ping(long to) {
     link(to, PeerRpcService.Lane.SMALL).send(List.of(Frame.probe()), List.of());
   }
@@ -278,7 +285,13 @@ public final class PeerNetwork implements AutoCloseable {
       long to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
     return isSelf(to)
         ? own(service, body, limit).first()
-        : askRemotely(to, service, body, limit, maxSilence);
+        : askRemotely(to, service, body, limit, new Patience(maxSilence, true));
+  }
+
+  /** Sends a request that another peer answers even while its disk hangs. */
+  public CompletionStage<byte[]> askFromMemory(
+      long to, PeerRpcService service, byte[] body, Duration limit) {
+    return askRemotely(to, service, body, limit, new Patience(silenceLimit, false));
   }
 
   /**
@@ -306,9 +319,9 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   private CompletionStage<byte[]> askRemotely(
-      long to, PeerRpcService service, byte[] body, Duration limit, Duration maxSilence) {
+      long to, PeerRpcService service, byte[] body, Duration limit, Patience patience) {
     long number = nextNumber();
-    var response = expect(number, to, service, limit, maxSilence).thenApply(Frame::array);
+    var response = expect(number, to, service, limit, patience).thenApply(Frame::array);
     send(to, service, body, number, List.of(number));
     return response;
   }
@@ -322,7 +335,7 @@ public final class PeerNetwork implements AutoCloseable {
       long to, PeerRpcService service, byte[] body, Duration limit) {
     return failureDetector.checkSuspected(to)
         ? CompletableFuture.failedFuture(PeerRequestException.silent(to, false))
-        : askRemotely(to, service, body, limit, FailureDetector.SILENCE);
+        : askRemotely(to, service, body, limit, new Patience(FailureDetector.SILENCE, false));
   }
 
   /**
@@ -333,7 +346,7 @@ public final class PeerNetwork implements AutoCloseable {
       ByteBuffer place, long to, PeerRpcService service, byte[] body, Duration limit) {
     long number = nextNumber();
     places.put(number, place);
-    var response = expect(number, to, service, limit, silenceLimit);
+    var response = expect(number, to, service, limit, new Patience(silenceLimit, true));
     send(to, service, body, number, List.of(number));
     return response.whenComplete((_, _) -> places.remove(number));
   }
@@ -399,14 +412,15 @@ public final class PeerNetwork implements AutoCloseable {
 
   private CompletableFuture<byte[]> wait(
       long number, long to, PeerRpcService service, Duration limit) {
-    return expect(number, to, service, limit, silenceLimit).thenApply(Frame::array);
+    return expect(number, to, service, limit, new Patience(silenceLimit, true))
+        .thenApply(Frame::array);
   }
 
   private CompletableFuture<ByteBuffer> expect(
-      long number, long to, PeerRpcService service, Duration limit, Duration maxSilence) {
+      long number, long to, PeerRpcService service, Duration limit, Patience patience) {
     var response = pending.add(number, limit);
     if (service.isWatched()) {
-      failureDetector.watch(to, response, maxSilence);
+      failureDetector.watch(to, response, patience);
     }
     return response.whenComplete((_, _) -> {
       pending.remove(number);

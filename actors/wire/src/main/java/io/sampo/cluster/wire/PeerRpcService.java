@@ -41,7 +41,9 @@ public enum PeerRpcService {
    * A starting peer's question who another one is and what it knows. Its call needs {@link
    * PeerCall#since}, because releases before 0.5.0 never answer it.
    */
-  SURVEY(21, Lane.SMALL);
+  SURVEY(21, Lane.SMALL),
+  /** Names a shard whose recovery requests need. Its call needs {@link PeerCall#since}. */
+  RECOVERY_DEMAND(22, Lane.SMALL);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -95,7 +97,8 @@ public enum PeerRpcService {
           REQUEST_HISTORY,
           BACKUP,
           STANDBY,
-          SURVEY ->
+          SURVEY,
+          RECOVERY_DEMAND ->
           false;
     };
   }

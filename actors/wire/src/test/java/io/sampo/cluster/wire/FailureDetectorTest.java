@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AutoClose;
@@ -36,7 +38,7 @@ class FailureDetectorTest {
     detector.recordActivity(PEER, nanos.get());
     nanos.addAndGet(FailureDetector.SILENCE.toNanos());
     var request = new CompletableFuture<Void>();
-    detector.watch(PEER, request, FailureDetector.SILENCE);
+    detector.watch(PEER, request, new FailureDetector.Patience(FailureDetector.SILENCE, false));
 
     assertThat(request)
         .failsWithin(Duration.ofMinutes(1))
@@ -63,6 +65,30 @@ class FailureDetectorTest {
   @Test
   void forgetsASuspicionThatNothingChecks() {
     assertThat(isSuspectedAfter(1100)).isFalse();
+  }
+
+  @Test
+  void aHungDiskFailsWhatNeedsItAndWhatWasSentBefore() {
+    var earlierRead = watch(false);
+    nanos.incrementAndGet();
+    detector.setStalled(Set.of(PEER));
+    var laterRead = watch(false);
+    var write = watch(true);
+
+    assertThat(List.of(earlierRead, write))
+        .allSatisfy(request ->
+            assertThat(request)
+                .failsWithin(Duration.ofMinutes(1))
+                .withThrowableThat()
+                .withMessageContaining("hangs"));
+    assertThat(laterRead.complete(null)).as("it still waits").isTrue();
+  }
+
+  private CompletableFuture<Void> watch(boolean needsDisk) {
+    var request = new CompletableFuture<Void>();
+    detector.recordActivity(PEER, nanos.get());
+    detector.watch(PEER, request, new FailureDetector.Patience(FailureDetector.SILENCE, needsDisk));
+    return request;
   }
 
   private boolean isSuspectedAfter(long millis) {

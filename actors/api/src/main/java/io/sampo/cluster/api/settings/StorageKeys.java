@@ -39,6 +39,9 @@ public final class StorageKeys {
       KEYS.optional("storage.page_cache_mb", megabytes(0, 1 << 30));
 
   /** The default verifies 1.4 TB a day. */
+  public static final ConfigKey<Duration> DISK_STALL_LIMIT =
+      KEYS.declare("storage.disk_stall_limit_sec", seconds(2, 3600), 7);
+
   public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND =
       KEYS.declare("storage.scrub_mb_per_sec", megabytes(0, 1 << 20), 16);
 

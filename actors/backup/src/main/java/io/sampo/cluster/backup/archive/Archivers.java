@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Collections;
@@ -155,8 +156,8 @@ final class Archivers {
       claiming.hurry();
       return;
     }
-    downSinceNanos.keySet().removeIf(members::isAlive);
-    var candidates = members.placementCandidates();
+    downSinceNanos.keySet().removeIf(peer -> members.allows(PeerUse.WORK, peer));
+    var candidates = members.candidates(PeerUse.WORK);
     var all = new HashSet<>(archived);
     all.addAll(claims.keySet());
     for (var collection : all) {
@@ -185,7 +186,7 @@ final class Archivers {
     if (!context.members().known().contains(peer)) {
       return true;
     }
-    if (context.members().isAlive(peer) || !archived.contains(collection)) {
+    if (context.members().allows(PeerUse.WORK, peer) || !archived.contains(collection)) {
       return false;
     }
     long now = context.scheduler().nanoTime();

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -113,7 +114,9 @@ final class VacuumRunner {
             .map(replica -> new Replica(shard, new PeerId(replica.getKey())))
             .toList();
     var alive =
-        active.stream().filter(replica -> context.members().isAlive(replica.peer())).toList();
+        active.stream()
+            .filter(replica -> context.members().allows(PeerUse.WORK, replica.peer()))
+            .toList();
     return (alive.isEmpty() ? active : alive).stream();
   }
 

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -116,7 +117,7 @@ record ForkStepRunner(
     var unreachable =
         new ForkTask.Result(
             task.shards().keySet().stream().collect(Collectors.toMap(shard -> shard, _ -> error)));
-    return client.members().isAlive(peer)
+    return client.members().allows(PeerUse.WORK, peer)
         ? client.runForkTask(peer, task).exceptionally(_ -> unreachable).toCompletableFuture()
         : CompletableFuture.completedFuture(unreachable);
   }

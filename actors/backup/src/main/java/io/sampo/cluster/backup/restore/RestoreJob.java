@@ -8,6 +8,7 @@ import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.job.StagedJob;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.actor.TransferActor;
@@ -65,7 +66,7 @@ public final class RestoreJob implements StagedJob<RestoreEntry> {
       return advance(restore, restore.step(), restore.error());
     }
     var peer = restore.step().peer();
-    return client.members().isAlive(peer)
+    return client.members().allows(PeerUse.WORK, peer)
         ? client.runStep(peer, collection, restore.since())
         : handOver(restore);
   }
@@ -98,7 +99,7 @@ public final class RestoreJob implements StagedJob<RestoreEntry> {
     }
     var error = errorOf(cause);
     var members = client.members();
-    var next = retries.after(error, members.alive().size() < members.known().size());
+    var next = retries.after(error, members.allowing(PeerUse.WORK).size() < members.known().size());
     retries = next.orElse(retries);
     var step = restore.step();
     if (next.isEmpty()) {

@@ -17,6 +17,7 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.PerKeyTaskQueue;
@@ -175,7 +176,7 @@ public final class RestoreService {
                     entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent())
                 .toList();
         if (!inSync.isEmpty()
-            && inSync.stream().noneMatch(dependencies.members()::isAlive)
+            && inSync.stream().noneMatch(peer -> dependencies.members().allows(PeerUse.WORK, peer))
             && !source.retention().shards().contains(shard)) {
           throw RestoreRun.unavailable(shard, "its in-sync replicas are down");
         }

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -226,7 +227,9 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
             entry.replicas(shard).entrySet().stream()
                 .anyMatch(replica ->
                     !replica.getValue().isHealthy()
-                        && dependencies.members().isAlive(new PeerId(replica.getKey()))))
+                        && dependencies
+                            .members()
+                            .allows(PeerUse.TAKE, new PeerId(replica.getKey()))))
         .toList();
   }
 
@@ -234,7 +237,7 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
     return entry.replicas(shard).entrySet().stream()
         .filter(replica -> replica.getValue() == ReplicaState.ACTIVE)
         .map(replica -> new PeerId(replica.getKey()))
-        .filter(dependencies.members()::isAlive)
+        .filter(peer -> dependencies.members().allows(PeerUse.WORK, peer))
         .toList();
   }
 

@@ -39,7 +39,7 @@ public record ReplicaFilePinner(
     PeerId self,
     ReplicaRegistry replicas,
     Optional<RemoteFileDownloader> others,
-    Predicate<PeerId> isAlive,
+    Predicate<PeerId> canWork,
     Path frozen,
     Supplier<UUID> ids) {
 
@@ -81,7 +81,7 @@ public record ReplicaFilePinner(
             .holders(shard, ReplicaState::isActive)
             .collect(Collectors.toCollection(ArrayList::new));
     Collections.rotate(peers, shard.value());
-    var byLiveness = peers.stream().collect(Collectors.partitioningBy(isAlive));
+    var byLiveness = peers.stream().collect(Collectors.partitioningBy(canWork));
     var candidates = new ArrayDeque<>(byLiveness.getOrDefault(true, List.of()));
     candidates.addAll(byLiveness.getOrDefault(false, List.of()));
     var none =
@@ -140,6 +140,6 @@ public record ReplicaFilePinner(
         .freeze(peer, replica, hold)
         .<PinnedReplicaFiles>thenApply(
             manifest -> new PinnedReplicaFiles.Remote(files, peer, replica, hold, manifest))
-        .exceptionallyCompose(cause -> hold(replica, peers, isAlive.test(peer) ? cause : failure));
+        .exceptionallyCompose(cause -> hold(replica, peers, canWork.test(peer) ? cause : failure));
   }
 }

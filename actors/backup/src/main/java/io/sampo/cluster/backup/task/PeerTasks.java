@@ -7,6 +7,7 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -63,9 +64,9 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
     return client.canAsk(peer);
   }
 
-  /** Returns the peers that can be asked and may receive replicas. */
+  /** Returns the peers that can be asked and are not leaving. */
   public List<PeerId> candidates() {
-    return members.placementCandidates().stream().filter(this::canAsk).toList();
+    return members.candidates(PeerUse.WORK).stream().filter(this::canAsk).toList();
   }
 
   /** Fails with the task's own error, or with {@code ShardUnavailable} if there is no response. */
@@ -104,7 +105,8 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
     } else if (!done.isDone()) {
       scheduler.later(
           LIVENESS_POLL,
-          () -> watch(peer, done, silence, members.isAlive(peer) ? 0 : silentPolls + 1));
+          () ->
+              watch(peer, done, silence, members.allows(PeerUse.WORK, peer) ? 0 : silentPolls + 1));
     }
   }
 

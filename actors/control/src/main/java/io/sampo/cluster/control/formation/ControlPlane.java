@@ -19,6 +19,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
@@ -72,6 +73,7 @@ public final class ControlPlane<T> implements AutoCloseable {
    * The collaborators of the control plane.
    *
    * @param systems creates a new actor system
+   * @param isUnfit tests whether a member must not host the coordinator, and so is downed
    * @param eligible false while this peer should stay out of the control cluster
    * @param restarted called whenever the actor system is replaced after a failure
    */
@@ -80,6 +82,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       RaftGroup group,
       PekkoMembershipDecisionStore log,
       PeerLivenessTracker liveness,
+      Predicate<MemberId> isUnfit,
       BooleanSupplier eligible,
       Scheduler scheduler,
       Runnable restarted) {}
@@ -197,12 +200,11 @@ public final class ControlPlane<T> implements AutoCloseable {
     if (now == null) {
       return false;
     }
-    long nanos = dependencies.scheduler().nanoTime();
     return StreamSupport.stream(now.cluster.state().getMembers().spliterator(), false)
         .min(Member.ageOrdering())
         .filter(oldest -> !oldest.uniqueAddress().equals(now.cluster.selfUniqueAddress()))
         .flatMap(oldest -> dependencies.liveness().owner(oldest.uniqueAddress().longUid()))
-        .filter(host -> dependencies.liveness().isLost(host, nanos))
+        .filter(dependencies.isUnfit())
         .isPresent();
   }
 
@@ -359,7 +361,7 @@ public final class ControlPlane<T> implements AutoCloseable {
         }
       }
       case Action.Leave() -> {
-        LOG.info("Restarting the control plane: this peer is now a learner");
+        LOG.info("Restarting the control plane: this peer is now a learner, or is not ready");
         current = null;
         leave(now);
         end(now);
@@ -424,7 +426,7 @@ public final class ControlPlane<T> implements AutoCloseable {
             .flatMap(member -> dependencies.liveness().heartbeat(member, nanos))
             .flatMap(Heartbeat::control)
             .map(Heartbeat.Control::uid),
-        owner.map(member -> dependencies.liveness().isLost(member, nanos)).orElse(false),
+        owner.filter(dependencies.isUnfit()).isPresent(),
         Optional.ofNullable(unreachableSince.get(uid))
             .map(since -> Duration.ofNanos(nanos - since)));
   }

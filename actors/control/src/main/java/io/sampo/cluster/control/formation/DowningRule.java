@@ -43,7 +43,7 @@ final class DowningRule {
       return Optional.of("removed from the cluster");
     }
     if (candidate.lost()) {
-      return Optional.of("no heartbeat");
+      return Optional.of("it is down or unfit");
     }
     return candidate.announced().isPresent() && candidate.announced().get() != candidate.uid()
         ? Optional.of("its control plane has restarted")

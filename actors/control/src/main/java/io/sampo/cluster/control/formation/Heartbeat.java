@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.formation;
 
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.PeerHealth;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -19,8 +20,7 @@ import java.util.Optional;
  * @param led true if its Raft member is healthy and knows a leader
  * @param catalogIndex the catalog index that it has applied
  * @param control its current control plane actor system, if any
- * @param opensNothing true if it leaves its shards closed, as in recovery mode
- * @param cold true while it warms up after a restart
+ * @param report its disk, metadata and mode; release 0.4.0 reports only its mode
  */
 public record Heartbeat(
     MemberId from,
@@ -29,8 +29,7 @@ public record Heartbeat(
     boolean led,
     long catalogIndex,
     Optional<Control> control,
-    boolean opensNothing,
-    boolean cold) {
+    PeerHealth.Report report) {
 
   /**
    * A peer's actor system in the Pekko cluster that hosts the coordinator.
@@ -46,14 +45,12 @@ public record Heartbeat(
   /** Returns this heartbeat without the address at which its control cluster can be joined. */
   Heartbeat withoutAddress() {
     var shorter = control.map(now -> new Control("", now.uid(), now.formation(), now.up()));
-    return new Heartbeat(
-        from, clockMillis, logAgeMillis, led, catalogIndex, shorter, opensNothing, cold);
+    return new Heartbeat(from, clockMillis, logAgeMillis, led, catalogIndex, shorter, report);
   }
 
   /** Returns this heartbeat with another clock and index, and without what only voters act on. */
   Heartbeat forLearners(long millis, long index) {
-    return new Heartbeat(
-        from, millis, 0, true, index, control.filter(Control::up), opensNothing, cold);
+    return new Heartbeat(from, millis, 0, true, index, control.filter(Control::up), report);
   }
 
   /** Encodes the heartbeat. Newer formats may only append fields. */
@@ -74,13 +71,17 @@ public record Heartbeat(
         out.writeLong(now.formation());
         out.writeBoolean(now.up());
       }
-      // The flags are omitted if none is set, so that a normal heartbeat has the original format.
-      if (opensNothing || cold) {
-        out.writeBoolean(opensNothing);
+      // Trailing zeros are omitted, so that a normal heartbeat has the original format.
+      byte[] tail = {
+        (byte) (report.mode() == PeerHealth.Mode.RECOVERY ? 1 : 0),
+        (byte) (report.mode() == PeerHealth.Mode.COLD ? 1 : 0),
+        (byte) faults(report)
+      };
+      int length = tail.length;
+      while (length > 0 && tail[length - 1] == 0) {
+        length--;
       }
-      if (cold) {
-        out.writeBoolean(true);
-      }
+      out.write(tail, 0, length);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -102,10 +103,29 @@ public record Heartbeat(
                   ? Optional.of(
                       new Control(in.readUTF(), in.readLong(), in.readLong(), in.readBoolean()))
                   : Optional.empty(),
-              in.available() > 0 && in.readBoolean(),
-              in.available() > 0 && in.readBoolean()));
+              report(
+                  in.available() > 0 && in.readBoolean(),
+                  in.available() > 0 && in.readBoolean(),
+                  in.available() > 0 ? in.readUnsignedByte() : 0)));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
     }
+  }
+
+  /** Packs the disk and the metadata of a report into a byte, which is 0 if both are normal. */
+  @SuppressWarnings("EnumOrdinal") // both enums declare their order to be part of the wire format
+  static int faults(PeerHealth.Report report) {
+    return report.disk().ordinal() | (report.metadata().ordinal() << 4);
+  }
+
+  /** Unpacks {@link #faults}. A state of a later release counts as the last one of this release. */
+  static PeerHealth.Report report(boolean isInRecovery, boolean isCold, int faults) {
+    var disks = PeerHealth.Disk.values();
+    var metadata = PeerHealth.Metadata.values();
+    var mode = isCold ? PeerHealth.Mode.COLD : PeerHealth.Mode.NORMAL;
+    return new PeerHealth.Report(
+        disks[Math.min(faults & 15, disks.length - 1)],
+        metadata[Math.min((faults >> 4) & 15, metadata.length - 1)],
+        isInRecovery ? PeerHealth.Mode.RECOVERY : mode);
   }
 }

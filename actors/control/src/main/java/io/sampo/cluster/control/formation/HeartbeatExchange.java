@@ -208,7 +208,8 @@ public final class HeartbeatExchange {
   private boolean needsDirect(MemberId member, RaftMemberStatus raft, long nowNanos) {
     return (raft.leads() && !raft.steady().contains(member))
         || (peers.protocolOf(member).isEmpty()
-            && (raft.voters().contains(member) || liveness.isAlive(member, nowNanos)));
+            && (raft.voters().contains(member)
+                || liveness.heartbeat(member, nowNanos).isPresent()));
   }
 
   private boolean subscribes(MemberId member) {

@@ -2,6 +2,7 @@ package io.sampo.cluster.control.formation;
 
 import io.sampo.cluster.control.formation.HeartbeatBundle.Relayed;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.PeerHealth;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -89,8 +90,10 @@ final class HeartbeatTable {
       beat.control().map(control -> control.up() ? 2 : 1).orElse(0),
       beat.control().map(Heartbeat.Control::uid).orElse(0L),
       beat.control().map(Heartbeat.Control::formation).orElse(0L),
-      beat.opensNothing() ? 1 : 0,
-      beat.cold() ? 1 : 0
+      beat.report().mode() == PeerHealth.Mode.RECOVERY ? 1 : 0,
+      // Release 0.4.0 takes any fault in this cell for a cold peer, which its reads avoid too.
+      (beat.report().mode() == PeerHealth.Mode.COLD ? 1 : 0)
+          | (Heartbeat.faults(beat.report()) << 1)
     };
   }
 
@@ -100,10 +103,9 @@ final class HeartbeatTable {
     var control =
         Optional.of(new Heartbeat.Control("", row[8], row[9], row[7] == 2))
             .filter(_ -> row[7] != 0);
+    var report = Heartbeat.report(row[10] != 0, (row[11] & 1) != 0, (int) (row[11] >> 1));
     return new Relayed(
-        new Heartbeat(
-            from, row[3] - age, row[5], row[6] == 0, row[4], control, row[10] != 0, row[11] != 0),
-        age);
+        new Heartbeat(from, row[3] - age, row[5], row[6] == 0, row[4], control, report), age);
   }
 
   long id() {

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.formation;
 import io.sampo.cluster.control.formation.Heartbeat.Control;
 import io.sampo.cluster.control.formation.HeartbeatBundle.Relayed;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * The heartbeat-based failure detector shared by elections, the control cluster and shard
- * placement. It detects pauses of its own process, so that it does not blame them on other peers.
- * Thread-safe; times are in {@code System.nanoTime} units.
+ * Keeps the other members' latest heartbeats, and derives their {@link PeerHealth} from them. It
+ * detects pauses of its own process, so that it does not blame them on other peers. Thread-safe;
+ * times are in {@code System.nanoTime} units.
  */
 public final class PeerLivenessTracker {
   /**
@@ -33,14 +34,11 @@ public final class PeerLivenessTracker {
    */
   private static final Duration WAKE_UP_GRACE = Duration.ofSeconds(3);
 
-  /** A peer whose Raft thread has not run for this long is declared failed. */
+  /** A peer whose Raft thread has not run for this long cannot apply metadata changes. */
   private static final Duration RAFT_STALL_TIMEOUT = Duration.ofSeconds(8);
 
-  /**
-   * A peer is declared failed if it reports having no Raft leader for this multiple of the failure
-   * timeout.
-   */
-  private static final int MAX_LEADERLESS_TIMEOUTS = 3;
+  /** The failure timeouts without a Raft leader that are more than an election explains. */
+  static final int MAX_LEADERLESS_TIMEOUTS = 3;
 
   /**
    * Extends the timeout of a relayed heartbeat: one interval per relay and one to switch relays.
@@ -68,6 +66,9 @@ public final class PeerLivenessTracker {
     boolean relayed;
     long ledNanos;
 
+    /** When the member was first heard with its current report, after any silence. */
+    long reportedNanos;
+
     /** The member's wall clock, relative to this peer's. */
     final PeerClockSkewTracker.Clock clock;
 
@@ -75,6 +76,7 @@ public final class PeerLivenessTracker {
       this.heartbeat = heartbeat;
       this.nanos = nowNanos;
       this.ledNanos = nowNanos;
+      this.reportedNanos = nowNanos;
       this.clock = new PeerClockSkewTracker.Clock(nowNanos);
     }
 
@@ -140,6 +142,9 @@ public final class PeerLivenessTracker {
     var known =
         recordHeartbeat.computeIfAbsent(
             heartbeat.from().value(), _ -> new LastHeartbeat(heartbeat, nowNanos));
+    if (!isRecent(known, nowNanos) || !known.heartbeat.report().equals(heartbeat.report())) {
+      known.reportedNanos = nowNanos;
+    }
     known.nanos = nowNanos;
     known.heartbeat = heartbeat;
     known.relayed = relayed;
@@ -216,30 +221,44 @@ public final class PeerLivenessTracker {
     return stalled;
   }
 
-  /**
-   * Returns true if a known member counts as failed. Either its heartbeats have timed out, or they
-   * have reported a missing leader or a stuck Raft thread for too long. A full disk or a one-way
-   * partition can cause such reports.
-   */
-  public synchronized boolean isLost(MemberId member, long nowNanos) {
+  /** Returns the member's health. What a silent member last reported no longer counts. */
+  public synchronized PeerHealth health(MemberId member, long nowNanos) {
     var known = recordHeartbeat.get(member.value());
-    if (known == null || (stalls > 0 && nowNanos - graceUntilNanos < 0)) {
-      return false;
+    if (known == null) {
+      return PeerHealth.UNKNOWN;
     }
-    return !isRecent(known, nowNanos)
-        || nowNanos - known.ledNanos >= MAX_LEADERLESS_TIMEOUTS * failureTimeout.toNanos()
-        || known.heartbeat.logAgeMillis() >= RAFT_STALL_TIMEOUT.toMillis();
+    return isRecent(known, nowNanos)
+        ? new PeerHealth(
+            PeerHealth.Contact.HEARD,
+            report(known, nowNanos),
+            Duration.ofNanos(nowNanos - known.reportedNanos))
+        : new PeerHealth(
+            PeerHealth.Contact.SILENT,
+            PeerHealth.Report.NORMAL,
+            Duration.ofNanos(nowNanos - known.nanos));
   }
 
-  /** Returns true if the member's last heartbeat is within the failure timeout. */
-  public synchronized boolean isAlive(MemberId member, long nowNanos) {
-    var known = recordHeartbeat.get(member.value());
-    return known != null && isRecent(known, nowNanos);
+  /** Adds what the heartbeats show of the member's Raft thread, which is all that 0.4.0 tells. */
+  private PeerHealth.Report report(LastHeartbeat known, long nowNanos) {
+    var report = known.heartbeat.report();
+    if (report.metadata() != PeerHealth.Metadata.CURRENT) {
+      return report;
+    }
+    if (known.heartbeat.logAgeMillis() >= RAFT_STALL_TIMEOUT.toMillis()) {
+      return report.with(PeerHealth.Metadata.FAILED);
+    }
+    return nowNanos - known.ledNanos >= MAX_LEADERLESS_TIMEOUTS * failureTimeout.toNanos()
+        ? report.with(PeerHealth.Metadata.NO_LEADER)
+        : report;
   }
 
-  /** Returns true if the member is alive and not in recovery mode. */
-  public boolean opensShards(MemberId member, long nowNanos) {
-    return heartbeat(member, nowNanos).filter(now -> !now.opensNothing()).isPresent();
+  /**
+   * Returns true if the member's {@link #health} is reliable enough to replace it. It is not before
+   * the member's first heartbeat, nor just after a pause of this process.
+   */
+  public synchronized boolean canJudge(MemberId member, long nowNanos) {
+    return recordHeartbeat.containsKey(member.value())
+        && (stalls == 0 || nowNanos - graceUntilNanos >= 0);
   }
 
   /** Returns the member's latest heartbeat if it is within the failure timeout. */

@@ -74,13 +74,13 @@ public final class AdmissionRules {
   /**
    * What the leader knows of the other peers, apart from the metadata.
    *
-   * @param isAlive tests whether heartbeats arrive from a registered peer
+   * @param isHeard tests whether heartbeats arrive from a registered peer
    * @param liveRun returns the id of the process that is heard as a member
    * @param isUpgraded false while a peer runs 0.4.0, which tells peers apart only by address
    */
   public record LeaderView(
       UUID cluster,
-      Predicate<PeerId> isAlive,
+      Predicate<PeerId> isHeard,
       Function<MemberId, Optional<UUID>> liveRun,
       boolean isUpgraded) {}
 
@@ -96,7 +96,7 @@ public final class AdmissionRules {
               .formatted(peer));
     }
     return request.member() == null
-        ? join(request, peer, state, view.isAlive())
+        ? join(request, peer, state, view.isHeard())
         : move(request, new MemberId(request.member()), state.peers(), view);
   }
 
@@ -127,12 +127,12 @@ public final class AdmissionRules {
   }
 
   private static JoinDecision join(
-      JoinRequest request, PeerId peer, ClusterState state, Predicate<PeerId> isAlive) {
+      JoinRequest request, PeerId peer, ClusterState state, Predicate<PeerId> isHeard) {
     var peers = state.peers();
     var catalog = state.catalog();
     var known = peers.of(peer);
     var repeated = known.filter(before -> before.token().equals(request.token()));
-    if (known.isPresent() && repeated.isEmpty() && isAlive.test(peer)) {
+    if (known.isPresent() && repeated.isEmpty() && isHeard.test(peer)) {
       return new Retry(
           ("peer %s is still heard at %s. Stop that process first. To add a peer, start it on an"
                   + " empty volume with another cluster.peer_id")
@@ -144,9 +144,9 @@ public final class AdmissionRules {
     boolean keepsReplicas = missing.size() < assigned.size();
     var objection =
         evicted.stream()
-            .flatMap(holder -> checkEviction(request, catalog, holder, isAlive).stream())
+            .flatMap(holder -> checkEviction(request, catalog, holder, isHeard).stream())
             .findFirst()
-            .or(() -> checkMissing(peer, missing, keepsReplicas, isAlive));
+            .or(() -> checkMissing(peer, missing, keepsReplicas, isHeard));
     if (objection.isPresent()) {
       return objection.get();
     }
@@ -172,7 +172,7 @@ public final class AdmissionRules {
   }
 
   private static Optional<JoinDecision> checkEviction(
-      JoinRequest request, CatalogState catalog, PeerId holder, Predicate<PeerId> isAlive) {
+      JoinRequest request, CatalogState catalog, PeerId holder, Predicate<PeerId> isHeard) {
     var replicas = assigned(catalog, holder);
     if (replicas.stream().anyMatch(replica -> replica.inSyncElsewhere().findAny().isEmpty())) {
       // The first sentence is Qdrant's, which scripts may match.
@@ -183,13 +183,13 @@ public final class AdmissionRules {
                       .formatted(request.uri(), holder)
                   + FORCE_REMOVAL.formatted(holder)));
     }
-    if (isAlive.test(holder)) {
+    if (isHeard.test(holder)) {
       return Optional.of(
           new Retry(
               "peer %s is still heard at %s. Stop that process first, or use a different URI"
                   .formatted(holder, request.uri())));
     }
-    return awaitSources(replicas, isAlive);
+    return awaitSources(replicas, isHeard);
   }
 
   /**
@@ -197,7 +197,7 @@ public final class AdmissionRules {
    * right volume may exist. A disk with some of them is admitted, because those may be last copies.
    */
   private static Optional<JoinDecision> checkMissing(
-      PeerId peer, List<Assigned> missing, boolean keepsReplicas, Predicate<PeerId> isAlive) {
+      PeerId peer, List<Assigned> missing, boolean keepsReplicas, Predicate<PeerId> isHeard) {
     var lastCopy = missing.stream().filter(Assigned::isLastCopy).findFirst();
     if (lastCopy.isPresent() && !keepsReplicas) {
       return Optional.of(
@@ -206,15 +206,15 @@ public final class AdmissionRules {
                       .formatted(peer, lastCopy.get())
                   + FORCE_REMOVAL.formatted(peer)));
     }
-    return awaitSources(missing, isAlive);
+    return awaitSources(missing, isHeard);
   }
 
   /** Delays giving up an in-sync replica while all others of its shard are down. */
   private static Optional<JoinDecision> awaitSources(
-      List<Assigned> replicas, Predicate<PeerId> isAlive) {
+      List<Assigned> replicas, Predicate<PeerId> isHeard) {
     for (var replica : replicas) {
       var others = replica.inSyncElsewhere().toList();
-      if (replica.state().isActive() && !others.isEmpty() && others.stream().noneMatch(isAlive)) {
+      if (replica.state().isActive() && !others.isEmpty() && others.stream().noneMatch(isHeard)) {
         return Optional.of(
             new Retry(
                 ("%s has no other in-sync replica on a running peer. Start peer %s first. If that"

@@ -79,6 +79,19 @@ public final class PeerStatusService {
         .askMember(member.value(), MembershipMessages.STATUS, request(0, false), limit);
   }
 
+  /**
+   * Returns true if the member responds, works and follows another leader than this peer. It is
+   * asked over this peer's own connection, which may work although the member cannot open one.
+   */
+  public CompletionStage<Boolean> hasOtherLeader(MemberId member, Duration limit) {
+    return ask(member, limit)
+        .handle((report, failure) ->
+            failure == null
+                && report.knowsAsker()
+                && report.leader() != null
+                && report.leader() != dependencies.self().value());
+  }
+
   private StatusRequest request(int detailsLevel, boolean loadsOnly) {
     return new StatusRequest(dependencies.group().view().self().value(), detailsLevel, loadsOnly);
   }

@@ -8,7 +8,10 @@ import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
@@ -21,7 +24,7 @@ import java.util.function.Predicate;
 /**
  * Implements the readiness probe. A peer becomes ready when the other running peers can reach it,
  * it has caught up with their Raft commit index, and its replicas are healthy. It then stays ready
- * as long as it remains a member and keeps applying the Raft log.
+ * as long as it remains a member and its health allows {@link PeerUse#READY}.
  */
 public final class ReadinessCheck {
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -35,7 +38,7 @@ public final class ReadinessCheck {
    * The inputs of the readiness check.
    *
    * @param replicas the local replicas
-   * @param alive tests whether heartbeats arrive from a peer
+   * @param rejects tests whether a peer keeps this one out, and so is silent without being down
    * @param joined true if this peer joined at this startup, so it must first learn of the other
    *     peers
    * @param isMoving tests whether the registry lists this peer at another URI
@@ -46,7 +49,8 @@ public final class ReadinessCheck {
       PeerStatusService status,
       PeerId self,
       ReplicaRegistry replicas,
-      Predicate<PeerId> alive,
+      ClusterMembershipView peers,
+      Predicate<PeerId> rejects,
       boolean joined,
       BooleanSupplier isMoving,
       Scheduler scheduler) {}
@@ -73,12 +77,16 @@ public final class ReadinessCheck {
   }
 
   /**
-   * Returns false if the peer was removed or its consensus has stopped or failed, since its
-   * metadata is then stale.
+   * Returns false if the peer has left, or clients are better served by the others. A sole peer has
+   * no others, and is unready while its consensus has failed, like a standalone node.
    */
   private boolean isParticipating() {
-    return consensus.isHealthy()
-        && !dependencies.metadata().state().peers().wasRemoved(dependencies.group().view().self());
+    var view = dependencies.group().view();
+    var registry = dependencies.metadata().state().peers();
+    return !(view.condition() instanceof Condition.Stopped)
+        && !registry.wasRemoved(view.self())
+        && (registry.known().size() > 1 || consensus.isHealthy())
+        && dependencies.peers().allows(PeerUse.READY, dependencies.self());
   }
 
   private void poll() {
@@ -119,17 +127,18 @@ public final class ReadinessCheck {
    * Checks that this peer has caught up with another peer. Completes with false if this peer has
    * not applied the other's commit index, or if connections work in only one direction. One-way
    * connectivity occurs, for example, when DNS still has the old address of a restarted peer. A
-   * peer that is down does not block readiness.
+   * peer that is down, or is not ready itself, does not block readiness.
    */
   private CompletionStage<Boolean> isInSyncWith(PeerRegistry.Peer peer) {
     var id = peer.memberId().peer();
+    var peers = dependencies.peers();
     return dependencies
         .status()
         .ask(peer.memberId(), REQUEST_TIMEOUT)
         .thenApply(report ->
             dependencies.group().view().applied() >= report.commit()
-                && (!report.knowsAsker() || dependencies.alive().test(id)))
-        .exceptionally(_ -> !dependencies.alive().test(id));
+                && (!report.knowsAsker() || peers.allows(PeerUse.CALL, id)))
+        .exceptionally(_ -> !peers.allows(PeerUse.READY, id) && !dependencies.rejects().test(id));
   }
 
   private boolean replicasAreHealthy() {
@@ -140,13 +149,16 @@ public final class ReadinessCheck {
   /**
    * Returns true if the local replica is healthy enough for this peer to report ready. A replica
    * whose state allows reads must be serving them. A replica that needs recovery blocks readiness,
-   * unless there is no Active replica to recover from.
+   * unless there is no Active replica to recover from, or no room for it on this peer.
    */
   private boolean isHealthy(CollectionEntry entry, ShardId shard) {
     return entry
         .stateAt(dependencies.self(), shard)
         .map(state ->
-            (state.isHealthy() || (state.isReceivingTransfer() && !entry.hasActive(shard)))
+            (state.isHealthy()
+                    || (state.isReceivingTransfer() && !entry.hasActive(shard))
+                    || dependencies.peers().health(dependencies.self()).disk()
+                        == PeerHealth.Disk.FULL)
                 && (!(state.servesReads() || state == ReplicaState.RESHARDING)
                     || dependencies
                         .replicas()

@@ -59,7 +59,7 @@ public final class PeerRaftTransport implements RaftTransport {
 
   @Override
   public boolean isReachable(MemberId member) {
-    return liveness.isAlive(member, nanoTime.getAsLong());
+    return liveness.heartbeat(member, nanoTime.getAsLong()).isPresent();
   }
 
   /**

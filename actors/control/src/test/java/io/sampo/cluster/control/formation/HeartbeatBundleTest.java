@@ -3,6 +3,7 @@ package io.sampo.cluster.control.formation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.PeerHealth;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,7 +25,7 @@ class HeartbeatBundleTest {
           + "0406020a020400020e0204000202020400020402040002140204000216020400000002020204";
 
   private static final Heartbeat OWN =
-      new Heartbeat(new MemberId(1), 2, 3, true, 4, Optional.empty(), false, false);
+      new Heartbeat(new MemberId(1), 2, 3, true, 4, Optional.empty(), PeerHealth.Report.NORMAL);
   private static final Heartbeat OTHER =
       new Heartbeat(
           new MemberId(5),
@@ -33,8 +34,7 @@ class HeartbeatBundleTest {
           false,
           8,
           Optional.of(new Heartbeat.Control("", 10, 11, true)),
-          false,
-          true);
+          PeerHealth.Report.NORMAL.with(PeerHealth.Mode.COLD));
   private static final HeartbeatBundle WHOLE =
       new HeartbeatBundle(
           OWN, true, Optional.of(OWN.from()), List.of(new HeartbeatBundle.Relayed(OTHER, 9)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -273,10 +274,18 @@ class HeartbeatExchangeTest {
       return heartbeatOf(other)
           .map(seen ->
               other.runs
-                  && seen.cold() == other.cold
+                  && seen.report().equals(other.report())
                   && seen.catalogIndex() == other.index
                   && seen.control().filter(Heartbeat.Control::up).isPresent() == votes)
           .orElse(!other.runs);
+    }
+
+    /** A cold peer also has a fault, which relays must pass on too. */
+    PeerHealth.Report report() {
+      return cold
+          ? new PeerHealth.Report(
+              PeerHealth.Disk.STALLED, PeerHealth.Metadata.BEHIND, PeerHealth.Mode.COLD)
+          : PeerHealth.Report.NORMAL;
     }
 
     /** The other's present may seem up to 40 ms early, and late only by the network's delay. */
@@ -295,7 +304,7 @@ class HeartbeatExchangeTest {
       var control = new Heartbeat.Control("pekko://" + id, -id.value(), votes ? 1 : 0, votes);
       var own =
           new Heartbeat(
-              id, clockMillis(), cluster.now % 97, true, index, Optional.of(control), false, cold);
+              id, clockMillis(), cluster.now % 97, true, index, Optional.of(control), report());
       var raft =
           new RaftMemberStatus(
               id,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.formation.HeartbeatBundle.Relayed;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.PeerHealth;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
@@ -81,8 +82,14 @@ class HeartbeatTableTest {
         random.nextBoolean(),
         number(),
         Optional.of(control).filter(_ -> random.nextBoolean()),
-        random.nextBoolean(),
-        random.nextBoolean());
+        new PeerHealth.Report(
+            oneOf(PeerHealth.Disk.values()),
+            oneOf(PeerHealth.Metadata.values()),
+            oneOf(PeerHealth.Mode.values())));
+  }
+
+  private <T> T oneOf(T[] values) {
+    return values[random.nextInt(values.length)];
   }
 
   private long number() {

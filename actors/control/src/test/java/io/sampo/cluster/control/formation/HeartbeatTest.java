@@ -3,6 +3,7 @@ package io.sampo.cluster.control.formation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.model.PeerId;
 import java.util.Arrays;
 import java.util.List;
@@ -20,20 +21,52 @@ class HeartbeatTest {
           true,
           -1,
           Optional.of(new Heartbeat.Control("pekko://sampo-control@ä:1", Long.MIN_VALUE, 3, true)),
-          false,
-          false);
+          PeerHealth.Report.NORMAL);
   private static final Heartbeat CLOSED =
-      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), true, false);
+      new Heartbeat(
+          MEMBER,
+          0,
+          0,
+          false,
+          0,
+          Optional.empty(),
+          PeerHealth.Report.NORMAL.with(PeerHealth.Mode.RECOVERY));
   private static final Heartbeat COLD =
-      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), false, true);
+      new Heartbeat(
+          MEMBER,
+          0,
+          0,
+          false,
+          0,
+          Optional.empty(),
+          PeerHealth.Report.NORMAL.with(PeerHealth.Mode.COLD));
   private static final Heartbeat BARE =
-      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), false, false);
+      new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), PeerHealth.Report.NORMAL);
 
   @Test
   void comesBackFromItsBytes() {
     for (var heartbeat : List.of(FULL, BARE, CLOSED, COLD)) {
       assertThat(Heartbeat.read(heartbeat.toBytes())).contains(heartbeat);
     }
+  }
+
+  @Test
+  void aFaultFollowsTheFieldsThatRelease040Reads() {
+    var report =
+        new PeerHealth.Report(
+            PeerHealth.Disk.STALLED, PeerHealth.Metadata.BEHIND, PeerHealth.Mode.NORMAL);
+    var sick = new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), report);
+
+    assertThat(sick.toBytes()).startsWith(BARE.toBytes()).endsWith(0, 0, 0x33);
+    assertThat(Heartbeat.read(sick.toBytes())).contains(sick);
+  }
+
+  @Test
+  void readsTheModeOfRelease040() {
+    var bytes = Arrays.copyOf(BARE.toBytes(), BARE.toBytes().length + 1);
+    bytes[bytes.length - 1] = 1;
+
+    assertThat(Heartbeat.read(bytes)).contains(CLOSED);
   }
 
   @Test

@@ -3,6 +3,10 @@ package io.sampo.cluster.control.formation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.core.HealthPolicy;
+import io.sampo.shard.model.Fitness;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,13 +37,21 @@ class PeerLivenessTrackerTest {
     }
   }
 
+  private boolean allows(PeerUse use, MemberId member) {
+    return HealthPolicy.fitness(use, liveness.health(member, now), () -> true) != Fitness.UNFIT;
+  }
+
+  private boolean isLost(MemberId member) {
+    return liveness.canJudge(member, now) && !allows(PeerUse.COORDINATE, member);
+  }
+
   private void hear(MemberId member) {
     hear(member, 0, Optional.empty());
   }
 
   private void hear(MemberId member, long logAgeMillis, Optional<Heartbeat.Control> control) {
     liveness.recordHeartbeat(
-        new Heartbeat(member, 0, logAgeMillis, true, 0, control, false, false), now, 0);
+        new Heartbeat(member, 0, logAgeMillis, true, 0, control, PeerHealth.Report.NORMAL), now, 0);
   }
 
   /**
@@ -48,7 +60,7 @@ class PeerLivenessTrackerTest {
    */
   private void hear(MemberId member, long itsMillis, long ownMillis) {
     liveness.recordHeartbeat(
-        new Heartbeat(member, itsMillis, 0, true, 0, Optional.empty(), false, false),
+        new Heartbeat(member, itsMillis, 0, true, 0, Optional.empty(), PeerHealth.Report.NORMAL),
         now,
         ownMillis);
   }
@@ -58,40 +70,49 @@ class PeerLivenessTrackerTest {
   void silenceIsLossWhereverTheClockBegins(long start) {
     now = start;
     hear(A);
-    assertThat(liveness.isAlive(A, now)).isTrue();
-    assertThat(liveness.isLost(A, now)).isFalse();
+    assertThat(allows(PeerUse.CALL, A)).isTrue();
+    assertThat(isLost(A)).isFalse();
 
     beat(2400);
-    assertThat(liveness.isAlive(A, now)).isTrue();
-    assertThat(liveness.isLost(A, now)).isFalse();
+    assertThat(allows(PeerUse.CALL, A)).isTrue();
+    assertThat(isLost(A)).isFalse();
 
     beat(100);
-    assertThat(liveness.isAlive(A, now)).isFalse();
-    assertThat(liveness.isLost(A, now)).isTrue();
+    assertThat(allows(PeerUse.CALL, A)).isFalse();
+    assertThat(isLost(A)).isTrue();
     assertThat(liveness.heartbeat(A, now)).isEmpty();
     assertThat(liveness.age(A, now)).contains(LIMIT);
 
     hear(A);
-    assertThat(liveness.isAlive(A, now)).isTrue();
-    assertThat(liveness.isLost(A, now)).isFalse();
+    assertThat(allows(PeerUse.CALL, A)).isTrue();
+    assertThat(isLost(A)).isFalse();
   }
 
   @Test
   void whoLeavesItsShardsClosedIsAliveAndOpensNone() {
-    assertThat(liveness.opensShards(A, now)).isFalse();
+    assertThat(allows(PeerUse.HOLD, A)).isFalse();
     liveness.recordHeartbeat(
-        new Heartbeat(A, 0, 0, true, 0, Optional.empty(), true, false), now, 0);
-    assertThat(liveness.isAlive(A, now)).isTrue();
-    assertThat(liveness.opensShards(A, now)).isFalse();
+        new Heartbeat(
+            A,
+            0,
+            0,
+            true,
+            0,
+            Optional.empty(),
+            PeerHealth.Report.NORMAL.with(PeerHealth.Mode.RECOVERY)),
+        now,
+        0);
+    assertThat(allows(PeerUse.CALL, A)).isTrue();
+    assertThat(allows(PeerUse.HOLD, A)).isFalse();
     hear(A);
-    assertThat(liveness.opensShards(A, now)).isTrue();
+    assertThat(allows(PeerUse.HOLD, A)).isTrue();
   }
 
   @Test
   void aPeerWithoutHeartbeatsIsNeitherAliveNorLost() {
     beat(10_000);
-    assertThat(liveness.isAlive(A, now)).isFalse();
-    assertThat(liveness.isLost(A, now)).isFalse();
+    assertThat(allows(PeerUse.CALL, A)).isFalse();
+    assertThat(isLost(A)).isFalse();
     assertThat(liveness.age(A, now)).isEmpty();
   }
 
@@ -100,20 +121,20 @@ class PeerLivenessTrackerTest {
     for (int beats = 0; beats < 74; beats++) {
       hear(A);
       liveness.recordHeartbeat(
-          new Heartbeat(B, 0, 0, false, 0, Optional.empty(), false, false), now, 0);
+          new Heartbeat(B, 0, 0, false, 0, Optional.empty(), PeerHealth.Report.NORMAL), now, 0);
       beat(100);
     }
-    assertThat(liveness.isLost(B, now)).isFalse();
+    assertThat(isLost(B)).isFalse();
     for (int beats = 0; beats < 2; beats++) {
       hear(A);
       liveness.recordHeartbeat(
-          new Heartbeat(B, 0, 0, false, 0, Optional.empty(), false, false), now, 0);
+          new Heartbeat(B, 0, 0, false, 0, Optional.empty(), PeerHealth.Report.NORMAL), now, 0);
       beat(100);
     }
-    assertThat(liveness.isLost(A, now)).isFalse();
-    assertThat(liveness.isLost(B, now)).isTrue();
+    assertThat(isLost(A)).isFalse();
+    assertThat(isLost(B)).isTrue();
     hear(B);
-    assertThat(liveness.isLost(B, now)).isFalse();
+    assertThat(isLost(B)).isFalse();
   }
 
   @ParameterizedTest
@@ -128,12 +149,12 @@ class PeerLivenessTrackerTest {
     pass(60_000);
     liveness.tick(now);
 
-    assertThat(liveness.isLost(A, now)).isFalse();
-    assertThat(liveness.isAlive(A, now)).isTrue();
+    assertThat(isLost(A)).isFalse();
+    assertThat(allows(PeerUse.CALL, A)).isTrue();
     assertThat(liveness.stalls()).isEqualTo(1);
     hear(B);
     beat(2500);
-    assertThat(liveness.isLost(A, now)).isTrue();
+    assertThat(isLost(A)).isTrue();
   }
 
   @Test
@@ -144,11 +165,11 @@ class PeerLivenessTrackerTest {
     pass(600);
     liveness.tick(now);
 
-    assertThat(liveness.isLost(A, now)).isFalse();
+    assertThat(isLost(A)).isFalse();
     beat(600);
-    assertThat(liveness.isLost(A, now)).isFalse();
+    assertThat(isLost(A)).isFalse();
     beat(100);
-    assertThat(liveness.isLost(A, now)).isTrue();
+    assertThat(isLost(A)).isTrue();
   }
 
   @Test
@@ -159,10 +180,10 @@ class PeerLivenessTrackerTest {
     pass(600);
     liveness.tick(now);
 
-    assertThat(liveness.isAlive(A, now)).isFalse();
+    assertThat(allows(PeerUse.CALL, A)).isFalse();
     assertThat(liveness.heartbeat(A, now)).isEmpty();
     beat(700);
-    assertThat(liveness.isLost(A, now)).isTrue();
+    assertThat(isLost(A)).isTrue();
   }
 
   @Test
@@ -202,12 +223,30 @@ class PeerLivenessTrackerTest {
   }
 
   @Test
+  void theAgeOfAHealthBeginsWithItsReportOrWithTheSilence() {
+    var full = PeerHealth.Report.NORMAL.with(PeerHealth.Disk.FULL);
+    hear(A);
+    for (int beats = 0; beats < 3; beats++) {
+      beat(1000);
+      liveness.recordHeartbeat(new Heartbeat(A, 0, 0, true, 0, Optional.empty(), full), now, 0);
+    }
+    assertThat(liveness.health(A, now))
+        .isEqualTo(new PeerHealth(PeerHealth.Contact.HEARD, full, Duration.ofSeconds(2)));
+
+    beat(5000);
+    assertThat(liveness.health(A, now))
+        .isEqualTo(
+            new PeerHealth(
+                PeerHealth.Contact.SILENT, PeerHealth.Report.NORMAL, Duration.ofSeconds(5)));
+  }
+
+  @Test
   void aWedgedLogThreadIsALoss() {
     hear(A, 7_999, Optional.empty());
-    assertThat(liveness.isLost(A, now)).isFalse();
+    assertThat(isLost(A)).isFalse();
     hear(A, 8_000, Optional.empty());
-    assertThat(liveness.isLost(A, now)).isTrue();
-    assertThat(liveness.isAlive(A, now)).isTrue(); // the peer can still serve reads
+    assertThat(isLost(A)).isTrue();
+    assertThat(allows(PeerUse.CALL, A)).isTrue(); // the peer can still serve reads
   }
 
   @Test

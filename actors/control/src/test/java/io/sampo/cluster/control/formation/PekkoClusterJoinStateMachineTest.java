@@ -10,6 +10,7 @@ import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Observati
 import io.sampo.cluster.control.formation.PekkoClusterJoinStateMachine.Stage;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.shard.model.PeerHealth;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,7 @@ class PekkoClusterJoinStateMachineTest {
             true,
             0,
             Optional.of(new Heartbeat.Control("pekko://x", 1, formation, up)),
-            false,
-            false));
+            PeerHealth.Report.NORMAL));
   }
 
   private Action decide(

@@ -9,6 +9,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.ReplicaState;
 import java.time.Duration;
 import java.util.List;
@@ -88,11 +89,11 @@ class ReadinessCheckTest {
   void everyRunningPeerMustReachIt() {
     knowsAll();
     follower.knows(SELF, self.address());
-    self.silent.add(member(2).peer());
+    self.peers.silence(member(2).peer());
     var readiness = ReadinessCheck.start(self.readiness(false));
     assertThat(within(readiness, WHILE)).isFalse();
 
-    self.silent.clear();
+    self.peers.hear(member(2).peer());
 
     assertThat(within(readiness, PATIENCE)).isTrue();
   }
@@ -102,17 +103,17 @@ class ReadinessCheckTest {
     knowsAll();
     leader.close();
     follower.close();
-    self.silent.add(member(1).peer());
+    self.peers.silence(member(1).peer());
     var readiness = ReadinessCheck.start(self.readiness(false));
     assertThat(within(readiness, WHILE)).isFalse();
 
-    self.silent.add(member(2).peer());
+    self.peers.silence(member(2).peer());
 
     assertThat(within(readiness, PATIENCE)).isTrue();
   }
 
   @Test
-  void aPeerIsUnreadyWhileItsConsensusDoesNotWork() {
+  void aSolePeerIsUnreadyWhileItsConsensusDoesNotWork() {
     self.knowsItself();
     var readiness = ReadinessCheck.start(self.readiness(false));
     assertThat(within(readiness, PATIENCE)).isTrue();
@@ -129,6 +130,42 @@ class ReadinessCheckTest {
 
     self.see(StatusTestPeer.at(self.view(), 2, 2, new Condition.Stopped()));
     assertThat(within(readiness, PATIENCE)).isFalse();
+  }
+
+  @Test
+  void aPeerIsUnreadyWhileItsDiskHangs() {
+    knowsAll();
+    var readiness = ReadinessCheck.start(self.readiness(false));
+    assertThat(within(readiness, PATIENCE)).isTrue();
+
+    self.peers.hear(SELF.peer(), PeerHealth.Report.NORMAL.with(PeerHealth.Disk.STALLED));
+    assertThat(within(readiness, PATIENCE)).isFalse();
+
+    self.peers.hear(SELF.peer());
+    assertThat(within(readiness, PATIENCE)).isTrue();
+  }
+
+  @Test
+  void anUnreachablePeerThatIsBehindDoesNotDelayReadiness() {
+    knowsAll();
+    follower.close();
+    self.peers.hear(member(2).peer(), PeerHealth.Report.NORMAL.with(PeerHealth.Metadata.BEHIND));
+
+    assertThat(within(ReadinessCheck.start(self.readiness(false)), PATIENCE)).isTrue();
+  }
+
+  @Test
+  void aPeerThatRejectsThisOneDoesNotCountAsDown() {
+    knowsAll();
+    follower.close();
+    self.peers.silence(member(2).peer());
+    self.rejecting.add(member(2).peer());
+    var readiness = ReadinessCheck.start(self.readiness(false));
+    assertThat(within(readiness, WHILE)).isFalse();
+
+    self.rejecting.clear();
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
   }
 
   @Test

@@ -24,6 +24,7 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -39,8 +40,10 @@ final class StatusTestPeer implements AutoCloseable {
 
   private static final UUID WRITER = new UUID(2, 2);
 
-  /** The peers whose heartbeats do not arrive. */
-  final Set<PeerId> silent = ConcurrentHashMap.newKeySet();
+  final StubPeers peers;
+
+  /** The peers that reject this one. */
+  final Set<PeerId> rejecting = ConcurrentHashMap.newKeySet();
 
   private final TestPeer network = TestPeer.start();
   private final ClusterStateHolder metadata =
@@ -56,6 +59,7 @@ final class StatusTestPeer implements AutoCloseable {
   /** Creates a peer with an empty peer list. */
   StatusTestPeer(MemberId self, RaftMemberStatus view) {
     this.self = self;
+    this.peers = new StubPeers(self.peer(), PeerHealth.HEALTHY);
     network.as(self.value()).network().follow(new RegisteredAddresses(metadata));
     this.view = view;
     this.group = new FakeGroup(view).see(() -> this.view);
@@ -134,7 +138,8 @@ final class StatusTestPeer implements AutoCloseable {
         status,
         self.peer(),
         replicas,
-        peer -> !silent.contains(peer),
+        peers,
+        rejecting::contains,
         joined,
         () -> false,
         SystemScheduler.INSTANCE);

@@ -11,6 +11,7 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.TestPeer;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.model.PeerHealth;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -59,7 +60,9 @@ class PeerRaftTransportTest {
 
   private void hear() {
     liveness.recordHeartbeat(
-        new Heartbeat(OTHER, 0, 0, true, 0, Optional.empty(), false, false), nanos.get(), 0);
+        new Heartbeat(OTHER, 0, 0, true, 0, Optional.empty(), PeerHealth.Report.NORMAL),
+        nanos.get(),
+        0);
   }
 
   @Test

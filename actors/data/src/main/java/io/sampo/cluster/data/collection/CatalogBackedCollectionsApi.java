@@ -25,6 +25,7 @@ import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.LocalReplicaManager;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
@@ -379,7 +380,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
                   entry,
                   change.withDefaultMethod(dependencies.transfers().method()),
                   dependencies.peers().known(),
-                  dependencies.peers()::isAlive,
+                  peer -> dependencies.peers().allows(PeerUse.WORK, peer),
                   dependencies.filters());
           return ReplicaChangeCheck.run(
                   dependencies.catalog().state(), command, dependencies.probe())

@@ -17,8 +17,8 @@ record CatalogPropagation(Catalog catalog, ClusterMembershipView peers) {
   private static final Logger LOG = LoggerFactory.getLogger(CatalogPropagation.class);
 
   /**
-   * The longest wait. A peer that sends heartbeats but cannot apply changes, as with a full disk,
-   * delays every change by this time. It is below the 5 s after which Qdrant's clients give up.
+   * The longest wait. A peer that cannot apply changes delays them by this time until it reports
+   * that it is behind. It is below the 5 s after which Qdrant's clients give up.
    */
   static final Duration MAX_WAIT = Duration.ofSeconds(4);
 

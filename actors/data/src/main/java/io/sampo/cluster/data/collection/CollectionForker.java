@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreOutcome;
 import io.sampo.cluster.data.write.WriteVisibilityWaiter;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -147,7 +148,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
 
   /** Rejects a fork that could only wait for a peer. */
   private void requireLiveReplicas(CollectionEntry source) {
-    var alive = dependencies.peers().alive();
+    var alive = dependencies.peers().allowing(PeerUse.WORK);
     for (var shard : source.shardIds()) {
       if (source.hasActive(shard)
           && alive.stream()

@@ -10,6 +10,7 @@ import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.CollectionInfo;
@@ -106,7 +107,7 @@ public record CollectionInfoCollector(
       return stats(local.get());
     }
     var holders = new ArrayList<PeerId>();
-    peers.alive().stream()
+    peers.allowing(PeerUse.CALL).stream()
         .filter(peer -> !peer.equals(self) && entry.stateAt(peer, shard).isPresent())
         .forEach(holders::add);
     if (local.filter(found -> found.damage().isEmpty() || holders.isEmpty()).isPresent()) {

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -33,7 +34,7 @@ public record ReshardingAdmission(
           new Rejection.BadRequest("resharding is switched off by cluster.resharding_enabled"));
     }
     var balancing = BalancerState.of(catalog.state().keys());
-    var avoided = new HashSet<>(peers.alive());
+    var avoided = new HashSet<>(peers.allowing(PeerUse.CALL));
     peers.placementCandidates().stream()
         .filter(peer -> !balancing.traits(peer).listener())
         .forEach(avoided::remove);
@@ -43,7 +44,7 @@ public record ReshardingAdmission(
             entry,
             start,
             staying,
-            peers.alive().stream().filter(staying::contains).toList(),
+            peers.allowing(PeerUse.CALL).stream().filter(staying::contains).toList(),
             avoided,
             BalancerState.zones(catalog.state()),
             Objects.requireNonNullElseGet(start.uuid(), ids));

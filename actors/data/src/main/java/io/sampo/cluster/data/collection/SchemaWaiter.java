@@ -7,6 +7,7 @@ import io.sampo.cluster.data.routing.SchemaProgress;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -86,7 +87,7 @@ public record SchemaWaiter(
           int failed = failure == null ? 0 : failures + 1;
           if (failure == null && result != SchemaProgress.OUTDATED) {
             poll.done().complete(result);
-          } else if (failed == MAX_FAILURES || !peers.isAlive(poll.peer())) {
+          } else if (failed == MAX_FAILURES || !peers.allows(PeerUse.WORK, poll.peer())) {
             poll.done().complete(0L);
           } else if (scheduler.nanoTime() - poll.endNanos() >= 0) {
             poll.done().complete(SchemaProgress.OUTDATED);
@@ -102,7 +103,7 @@ public record SchemaWaiter(
     var results =
         entry.replicasByPeer().keySet().stream()
             .map(PeerId::new)
-            .filter(peers::isAlive)
+            .filter(peer -> peers.allows(PeerUse.WORK, peer))
             .map(peer -> request.apply(peer).toCompletableFuture())
             .toList();
     return Futures.results(results);

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.hosting.LocalReplicaManager;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -63,7 +64,7 @@ record ShardReadinessWaiter(
 
   /** Completes when no live peer has an Initializing replica of these shards. */
   CompletionStage<Void> awaitInitialized(Group group, Duration limit) {
-    return catalog.await(state -> !group.isStarting(state, peers.alive()), limit);
+    return catalog.await(state -> !group.isStarting(state, peers.allowing(PeerUse.WORK)), limit);
   }
 
   /** Completes when the local replicas of these shards are open. */

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
@@ -144,7 +145,7 @@ public record FeedPeers(
   private Optional<VersionVector> askAll(FeedPlan plan, ShardLog log) {
     var byPeer = new HashMap<PeerId, Map<ShardId, ShardLog>>();
     membership.known().forEach(peer -> byPeer.put(peer, Map.of(log.shard(), log)));
-    if (!byPeer.keySet().stream().allMatch(membership::isAlive)) {
+    if (!byPeer.keySet().stream().allMatch(peer -> membership.allows(PeerUse.CALL, peer))) {
       return Optional.empty();
     }
     var responses = ask(plan, byPeer);
@@ -179,7 +180,7 @@ public record FeedPeers(
         };
     var requests =
         voters.stream()
-            .filter(membership::isAlive)
+            .filter(peer -> membership.allows(PeerUse.CALL, peer))
             .map(peer -> of(peer).heads(collection, index, List.of()).thenAccept(count))
             .toList();
     var _ = Futures.all(requests).handle((_, _) -> majority.complete(OptionalLong.empty()));
@@ -190,7 +191,7 @@ public record FeedPeers(
   private Stream<PeerId> candidates(CollectionEntry entry, ShardId shard) {
     return entry
         .holders(shard, ReplicaState::mayLeadWrites)
-        .filter(membership::isAlive)
+        .filter(peer -> membership.allows(PeerUse.WORK, peer))
         .sorted(Comparator.comparing(peer -> !peer.equals(self)));
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.feed;
 
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.wal.HistorySearch;
 import io.sampo.storage.io.StorageException;
@@ -72,7 +73,7 @@ final class HistoryFetcher {
       ReplicaId id, ShardLog log, HistorySearch.Query query, List<PeerId> order) {
     String failure = null;
     for (var peer : order) {
-      if (!peers.membership().isAlive(peer)) {
+      if (!peers.membership().allows(PeerUse.CALL, peer)) {
         failure = "peer " + peer + " is down";
         continue;
       }

@@ -9,6 +9,7 @@ import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.core.HlcPhysicalClock;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
@@ -151,7 +152,9 @@ public final class DeferredReplicaDeleter {
   public synchronized List<LocalReplicaAssignment> kept() {
     return leaving.values().stream()
         .filter(leaves ->
-            isLate(leaves) || holders(leaves.replica.id()).stream().noneMatch(peers::isAlive))
+            isLate(leaves)
+                || holders(leaves.replica.id()).stream()
+                    .noneMatch(peer -> peers.allows(PeerUse.WORK, peer)))
         .map(leaves -> leaves.replica)
         .toList();
   }
@@ -242,7 +245,7 @@ public final class DeferredReplicaDeleter {
   private CompletionStage<Boolean> handOver(Leaving leaves) {
     var asked =
         holders(leaves.replica.id()).stream()
-            .filter(peer -> !isLate(leaves) || peers.isAlive(peer))
+            .filter(peer -> !isLate(leaves) || peers.allows(PeerUse.WORK, peer))
             .map(peer ->
                 handOver(leaves, peer)
                     .handle((all, failure) -> failure == null && all)

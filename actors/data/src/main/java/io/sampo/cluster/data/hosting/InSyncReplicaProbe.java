@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -85,7 +86,7 @@ public record InSyncReplicaProbe(
     var indexes = new ConcurrentHashMap<PeerId, Long>();
     var asked =
         holders(catalog.get(), id).stream()
-            .filter(peers::isAlive)
+            .filter(peer -> peers.allows(PeerUse.WORK, peer))
             .map(peer ->
                 client
                     .version(peer, id, TIMEOUT)

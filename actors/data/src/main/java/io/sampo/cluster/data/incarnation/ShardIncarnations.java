@@ -9,6 +9,7 @@ import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
@@ -145,7 +146,7 @@ public record ShardIncarnations(
       long peer, ReplicaState state, @Nullable ReplicaContent content, long known) {
     boolean inSync = IncarnationRules.isInSync(state);
     if (content == null) {
-      var status = peers.isAlive(new PeerId(peer)) ? Replica.UNKNOWN : Replica.DOWN;
+      var status = peers.allows(PeerUse.CALL, new PeerId(peer)) ? Replica.UNKNOWN : Replica.DOWN;
       return new Replica(peer, state.label(), inSync, status, null, null, null, null);
     }
     if (content.damage() != null) {

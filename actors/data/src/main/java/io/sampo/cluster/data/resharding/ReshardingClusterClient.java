@@ -43,5 +43,6 @@ public interface ReshardingClusterClient {
   /** Returns the version vector of a peer's replica. */
   CompletionStage<VersionVector> versions(PeerId peer, ReplicaId replica);
 
-  boolean isAlive(PeerId peer);
+  /** Returns true if the peer is fit for a step of a job. */
+  boolean canWork(PeerId peer);
 }

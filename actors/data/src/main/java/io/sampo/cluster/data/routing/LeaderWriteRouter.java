@@ -6,6 +6,7 @@ import io.sampo.cluster.data.routing.WriteRetryRules.LeaderState;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.WriteOptions;
@@ -140,8 +141,9 @@ final class LeaderWriteRouter {
   }
 
   private CompletionStage<UpdateResult> attempt() {
-    if (dependencies.peers().isRemoved()) {
-      return reject(ShardRouter.REMOVED);
+    var outOfService = dependencies.outOfService();
+    if (outOfService.isPresent()) {
+      return reject(outOfService.get());
     }
     if (!dependencies.gate().admits(id, write)) {
       return CompletableFuture.failedFuture(new PointsMovedException());
@@ -160,7 +162,7 @@ final class LeaderWriteRouter {
     var set = dependencies.sets().of(id);
     var order =
         ReplicaRoutingAndConsistencyRules.leaders(
-            set, ordering(set), dependencies.peers()::isAlive);
+            set, ordering(set), peer -> dependencies.peers().fitness(PeerUse.LEAD, peer));
     if (order.isEmpty()) {
       return retryLater(
           new Rejection.Internal(
@@ -168,7 +170,9 @@ final class LeaderWriteRouter {
     }
     // A write that is sent to a peer that is down could not be reported as having no effect.
     if (write instanceof ShardWriteRequest.Points
-        && !ReplicaRoutingAndConsistencyRules.hasMinInSync(set, dependencies.peers()::isAlive)) {
+        && !ReplicaRoutingAndConsistencyRules.hasMinInSync(
+            set, peer -> dependencies.peers().allows(PeerUse.REPLICATE, peer))) {
+      dependencies.lacksReplicas().accept(id);
       return retryLater(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
     }
     seenEpoch = set.leader().epoch();

@@ -4,6 +4,9 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.Fitness;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -27,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -45,6 +49,7 @@ public final class ShardRouter {
    *
    * @param here looks up a local replica, including damaged ones
    * @param inOwnZone tells whether a peer has the same zone as this one
+   * @param lacksReplicas is told of a shard for which a request has found too few replicas in sync
    */
   public record Dependencies(
       Function<ReplicaId, Optional<ReplicaHandle>> here,
@@ -56,10 +61,24 @@ public final class ShardRouter {
       CommitVerifier verifier,
       ReplicaDeactivator deactivation,
       ReshardingWriteFence gate,
-      Scheduler scheduler) {}
+      Consumer<ReplicaId> lacksReplicas,
+      Scheduler scheduler) {
 
-  /** The error for any request on a peer that was removed from the cluster. */
-  static final Rejection REMOVED = new Rejection.Internal("this peer was removed from its cluster");
+    /** Returns the error of every request if this peer knows that its metadata are outdated. */
+    Optional<Rejection> outOfService() {
+      if (peers.isRemoved()) {
+        return Optional.of(REMOVED);
+      }
+      return peers.allows(PeerUse.APPLY, sets.self()) ? Optional.empty() : Optional.of(BEHIND);
+    }
+  }
+
+  private static final Rejection REMOVED =
+      new Rejection.Internal("this peer was removed from its cluster");
+
+  private static final Rejection BEHIND =
+      new Rejection.ShardUnavailable(
+          "this peer is behind the cluster's metadata; use another peer, and see 'sampo status'");
 
   private final ReplicaId id;
   private final Dependencies dependencies;
@@ -91,9 +110,7 @@ public final class ShardRouter {
    * are available.
    */
   public ShardReader view(ReadOptions options) {
-    if (dependencies.peers().isRemoved()) {
-      throw new RejectedException(REMOVED);
-    }
+    requireInService();
     var consistency = options.consistency();
     var affinity = options.context().headers().affinity();
     var spread = dependencies.sets().spread(id);
@@ -107,7 +124,7 @@ public final class ShardRouter {
     var views = new ArrayList<ShardReader>();
     for (var peer :
         ReplicaRoutingAndConsistencyRules.readers(
-            set, order(set, affinity), dependencies.peers()::isAlive, affinity == null)) {
+            set, order(set, affinity), this::fitness, affinity == null)) {
       if (peer.equals(set.self())) {
         local
             .<ShardReader>map(view -> view)
@@ -132,6 +149,7 @@ public final class ShardRouter {
               "shard " + id.shard() + " cannot answer: no peer that holds it can be asked"));
     }
     if (views.size() + coming < need.responses()) {
+      dependencies.lacksReplicas().accept(id);
       throw new RejectedException(
           new Rejection.Internal(
               "The replica set for shard %s on peer %s does not have enough active replicas"
@@ -146,22 +164,28 @@ public final class ShardRouter {
    * creation. If the options allow partial results, an unavailable shard appears empty.
    */
   public ShardReader retryingView(ReadOptions options) {
+    requireInService();
     if (options.local() != null) {
       return localView();
     }
-    if (options.byId()
-        && dependencies.sets().of(id).settings().isLinearizable()
-        && !dependencies.peers().isRemoved()) {
+    if (options.byId() && dependencies.sets().of(id).settings().isLinearizable()) {
       return new LinearizableReader(id, this, dependencies);
     }
     var missing = options.missing();
-    if (missing == null || dependencies.peers().isRemoved()) {
+    if (missing == null) {
       return requiredView(options);
     }
     return readers().isEmpty()
         ? BestEffortShardReader.skip(id.shard(), missing)
         : BestEffortShardReader.open(
             id.shard(), () -> requiredView(options), missing, dependencies.scheduler());
+  }
+
+  private void requireInService() {
+    var error = dependencies.outOfService();
+    if (error.isPresent()) {
+      throw new RejectedException(error.get());
+    }
   }
 
   private ShardReader requiredView(ReadOptions options) {
@@ -187,9 +211,6 @@ public final class ShardRouter {
 
   /** Returns the local replica's data, even if its state forbids ordinary reads. */
   private ShardReader localView() {
-    if (dependencies.peers().isRemoved()) {
-      throw new RejectedException(REMOVED);
-    }
     var set = dependencies.sets().of(id);
     if (!set.states().containsKey(set.self())) {
       throw new RejectedException(
@@ -237,8 +258,12 @@ public final class ShardRouter {
     return peers;
   }
 
+  private Fitness fitness(PeerId peer) {
+    return dependencies.peers().fitness(PeerUse.READ, peer);
+  }
+
   private ReplicaSelector.Tier tier(PeerId peer) {
-    if (dependencies.peers().isCold(peer)) {
+    if (dependencies.peers().health(peer).mode() == PeerHealth.Mode.COLD) {
       return ReplicaSelector.Tier.WARMING_UP;
     }
     if (dependencies.sets().recovering(id).contains(peer)) {
@@ -252,8 +277,7 @@ public final class ShardRouter {
   /** Returns the peers that can serve a read, best first. */
   List<PeerId> rankedReaders() {
     var set = dependencies.sets().of(id);
-    return ReplicaRoutingAndConsistencyRules.readers(
-        set, order(set, null), dependencies.peers()::isAlive, true);
+    return ReplicaRoutingAndConsistencyRules.readers(set, order(set, null), this::fitness, true);
   }
 
   /** Returns the reader of one peer's replica. Fails if that is local and does not serve. */
@@ -285,7 +309,7 @@ public final class ShardRouter {
         .filter(replica -> replica.getValue().servesReads())
         .map(Map.Entry::getKey)
         .filter(set::isEnabled)
-        .filter(peer -> peer.equals(set.self()) || dependencies.peers().isAlive(peer))
+        .filter(peer -> dependencies.peers().allows(PeerUse.READ, peer))
         .toList();
   }
 
@@ -309,6 +333,7 @@ public final class ShardRouter {
   public void checkMinInSync() {
     var set = dependencies.sets().of(id);
     if (!ReplicaRoutingAndConsistencyRules.hasMinInSync(set, _ -> true)) {
+      dependencies.lacksReplicas().accept(id);
       throw new RejectedException(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
     }
   }

@@ -14,10 +14,12 @@ import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.job.ManualScheduler;
+import io.sampo.cluster.control.membership.StubPeers;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.hosting.RegistryFixture;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
@@ -137,11 +139,7 @@ class DeferredReplicaDeleterTest {
   }
 
   private static ClusterMembershipView allAlive() {
-    var alone = ClusterMembershipView.alone(SELF);
-    return proxy(
-        ClusterMembershipView.class,
-        (_, method, arguments) ->
-            method.getName().equals("isAlive") ? true : method.invoke(alone, arguments));
+    return new StubPeers(SELF, PeerHealth.HEALTHY);
   }
 
   private static <T> T proxy(Class<T> type, InvocationHandler handler) {

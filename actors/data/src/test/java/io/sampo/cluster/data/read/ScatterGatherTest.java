@@ -72,6 +72,7 @@ class ScatterGatherTest {
             replication.verifier(),
             replication.deactivation(),
             new ReshardingWriteFence(catalog),
+            _ -> {},
             SystemScheduler.INSTANCE));
   }
 

@@ -56,6 +56,7 @@ class CollectionRoutingTest {
             replication.verifier(),
             replication.deactivation(),
             new ReshardingWriteFence(catalog),
+            _ -> {},
             SystemScheduler.INSTANCE));
   }
 

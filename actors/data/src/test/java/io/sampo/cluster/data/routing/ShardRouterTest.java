@@ -14,12 +14,14 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.membership.StubPeers;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
-import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -31,7 +33,6 @@ import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
-import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,6 +48,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -93,9 +95,9 @@ class ShardRouterTest {
 
   private final List<PeerId> handedTo = new ArrayList<>();
   private final List<PeerId> viewed = new CopyOnWriteArrayList<>();
-  private final Set<Object> cold = new HashSet<>();
   private final Set<PeerId> ownZone = new HashSet<>();
-  private final Set<Object> alive = new HashSet<>(Set.of(SELF));
+  private final StubPeers peers = new StubPeers(SELF, PeerHealth.UNKNOWN);
+  private final List<ReplicaId> lacking = new CopyOnWriteArrayList<>();
   private final ShardRouter router = router();
 
   private ShardRouter router() {
@@ -103,18 +105,6 @@ class ShardRouterTest {
   }
 
   private ShardRouter router(Scheduler scheduler) {
-    var alone = ClusterMembershipView.alone(SELF);
-    var peers =
-        (ClusterMembershipView)
-            Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {ClusterMembershipView.class},
-                (_, method, arguments) ->
-                    switch (method.getName()) {
-                      case "isCold" -> cold.contains(arguments[0]);
-                      case "isAlive" -> alive.contains(arguments[0]);
-                      default -> method.invoke(alone, arguments);
-                    });
     var replication = StubReplication.of(catalog, SELF, peers);
     return new ShardRouter(
         SHARD,
@@ -128,6 +118,7 @@ class ShardRouterTest {
             replication.verifier(),
             replication.deactivation(),
             new ReshardingWriteFence(catalog),
+            lacking::add,
             scheduler));
   }
 
@@ -204,7 +195,9 @@ class ShardRouterTest {
 
   /** Returns the peers that two reads go to. Both are rejected, so latency plays no part. */
   private List<Long> twoReads() {
-    alive.addAll(List.of(new PeerId(2), new PeerId(3)));
+    Stream.of(new PeerId(2), new PeerId(3))
+        .filter(peer -> !peers.allows(PeerUse.CALL, peer))
+        .forEach(peers::hear);
     there = rejecting(new Rejection.BadInput("not measured"));
     viewed.clear();
     assertThat(patientCount()).isCompletedExceptionally();
@@ -218,8 +211,35 @@ class ShardRouterTest {
     ownZone.add(new PeerId(3));
     assertThat(twoReads()).containsExactly(3L, 3L);
 
-    cold.add(new PeerId(3));
+    peers.hear(new PeerId(3), PeerHealth.Report.NORMAL.with(PeerHealth.Mode.COLD));
     assertThat(twoReads()).containsExactly(2L, 2L);
+  }
+
+  @Test
+  void aPeerWhoseDiskHangsIsReadLastButIsReadIfItHasTheLastReplica() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
+    ownZone.add(new PeerId(3));
+    peers.hear(new PeerId(3), PeerHealth.Report.NORMAL.with(PeerHealth.Disk.STALLED));
+    assertThat(twoReads()).containsExactly(2L, 2L);
+
+    catalog.publish(state(3, Map.of(0, Map.of(2L, DEAD, 3L, ACTIVE))));
+    assertThat(twoReads()).containsExactly(3L, 3L);
+  }
+
+  @Test
+  void aPeerThatIsBehindRejectsReadsOfItsOwnReplica() {
+    peers.hear(SELF, PeerHealth.Report.NORMAL.with(PeerHealth.Metadata.BEHIND));
+
+    assertThatThrownBy(() -> router.retryingView(ReadOptions.DEFAULT))
+        .hasMessageContaining("behind the cluster's metadata");
+  }
+
+  @Test
+  void aShardWithTooFewReplicasForAReadIsReported() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, DEAD))));
+
+    assertThatThrownBy(router::view).hasMessageContaining("enough active replicas");
+    assertThat(lacking).containsExactly(SHARD);
   }
 
   @Test
@@ -338,7 +358,7 @@ class ShardRouterTest {
   @Test
   void partialReadSkipsASilentPeer() {
     catalog.publish(state(2, DEAD, ACTIVE, DEAD));
-    alive.add(OTHER);
+    peers.hear(OTHER);
     there = inTurn(SILENT, FIVE);
 
     assertThat(patientCount(ReadOptions.DEFAULT.partial(MissingShards.create())))
@@ -372,7 +392,7 @@ class ShardRouterTest {
   void readOutwaitsAReplicaThatIsNotReadyUnlessItMayBePartial(
       boolean isPartial, int readySeconds, long expected) {
     catalog.publish(state(2, DEAD, ACTIVE, DEAD));
-    alive.add(OTHER);
+    peers.hear(OTHER);
     there = NOT_READY;
     var time = new SteppedScheduler();
     var options = ReadOptions.DEFAULT;

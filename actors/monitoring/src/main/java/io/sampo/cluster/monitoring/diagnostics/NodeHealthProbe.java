@@ -12,6 +12,7 @@ import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -69,7 +70,7 @@ public final class NodeHealthProbe {
                 new NodeHealth(
                     ready.join(),
                     status,
-                    Set.copyOf(dependencies.peers().alive()),
+                    Set.copyOf(dependencies.peers().allowing(PeerUse.CALL)),
                     dependencies.peers().clockSkews().size(),
                     damagedReplicas(),
                     lags.join(),

@@ -21,6 +21,7 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -168,7 +169,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
     reports.put(dependencies.self(), localReport());
     return new Survey(
         dependencies.catalog().state(),
-        Set.copyOf(dependencies.peers().alive()),
+        Set.copyOf(dependencies.peers().allowing(PeerUse.CALL)),
         reports,
         transfers);
   }

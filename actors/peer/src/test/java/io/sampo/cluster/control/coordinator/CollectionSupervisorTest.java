@@ -182,6 +182,8 @@ class CollectionSupervisorTest {
           new RecoveryScheduler.Dependencies(
               () -> ShardTransferSettings.DEFAULT,
               _ -> Optional.of(Duration.ZERO),
+              _ -> true,
+              _ -> List.of(),
               _ -> pending(recoveries),
               System::nanoTime,
               (_, _) -> false);

@@ -82,7 +82,8 @@ public final class Balancer {
   /**
    * The collaborators of the balancer.
    *
-   * @param isAvailable tests whether a peer is reachable and has opened its shards
+   * @param isAvailable tests whether a peer may keep its replicas and be a source of copies
+   * @param hasRoom tests whether an available peer may take replicas
    * @param removed true once this peer has left the cluster, even if its metadata does not show
    *     that
    * @param propose submits a command to the coordinator; completes once the local catalog has
@@ -95,6 +96,7 @@ public final class Balancer {
       NodeConfig config,
       ClusterStateHolder metadata,
       Predicate<PeerId> isAvailable,
+      Predicate<PeerId> hasRoom,
       Supplier<RaftVoterLiveness> voters,
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
@@ -158,13 +160,15 @@ public final class Balancer {
 
     var here = known.stream().filter(dependencies.isAvailable()).collect(Collectors.toSet());
     mentioned.removeAll(here);
-    uptime.follow(known, here, mentioned);
+    var full = here.stream().filter(dependencies.hasRoom().negate()).collect(Collectors.toSet());
+    uptime.follow(known, here, mentioned, full);
     return new BalancerClusterSnapshot(
         state.catalog(),
         stored.withDraining(
             known.stream().filter(state.peers()::isLeaving).collect(Collectors.toSet())),
         known,
         here,
+        full,
         uptime.steady(),
         replaces() ? uptime.lost(dependencies.config().get(ClusterKeys.RECOVERY_GRACE)) : Set.of(),
         loads.stats());
@@ -277,7 +281,7 @@ public final class Balancer {
    * are rebuilt elsewhere. Returns empty if the counts are already stored.
    */
   private static Optional<CatalogCommand> replacement(BalancerClusterSnapshot now, PeerId peer) {
-    var held = now.heldBy(peer);
+    var held = now.toReplace(peer);
     return held.keySet().stream()
             .allMatch(shard -> now.balancerState().replicaTarget(shard).isPresent())
         ? Optional.empty()

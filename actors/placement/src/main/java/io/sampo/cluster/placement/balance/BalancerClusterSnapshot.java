@@ -28,9 +28,10 @@ import java.util.stream.Stream;
  * An immutable snapshot of the cluster, from which the balance planner's input is derived.
  *
  * @param known all peers of the cluster
- * @param reachable the peers that are reachable and have opened their shards
+ * @param reachable the peers whose health lets them keep replicas and be sources of copies
+ * @param full the reachable peers that can neither take a replica nor recover one
  * @param steady the peers that have been reachable long enough to receive replicas
- * @param lost the peers that have been unreachable for longer than the grace period
+ * @param lost the peers that have been unreachable or full for longer than the grace period
  * @param weights shard sizes and load; missing shards count as small and idle
  */
 record BalancerClusterSnapshot(
@@ -38,6 +39,7 @@ record BalancerClusterSnapshot(
     BalancerState balancerState,
     Set<PeerId> known,
     Set<PeerId> reachable,
+    Set<PeerId> full,
     Set<PeerId> steady,
     Set<PeerId> lost,
     ShardLoadStats weights) {
@@ -75,6 +77,7 @@ record BalancerClusterSnapshot(
             other.balancerState,
             other.known,
             other.reachable,
+            other.full,
             other.steady,
             other.lost,
             other.weights));
@@ -87,7 +90,7 @@ record BalancerClusterSnapshot(
   private ReplicaPlacementCandidate placementPeer(PeerId peer) {
     var traits = balancerState.traits(peer);
     boolean leaves = balancerState.draining().contains(peer);
-    boolean mayTake = !leaves && !traits.listener();
+    boolean mayTake = !leaves && !traits.listener() && !full.contains(peer);
     return new ReplicaPlacementCandidate(
         peer,
         traits.zone(),
@@ -103,7 +106,10 @@ record BalancerClusterSnapshot(
     states(entry, shard).forEach((peer, state) -> replicas.put(peer, held(peer, state)));
     // Skip a shard during resharding, unless it has a replica that will not return. Resharding
     // cannot finish until that replica is replaced.
-    boolean busy = entry.resharding() != null && replicas.keySet().stream().noneMatch(this::isGone);
+    boolean busy =
+        entry.resharding() != null
+            && !replicas.containsValue(ReplicaHealth.LOST)
+            && replicas.keySet().stream().noneMatch(this::isGone);
     for (var transfer : entry.transfers()) {
       busy |= transfer.shard() == shard.value() || transfer.target() == shard.value();
       if (transfer.shard() == shard.value() && !transfer.sync()) {
@@ -131,7 +137,7 @@ record BalancerClusterSnapshot(
   List<PeerId> gone() {
     return Stream.concat(lost.stream(), balancerState.draining().stream())
         .distinct()
-        .filter(this::isGone)
+        .filter(peer -> lost.contains(peer) || isGone(peer))
         .toList();
   }
 
@@ -157,7 +163,7 @@ record BalancerClusterSnapshot(
     return switch (state) {
       case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN -> ReplicaHealth.COMPLETE;
       case LISTENER -> ReplicaHealth.LISTENING;
-      case DEAD -> ReplicaHealth.BEHIND;
+      case DEAD -> lost.contains(peer) ? ReplicaHealth.LOST : ReplicaHealth.BEHIND;
       case INITIALIZING, PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY, ACTIVE_READ ->
           ReplicaHealth.ARRIVING;
     };
@@ -190,6 +196,18 @@ record BalancerClusterSnapshot(
                   id, balancerState.replicaTarget(id).orElse(states.size() - moves(entry, shard)));
             }
           });
+    }
+    return held;
+  }
+
+  /**
+   * Like {@link #heldBy}, for the replicas that are rebuilt if the peer is {@linkplain #gone gone}.
+   * A peer that is only full keeps those that are in sync.
+   */
+  Map<ReplicaId, Integer> toReplace(PeerId peer) {
+    var held = new HashMap<>(heldBy(peer));
+    if (reachable.contains(peer)) {
+      held.keySet().removeIf(id -> catalog.stateAt(peer, id).orElse(null) != ReplicaState.DEAD);
     }
     return held;
   }

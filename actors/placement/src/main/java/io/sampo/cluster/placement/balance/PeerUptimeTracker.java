@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Tracks how long each peer has been reachable or unreachable. Not thread-safe. */
+/** Tracks how long each peer has been reachable, unreachable or full. Not thread-safe. */
 final class PeerUptimeTracker {
   /**
    * How long a peer must be reachable before it is assigned replicas. The delay avoids transfers to
@@ -24,6 +24,7 @@ final class PeerUptimeTracker {
 
   private final ConditionDurationTracker<PeerId> uptimes;
   private final ConditionDurationTracker<PeerId> silent;
+  private final ConditionDurationTracker<PeerId> withoutRoom;
   private final ConditionDurationTracker<Set<PeerId>> members;
 
   /** All members seen since this process started, including removed ones. */
@@ -37,6 +38,7 @@ final class PeerUptimeTracker {
   PeerUptimeTracker(LongSupplier nanoTime) {
     uptimes = new ConditionDurationTracker<>(nanoTime);
     silent = new ConditionDurationTracker<>(nanoTime);
+    withoutRoom = new ConditionDurationTracker<>(nanoTime);
     members = new ConditionDurationTracker<>(nanoTime);
   }
 
@@ -46,8 +48,9 @@ final class PeerUptimeTracker {
    * @param all the members of the cluster
    * @param here the reachable members
    * @param away unreachable members, and former members that still have replicas
+   * @param full the reachable members that can take no replica
    */
-  void follow(Set<PeerId> all, Set<PeerId> here, Set<PeerId> away) {
+  void follow(Set<PeerId> all, Set<PeerId> here, Set<PeerId> away, Set<PeerId> full) {
     if (!all.equals(known)) {
       hasNewcomer = !known.containsAll(all);
       known = all;
@@ -56,6 +59,7 @@ final class PeerUptimeTracker {
     members.follow(List.of(all));
     uptimes.follow(here);
     silent.follow(away);
+    withoutRoom.follow(full);
   }
 
   /**
@@ -69,9 +73,10 @@ final class PeerUptimeTracker {
     return isComplete || members.lasting(REJOIN_GRACE).contains(known) ? steady : Set.of();
   }
 
-  /** Returns the peers whose replicas must be rebuilt elsewhere. */
+  /** Returns the peers that have been unreachable or full for too long to wait for them. */
   Set<PeerId> lost(Duration grace) {
     var lost = new HashSet<>(silent.lasting(grace));
+    lost.addAll(withoutRoom.lasting(grace));
     // Include removed peers without waiting for the grace period. A command in flight may have
     // assigned a replica to a peer that has just left.
     silent.lasting(Duration.ZERO).stream()

@@ -12,24 +12,27 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts transfers that recover the Dead replicas of one collection from Active ones. Small shards
- * are recovered in batches. Retains a shard's backoff state until all of its replicas are in sync.
- * Thread-safe.
+ * Starts transfers that recover the Dead replicas of one collection from Active ones. Shards that
+ * requests need go first, and small ones are recovered in batches. Retains a shard's backoff state
+ * until all of its replicas are in sync. Thread-safe.
  */
 public final class RecoveryScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(RecoveryScheduler.class);
@@ -53,13 +56,17 @@ public final class RecoveryScheduler {
   /**
    * The collaborators of replica recovery.
    *
-   * @param silence returns the time since a peer's last heartbeat; empty if it is not alive
+   * @param silence returns the time since a peer's last heartbeat; empty if it is not available
+   * @param takes tests whether a peer has room to recover a replica
+   * @param wanted returns the shards of a collection that requests need
    * @param propose submits to the coordinator, which enforces the limits and rejects stale requests
    * @param isSmall tests whether a peer's replica is known to be small enough for a batch
    */
   public record Dependencies(
       Supplier<ShardTransferSettings> policy,
       Function<PeerId, Optional<Duration>> silence,
+      Predicate<PeerId> takes,
+      Function<UUID, List<ShardId>> wanted,
       Function<RecoverReplica, CompletionStage<Boolean>> propose,
       LongSupplier nanoTime,
       BiPredicate<ReplicaId, PeerId> isSmall) {}
@@ -108,12 +115,14 @@ public final class RecoveryScheduler {
         examined.isEmpty()
             ? 0
             : Objects.requireNonNullElse(shards.higherKey(examined.getLast().getKey()), 0);
-    for (var one : examined) {
-      var shard = new ShardId(one.getKey());
+    var order = new LinkedHashSet<>(dependencies.wanted().apply(entry.uuid()));
+    order.removeIf(shard -> !shards.containsKey(shard.value()));
+    examined.forEach(one -> order.add(new ShardId(one.getKey())));
+    for (var shard : order) {
       if (entry.runningRestore().filter(restore -> restore.installs(shard)).isPresent()) {
         continue; // the catalog would reject its recovery, and with it the whole batch
       }
-      var recovery = one.getValue();
+      var recovery = Objects.requireNonNull(shards.get(shard.value()));
       recovery
           .next(entry, (from, to) -> admit(entry, shard, running, from, to))
           .ifPresent(recover -> {
@@ -138,7 +147,8 @@ public final class RecoveryScheduler {
    */
   private Optional<ShardTransferSettings> admit(
       CollectionEntry entry, ShardId shard, List<TransferEntry> running, PeerId from, PeerId to) {
-    if (running.stream().anyMatch(transfer -> transfer.touches(shard.value(), from.value()))) {
+    if (!dependencies.takes().test(to)
+        || running.stream().anyMatch(transfer -> transfer.touches(shard.value(), from.value()))) {
       return Optional.empty();
     }
     var policy = dependencies.policy().get();

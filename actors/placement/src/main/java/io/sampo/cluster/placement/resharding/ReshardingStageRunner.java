@@ -346,7 +346,7 @@ final class ReshardingStageRunner {
   /** Selects a peer with an active replica, preferring a live one. */
   private PeerId chooseSource(ShardId shard) {
     return holders(shard, ReplicaState::isActive).stream()
-        .min(Comparator.comparing((PeerId peer) -> !port.isAlive(peer)))
+        .min(Comparator.comparing((PeerId peer) -> !port.canWork(peer)))
         .orElseThrow(() -> rejected("shard " + shard + " has no active replica"));
   }
 

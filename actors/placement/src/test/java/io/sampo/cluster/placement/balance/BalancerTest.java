@@ -75,6 +75,7 @@ class BalancerTest {
       new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final Set<PeerId> here = new HashSet<>();
+  private final Set<PeerId> full = new HashSet<>();
   private final List<CatalogCommand> done = new ArrayList<>();
 
   private long index;
@@ -147,6 +148,7 @@ class BalancerTest {
                 .with(ClusterKeys.RECOVERY_GRACE, GRACE),
             metadata,
             here::contains,
+            peer -> !full.contains(peer),
             () -> new RaftVoterLiveness(members(), here),
             () -> false,
             this::execute,
@@ -241,6 +243,26 @@ class BalancerTest {
 
     assertThat(replicas()).allSatisfy(peers -> assertThat(peers).hasSize(2));
     assertThat(metadata.catalog().state().keys()).as("orders that are left").isEmpty();
+  }
+
+  @Test
+  void onlyTheDeadReplicasOfAFullPeerAreReplacedAfterTheGrace() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    full.addAll(List.of(new PeerId(2), new PeerId(3)));
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            LIFE, List.of(new ShardId(0)), new PeerId(2), ReplicaState.ACTIVE, ReplicaState.DEAD));
+    look(balancer, 590);
+    assertThat(replicas()).as("within the grace").containsOnly(Set.of(1L, 2L));
+
+    look(balancer, 30);
+    assertThat(replicas()).containsExactly(Set.of(1L, 4L), Set.of(1L, 2L));
+
+    done.clear();
+    look(balancer, 30);
+    assertThat(done).as("commands once it is done").isEmpty();
   }
 
   @Test
@@ -675,6 +697,7 @@ class BalancerTest {
         BalancerState.of(catalog.keys()),
         members(),
         members(),
+        Set.of(),
         members(),
         Set.of(),
         ShardLoadStats.UNKNOWN);

@@ -44,6 +44,8 @@ class RecoverySchedulerTest {
 
   private final List<PendingRecovery> asked = new ArrayList<>();
   private final Set<Long> silent = new HashSet<>();
+  private final Set<PeerId> full = new HashSet<>();
+  private final List<ShardId> wanted = new ArrayList<>();
   private Predicate<ReplicaId> small = _ -> false;
   private int sizeLookups;
   private long nanos = 5;
@@ -52,6 +54,8 @@ class RecoverySchedulerTest {
           new RecoveryScheduler.Dependencies(
               () -> ShardTransferSettings.DEFAULT,
               this::silence,
+              peer -> !full.contains(peer),
+              _ -> wanted,
               this::propose,
               () -> nanos,
               this::isSmall));
@@ -105,6 +109,22 @@ class RecoverySchedulerTest {
   void aPeerThatIsHeardAfterItsReplicaWasSeenDeadGetsItBack() {
     recoveries.check(entry(state));
     assertThat(asked).as("it may have been killed a moment ago").isEmpty();
+    assertThat(look()).containsExactly(FIRST);
+  }
+
+  @Test
+  void aShardThatRequestsNeedIsRecoveredFirst() {
+    wanted.addAll(List.of(new ShardId(7), new ShardId(1)));
+    look();
+    assertThat(look()).containsExactly(recover(1));
+  }
+
+  @Test
+  void aFullPeerRecoversNothingButIsASource() {
+    full.addAll(List.of(new PeerId(1), new PeerId(2)));
+    look();
+    assertThat(look()).isEmpty();
+    full.remove(new PeerId(2));
     assertThat(look()).containsExactly(FIRST);
   }
 

@@ -117,7 +117,7 @@ class ReshardingStageRunnerTest {
     }
 
     @Override
-    public boolean isAlive(PeerId peer) {
+    public boolean canWork(PeerId peer) {
       return !away.contains(peer);
     }
   }

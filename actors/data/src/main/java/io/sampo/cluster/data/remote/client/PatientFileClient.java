@@ -28,7 +28,7 @@ import java.util.function.Supplier;
 public record PatientFileClient(
     ReplicaFileClient files,
     Function<ReplicaId, List<PeerId>> activePeers,
-    Predicate<PeerId> isAlive,
+    Predicate<PeerId> isHeard,
     Scheduler scheduler)
     implements ReplicaFileClient {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
@@ -63,7 +63,7 @@ public record PatientFileClient(
   }
 
   private boolean isLastReplica(PeerId peer, ReplicaId replica) {
-    return activePeers.apply(replica).stream().filter(isAlive).allMatch(peer::equals);
+    return activePeers.apply(replica).stream().filter(isHeard).allMatch(peer::equals);
   }
 
   private BooleanSupplier inTime(Duration limit) {
@@ -91,7 +91,7 @@ public record PatientFileClient(
     return scheduler
         .pause(POLL_INTERVAL)
         .thenCompose(_ ->
-            isAlive.test(peer)
+            isHeard.test(peer)
                 ? CompletableFuture.completedStage(null)
                 : awaitHeartbeat(peer, mayWait, failure));
   }

@@ -141,6 +141,12 @@ public final class PeerReplicationClient implements ReplicaClient {
     return requests.ask(peer, replica, new ReplicationRequest.Fence(index), "Fencing", limit);
   }
 
+  /** Only peers that know this request report a stalled disk, so it needs no protocol check. */
+  @Override
+  public CompletionStage<Void> withdraw(PeerId peer, ReplicaId replica, Duration limit) {
+    return requests.ask(peer, replica, new ReplicationRequest.Withdraw(), "Fencing", limit);
+  }
+
   @Override
   public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit) {
     return requests.ask(peer, replica, new ReplicationRequest.GetReceipts(null), "Transfer", limit);

@@ -8,6 +8,7 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -103,7 +104,7 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   }
 
   @Override
-  public boolean isAlive(PeerId peer) {
-    return others.isAlive(peer);
+  public boolean canWork(PeerId peer) {
+    return others.allows(PeerUse.WORK, peer);
   }
 }

@@ -175,15 +175,20 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       RemoteReadLimits limits) {
     var body = encode(replica, request, operation, limit, limits);
     var wait = limit.plus(NETWORK_MARGIN);
-    // A read does not wait for a suspected peer, because it can be retried.
     return send(
         peer,
         body,
         limits,
-        (at, sent) ->
-            request instanceof ReadRequest<?> && (!network.isSelf(at) || operation.equals(WARM_UP))
-                ? network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait)
-                : network.ask(at, PeerRpcService.SHARD, sent, wait));
+        (at, sent) -> {
+          if (request instanceof ReplicationRequest.Withdraw) {
+            return network.askFromMemory(at, PeerRpcService.SHARD, sent, wait);
+          }
+          // A read does not wait for a suspected peer, because it can be retried.
+          return request instanceof ReadRequest<?>
+                  && (!network.isSelf(at) || operation.equals(WARM_UP))
+              ? network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait)
+              : network.ask(at, PeerRpcService.SHARD, sent, wait);
+        });
   }
 
   private static byte[] encode(

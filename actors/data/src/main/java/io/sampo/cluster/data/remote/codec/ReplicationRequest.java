@@ -60,6 +60,14 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
     }
   }
 
+  /** Makes the replica stop serving reads until it has caught up. It is answered from memory. */
+  record Withdraw() implements ReplicationRequest<Void> {
+    @Override
+    public ShardResponseMapper<Void> responseType() {
+      return ShardResponseMapper.ACK;
+    }
+  }
+
   /** Requests the replica's receipts of one request, or all if {@code of} is {@code null}. */
   record GetReceipts(@Nullable RequestId of) implements ReplicationRequest<List<Receipt>> {
     @Override

@@ -58,6 +58,7 @@ public final class WireTypeNames {
           Map.entry(ReplicationRequest.GetVersions.class, "Hold"),
           Map.entry(ReplicationRequest.GetSchemaProgress.class, "GetSchemaProgress"),
           Map.entry(ReplicationRequest.Fence.class, "Fence"),
+          Map.entry(ReplicationRequest.Withdraw.class, "Withdraw"),
           Map.entry(ReplicationRequest.GetReceipts.class, "GetReceipts"),
           Map.entry(FeedRequest.GetHeads.class, "GetHeads"),
           Map.entry(FeedRequest.AwaitChange.class, "AwaitChange"),

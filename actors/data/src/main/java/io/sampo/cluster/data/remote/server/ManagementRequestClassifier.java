@@ -27,7 +27,14 @@ public final class ManagementRequestClassifier {
           .map(WireTypeNames::of)
           .collect(Collectors.toUnmodifiableSet());
 
+  private static final String WITHDRAW = WireTypeNames.of(ReplicationRequest.Withdraw.class);
+
   private ManagementRequestClassifier() {}
+
+  /** Returns true for the request that must be answered even if every pool waits for the disk. */
+  static boolean isWithdrawal(byte[] request) {
+    return ShardCodec.kindOfRequest(request).filter(WITHDRAW::equals).isPresent();
+  }
 
   /** Returns true for a stats, transfer or resharding request. Cheap enough for the event loop. */
   public static boolean matches(byte[] request) {

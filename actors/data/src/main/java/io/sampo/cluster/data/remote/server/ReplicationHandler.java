@@ -52,6 +52,10 @@ record ReplicationHandler(
                           ? replicas.openedSoon(id)
                           : CompletableFuture.completedFuture(null))
                   .thenCompose(_ -> versions(id)));
+      case ReplicationRequest.Withdraw r -> {
+        replication.caughtUp().withdraw(id);
+        yield r.respond(CompletableFuture.completedFuture(null));
+      }
       case ReplicationRequest.GetReceipts r -> {
         var of = r.of();
         yield r.respond(

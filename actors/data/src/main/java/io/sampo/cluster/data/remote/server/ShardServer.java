@@ -174,7 +174,10 @@ public final class ShardServer {
     if (WriteCodec.isMoved(body)) {
       return migrations;
     }
-    return ManagementRequestClassifier.matches(body) ? management : reads;
+    if (!ManagementRequestClassifier.matches(body)) {
+      return reads;
+    }
+    return ManagementRequestClassifier.isWithdrawal(body) ? Runnable::run : management;
   }
 
   private CompletionStage<ShardResponse> dispatch(

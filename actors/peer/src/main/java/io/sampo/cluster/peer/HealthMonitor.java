@@ -1,0 +1,180 @@
+package io.sampo.cluster.peer;
+
+import io.sampo.cluster.control.formation.MetadataCheck;
+import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.membership.ConsensusHealth;
+import io.sampo.cluster.control.membership.PeerStatusService;
+import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus;
+import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.runtime.Futures;
+import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * Updates this peer's health before each heartbeat, and acts on the health of all peers:
+ *
+ * <ol>
+ *   <li>It checks the disk, and compares the metadata with the other peers' ({@link
+ *       MetadataCheck}).
+ *   <li>If this peer leads Raft but is unfit for that, it hands over.
+ *   <li>It stops this peer's requests from waiting for peers whose disks hang.
+ * </ol>
+ *
+ * <p>It runs on the heartbeat thread, and so never blocks.
+ */
+final class HealthMonitor {
+  /** The interval and the timeout of the questions to silent voters. */
+  private static final Duration POLL = Duration.ofSeconds(2);
+
+  private final Dependencies dependencies;
+  private final ConsensusHealth consensus;
+  private final MetadataCheck check;
+  private CompletableFuture<?> handOver = CompletableFuture.completedFuture(null);
+  private long polledNanos;
+
+  /** True if a silent voter had a leader at the last poll. */
+  private volatile boolean hasSilentWitness;
+
+  record Dependencies(
+      LocalHealth own,
+      HeartbeatMembershipView peers,
+      PeerLivenessTracker liveness,
+      RaftGroup group,
+      ClusterStateHolder metadata,
+      PeerNetwork network,
+      PeerStatusService status,
+      Duration failureTimeout) {}
+
+  HealthMonitor(Dependencies dependencies, long nowNanos) {
+    this.dependencies = dependencies;
+    consensus = ConsensusHealth.of(dependencies.group());
+    check = new MetadataCheck(dependencies.failureTimeout(), nowNanos);
+    polledNanos = nowNanos;
+    dependencies
+        .group()
+        .listen(view -> {
+          if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
+            dependencies.own().suspectDisk();
+          }
+        });
+  }
+
+  /** Runs the three steps, and returns what the next heartbeat reports. */
+  PeerHealth.Report check(RaftMemberStatus view, long nowNanos) {
+    var own = dependencies.own();
+    var others =
+        dependencies.metadata().state().peers().known().values().stream()
+            .map(PeerRegistry.Peer::memberId)
+            .filter(member -> !member.peer().equals(view.self().peer()))
+            .toList();
+    var disk = own.checkDisk(nowNanos);
+    own.update(contact(view), disk, metadata(view, disk, others, nowNanos), nowNanos);
+    if (view.leads()
+        && handOver.isDone()
+        && !dependencies.peers().allows(PeerUse.COORDINATE, view.self().peer())) {
+      handOver = transferLeadership().toCompletableFuture();
+    }
+    dependencies.network().setStalled(disk.works() ? stalled(others, nowNanos) : Set.of());
+    return own.get().report();
+  }
+
+  private PeerHealth.Contact contact(RaftMemberStatus view) {
+    return view.leader().isEmpty()
+            && view.voters().stream().filter(dependencies.peers()::rejects).count()
+                > view.voters().size() / 2
+        ? PeerHealth.Contact.REJECTED
+        : PeerHealth.Contact.HEARD;
+  }
+
+  private PeerHealth.Metadata metadata(
+      RaftMemberStatus view, PeerHealth.Disk disk, List<MemberId> others, long nowNanos) {
+    if (view.condition() instanceof RaftMemberStatus.Condition.Stopped) {
+      return PeerHealth.Metadata.NO_LEADER; // it has left, and rejects requests for that reason
+    }
+    long index = dependencies.metadata().catalog().state().index();
+    long witnessedIndex = witnessedIndex(others, nowNanos);
+    if (view.leader().isPresent() || witnessedIndex != MetadataCheck.NO_WITNESS) {
+      hasSilentWitness = false;
+      polledNanos = nowNanos;
+    } else {
+      pollIfDue(view, nowNanos);
+      witnessedIndex = hasSilentWitness ? index : witnessedIndex;
+    }
+    return check.next(
+        new MetadataCheck.Observation(
+            view.leader().isPresent(),
+            consensus.isHealthy(),
+            disk.works(),
+            view.applied(),
+            index,
+            witnessedIndex),
+        nowNanos);
+  }
+
+  private long witnessedIndex(List<MemberId> others, long nowNanos) {
+    long highest = MetadataCheck.NO_WITNESS;
+    for (var member : others) {
+      var heartbeat = dependencies.liveness().heartbeat(member, nowNanos).orElse(null);
+      if (heartbeat != null
+          && heartbeat.led()
+          && heartbeat.report().disk().works()
+          && heartbeat.report().metadata() == PeerHealth.Metadata.CURRENT) {
+        highest = Math.max(highest, heartbeat.catalogIndex());
+      }
+    }
+    return highest;
+  }
+
+  /**
+   * Asks the silent voters whether they have a leader. If only this peer's port is blocked, it gets
+   * no heartbeats, but still gets responses.
+   */
+  private void pollIfDue(RaftMemberStatus view, long nowNanos) {
+    if (nowNanos - polledNanos < POLL.toNanos()) {
+      return;
+    }
+    polledNanos = nowNanos;
+    var responses =
+        view.voters().stream()
+            .filter(voter -> !dependencies.peers().allows(PeerUse.CALL, voter.peer()))
+            .map(voter -> dependencies.status().hasOtherLeader(voter, POLL).toCompletableFuture())
+            .toList();
+    Futures.results(responses).thenAccept(found -> hasSilentWitness = found.contains(true));
+  }
+
+  private Set<Long> stalled(List<MemberId> others, long nowNanos) {
+    return others.stream()
+        .filter(member ->
+            dependencies.liveness().health(member, nowNanos).disk() == PeerHealth.Disk.STALLED
+                && !dependencies.peers().allows(PeerUse.REPLICATE, member.peer()))
+        .map(MemberId::value)
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Transfers Raft leadership to the fit voter with the longest log. Completes at once if this peer
+   * does not lead, or there is no such voter. Thread-safe.
+   */
+  CompletionStage<Void> transferLeadership() {
+    var view = dependencies.group().view();
+    return view.matched().entrySet().stream()
+        .filter(_ -> view.leads())
+        .filter(member -> view.voters().contains(member.getKey()))
+        .filter(member -> view.steady().contains(member.getKey()))
+        .filter(member -> dependencies.peers().allows(PeerUse.COORDINATE, member.getKey().peer()))
+        .max(Map.Entry.comparingByValue())
+        .map(member -> dependencies.group().transferLeadership(member.getKey()))
+        .orElseGet(() -> CompletableFuture.completedStage(null));
+  }
+}
