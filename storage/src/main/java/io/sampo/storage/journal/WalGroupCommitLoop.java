@@ -18,8 +18,10 @@ import org.slf4j.LoggerFactory;
  * threads.
  *
  * <p>If a commit fails, its records are rolled back before its requests fail. If the cause was a
- * full disk, the next commit is attempted as usual. After any other error, writes stop until the
- * journal is reopened.
+ * full disk, the next commit is attempted as usual. After any other error, writes stop. They resume
+ * once a rollback succeeds, as when a read-only disk is writable again, unless committed records
+ * may not be on the disk: after a failed fsync, or if commits do not wait for one. The journal must
+ * then be reopened.
  */
 final class WalGroupCommitLoop {
   private static final Logger LOG = LoggerFactory.getLogger(WalGroupCommitLoop.class);
@@ -38,6 +40,11 @@ final class WalGroupCommitLoop {
   private boolean indexIsBroken;
   private long restoreAgainNanos;
   private boolean rollbackIsDue;
+
+  /** False once the WAL has stopped for good. */
+  private boolean mayResume;
+
+  private long resumeNanos;
 
   /** True while writes are being rejected and the warning has been logged. */
   private boolean rejecting;
@@ -66,6 +73,7 @@ final class WalGroupCommitLoop {
     this.indexes = indexes;
     this.reclaimer = new LogCleaner(files, settings, log, holds);
     this.appender = new GroupCommitAppender(settings, log, indexes, holds);
+    this.mayResume = settings.fsync() == JournalSettings.Fsync.ALWAYS;
     this.lastForceNanos = nanoTime.getAsLong();
     this.nextDiskCheckNanos = lastForceNanos;
     this.syncedSegment = log.activeSegment();
@@ -77,7 +85,7 @@ final class WalGroupCommitLoop {
    */
   static final int COMMITS_PER_STEP = 16;
 
-  /** Minimum interval between attempts to reopen the WAL's index after an error. */
+  /** Minimum interval between attempts to resume, or to reopen the index, after an error. */
   private static final long RESTORE_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Interval at which an idle WAL checks whether low disk space requires evicting old events. */
@@ -88,6 +96,7 @@ final class WalGroupCommitLoop {
 
   /** Commits the queued requests or does background work. Returns false once it is closed. */
   boolean step() {
+    resumeWhenDue();
     var first = queue.poll();
     if (first != null) {
       commit(first);
@@ -103,7 +112,7 @@ final class WalGroupCommitLoop {
   /** Returns the time until background work is due, or {@link Long#MAX_VALUE} if none will be. */
   long nanosUntilWork() {
     if (stopped != null) {
-      return Long.MAX_VALUE;
+      return mayResume ? resumeNanos - nanoTime.getAsLong() : Long.MAX_VALUE;
     }
     if (reclaimer.hasWork()) {
       return 0;
@@ -419,8 +428,29 @@ final class WalGroupCommitLoop {
   private void stop(StorageException failure) {
     if (stopped == null) {
       stopped = failure;
-      listener.stopped(failure.failure().describe());
-      LOG.error("the WAL rejects all writes until it is reopened", failure);
+      mayResume &= !WalWriter.isFailedFsync(failure.getCause());
+      resumeNanos = nanoTime.getAsLong() + RESTORE_PAUSE_NANOS;
+      var until = mayResume ? "the disk works again" : "the node is restarted";
+      listener.stopped(failure.getMessage() + "; the WAL rejects writes until " + until);
+      LOG.error("the WAL rejects all writes until {}", until, failure);
+    }
+  }
+
+  /** The rollback truncates and fsyncs the log, and so shows that the disk takes writes. */
+  private void resumeWhenDue() {
+    if (stopped == null || !mayResume || nanoTime.getAsLong() - resumeNanos < 0) {
+      return;
+    }
+    ChainedExecutor.releaseFollowUp();
+    try {
+      log.rollback();
+      stopped = null;
+      rollbackIsDue = false;
+      listener.resumed();
+      LOG.info("the WAL accepts writes again");
+    } catch (IOException e) {
+      resumeNanos = nanoTime.getAsLong() + RESTORE_PAUSE_NANOS;
+      LOG.debug("the WAL cannot resume yet", e);
     }
   }
 

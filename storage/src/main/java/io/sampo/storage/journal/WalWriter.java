@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The append side of the WAL: encodes records into a reused direct buffer and writes them from
@@ -333,6 +334,11 @@ final class WalWriter implements AutoCloseable {
     ForceFailedException(IOException cause) {
       super("fsync failed: " + cause.getMessage(), cause);
     }
+  }
+
+  /** Returns true for the error of a failed fsync of appended records. */
+  static boolean isFailedFsync(@Nullable Throwable error) {
+    return error instanceof ForceFailedException;
   }
 
   /** Classifies an I/O error. Only a full disk is transient. */

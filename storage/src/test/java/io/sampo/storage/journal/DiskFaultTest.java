@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ class DiskFaultTest {
   private static final String FULL = "No space left on device";
 
   @TempDir Path folder;
+  private final AtomicLong nanos = new AtomicLong();
 
   private static StorageFailure failureOf(Throwable e) {
     var cause = e instanceof CompletionException ? e.getCause() : e;
@@ -132,14 +134,15 @@ class DiskFaultTest {
   @Test
   void aFailedForceStopsTheJournalAndItsGroupNeverComesBack() {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, JournalFixture.settings(folder))) {
+    try (var journal = openOnTestClock(files)) {
       write(journal, "a", 1, 5);
       files.force = new IOException("Input/output error");
       assertFails(journal, 6, StorageFailure.Lost.class);
 
       files.force = null;
-      assertFails(journal, 6, StorageFailure.Lost.class);
+      nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
       assertThat(get(journal.highest("a"))).isEqualTo(5);
+      assertFails(journal, 6, StorageFailure.Lost.class);
       assertThat(numbers(journal, "a")).hasSize(5);
     }
     try (var journal = open(folder)) {
@@ -160,20 +163,37 @@ class DiskFaultTest {
   }
 
   @Test
-  void anErrorOfAWriteStopsTheJournal() {
+  void anErrorOfAWriteStopsTheJournalUntilTheDiskWorksAgain() {
     var files = new FaultyFiles(folder);
-    try (var journal = open(files, JournalFixture.settings(folder))) {
+    try (var journal = openOnTestClock(files)) {
       write(journal, "a", 1, 5);
       files.bytesBeforeError = 100_000;
-      files.nextWrite = new IOException("Input/output error");
+      files.nextWrite = new IOException("Read-only file system");
+      files.truncate = files.nextWrite;
       assertFails(journal, 6, StorageFailure.Lost.class);
+      nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
       assertFails(journal, 6, StorageFailure.Lost.class);
       assertThatThrownBy(() -> get(journal.deleteTo("a", 1)))
           .satisfies(e -> assertThat(failureOf(e)).isInstanceOf(StorageFailure.Lost.class));
+      assertThat(numbers(journal, "a")).hasSize(5);
+
+      files.truncate = null;
+      nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+      get(journal.highest("a")); // a step that began before the clock moved may take one request
+      write(journal, "a", 6, 7);
     }
     try (var journal = open(folder)) {
-      assertThat(numbers(journal, "a")).hasSize(5);
+      assertThat(numbers(journal, "a")).containsExactly(1L, 2L, 3L, 4L, 5L, 6L, 7L);
     }
+  }
+
+  private Journal openOnTestClock(FaultyFiles files) {
+    return Journal.open(
+        files,
+        JournalFixture.settings(folder),
+        new JournalStats(),
+        nanos::get,
+        JournalFixture.NO_HOLDS);
   }
 
   @ParameterizedTest
