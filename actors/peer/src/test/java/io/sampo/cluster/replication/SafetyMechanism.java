@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  * Safety mechanisms of the replication protocol that a simulation can disable. Each has a case that
  * fails without it: a seed in {@link ReplicationSimTest} or {@link ReshardingSimTest}, or a
  * schedule in {@link TakenAloneTest}, {@link LateClaimTest}, {@link LateSnapshotTest}, {@link
- * LostMessageSimTest} or {@link OutdatedReplicaSimTest}.
+ * LostMessageSimTest}, {@link HungDiskSimTest} or {@link OutdatedReplicaSimTest}.
  */
 enum SafetyMechanism {
   /** Tombstones are retained while older writes may still arrive. */
@@ -25,6 +25,8 @@ enum SafetyMechanism {
   STALL,
   /** A replica that failed to append a write to its WAL stops serving until it has that write. */
   LACKING,
+  /** A replica on a hung disk is told to serve no reads before it is marked Dead. */
+  WITHDRAWAL,
   /** Peers that regain quorum exchange the writes that each side accepted during the partition. */
   PARTITION_HEALING,
   /** In-sync replicas are compared periodically. */

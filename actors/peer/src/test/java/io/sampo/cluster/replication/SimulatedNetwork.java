@@ -93,7 +93,7 @@ final class SimulatedNetwork {
       int responses,
       Function<SimulatedPeer, List<CompletionStage<T>>> work,
       long limitNanos) {
-    return ask(from, to, responses, work, limitNanos, 0);
+    return ask(from, to, responses, work, limitNanos, 0, false);
   }
 
   /** Sends a request that outlasts a silence of the target peer of up to {@code silenceNanos}. */
@@ -103,8 +103,10 @@ final class SimulatedNetwork {
       int responses,
       Function<SimulatedPeer, List<CompletionStage<T>>> work,
       long limitNanos,
-      long silenceNanos) {
-    var call = new Call<T>(from.process(), to, responses, Math.max(SILENCE, silenceNanos));
+      long silenceNanos,
+      boolean needsDisk) {
+    var call =
+        new Call<T>(from.process(), to, responses, Math.max(SILENCE, silenceNanos), needsDisk);
     if (from == to) {
       from.process().execute(() -> call.respond(work, 0, true));
     } else if (!to.runs() && connects(from.id(), to.id()) && random.nextBoolean()) {
@@ -135,9 +137,11 @@ final class SimulatedNetwork {
     final SimulatedPeer to;
     final VirtualProcess at;
     final long silenceNanos;
+    final boolean needsDisk;
     boolean broken;
 
-    Call(VirtualProcess asker, SimulatedPeer to, int count, long silenceNanos) {
+    Call(VirtualProcess asker, SimulatedPeer to, int count, long silenceNanos, boolean needsDisk) {
+      this.needsDisk = needsDisk;
       this.asker = asker;
       this.to = to;
       this.at = to.process();
@@ -190,6 +194,8 @@ final class SimulatedNetwork {
                 || now - last
                     >= (broken && connects(from.id(), to.id()) ? SILENCE : silenceNanos)) {
               fail(new TimeoutException("the connection to peer " + to.id() + " is broken"));
+            } else if (needsDisk && from.life().view.givesUpOn(to.id())) {
+              fail(new TimeoutException("the disk of peer " + to.id() + " hangs"));
             } else if (now >= untilNanos) {
               fail(new TimeoutException("peer " + to.id() + " does not answer in time"));
             } else {

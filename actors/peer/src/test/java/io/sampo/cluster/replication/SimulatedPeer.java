@@ -39,6 +39,8 @@ final class SimulatedPeer {
   private long ids;
   private long rolledBackNanos = Long.MIN_VALUE;
   private long fullUntilNanos;
+  private long stalledFromNanos;
+  private long hungUntilNanos;
   private long lastAloneNanos;
   private long lastMajorityNanos;
 
@@ -129,11 +131,11 @@ final class SimulatedPeer {
   }
 
   /**
-   * Returns true if the peer can take part in consensus: it is running, not paused and has disk
-   * space.
+   * Returns true if the peer can take part in consensus: it is running, not paused and can write to
+   * its disk.
    */
   boolean agrees() {
-    return runs() && !life.process.isPaused() && !isFull();
+    return runs() && !life.process.isPaused() && !isFull() && hangNanos() == 0;
   }
 
   /**
@@ -193,6 +195,22 @@ final class SimulatedPeer {
     fullUntilNanos = cluster.time().nowNanos() + nanos;
     faultNanos = Math.max(faultNanos, fullUntilNanos);
     life.process.run(life::cannotLog);
+  }
+
+  /** Makes writes to the disk wait. The peer notices that after {@code noticeNanos}. */
+  void hangDisk(long nanos, long noticeNanos) {
+    hungUntilNanos = cluster.time().nowNanos() + nanos;
+    stalledFromNanos = cluster.time().nowNanos() + noticeNanos;
+    faultNanos = Math.max(faultNanos, hungUntilNanos);
+  }
+
+  /** Returns for how much longer the disk hangs. */
+  long hangNanos() {
+    return Math.max(0, hungUntilNanos - cluster.time().nowNanos());
+  }
+
+  boolean isStalled() {
+    return hangNanos() > 0 && cluster.time().nowNanos() >= stalledFromNanos;
   }
 
   /** Upserts the point into the first shard through this peer, bypassing the invariant checker. */

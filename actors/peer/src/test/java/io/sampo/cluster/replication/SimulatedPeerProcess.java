@@ -151,7 +151,7 @@ final class SimulatedPeerProcess {
                 peer::clock),
             replica -> liveness.isAwake(process.nanoTime()) || !sets.hasOthers(replica),
             process,
-            () -> random.nextLong(100_000, 3_000_000),
+            () -> peer.hangNanos() + random.nextLong(100_000, 3_000_000),
             id ->
                 catalog
                     .state()
@@ -232,6 +232,13 @@ final class SimulatedPeerProcess {
 
   private ReplicaClient client() {
     var client = line.client(catalog, peer.id());
+    if (lacks(SafetyMechanism.WITHDRAWAL)) {
+      return SafetyMechanism.change(
+          ReplicaClient.class,
+          client,
+          "withdraw",
+          (_, _) -> CompletableFuture.completedFuture(null));
+    }
     return lacks(SafetyMechanism.CLAIM)
         ? SafetyMechanism.change(
             ReplicaClient.class,
@@ -453,7 +460,8 @@ final class SimulatedPeerProcess {
         int responses,
         Function<SimulatedShardServer, List<CompletionStage<T>>> work,
         Duration limit,
-        Duration maxSilence) {
+        Duration maxSilence,
+        boolean needsDisk) {
       return cluster
           .network()
           .ask(
@@ -462,7 +470,8 @@ final class SimulatedPeerProcess {
               responses,
               other -> work.apply(other.life().end),
               limit.toNanos(),
-              maxSilence.toNanos());
+              maxSilence.toNanos(),
+              needsDisk);
     }
   }
 

@@ -38,9 +38,17 @@ final class SimulatedPeerView implements ClusterMembershipView {
 
   /** A simulated disk that is full has no ballast, so Raft fails on it too. */
   PeerHealth.Report report() {
+    if (self.isStalled()) {
+      return PeerHealth.Report.NORMAL.with(PeerHealth.Disk.STALLED);
+    }
     return self.isFull()
         ? PeerHealth.Report.NORMAL.with(PeerHealth.Disk.FULL).with(PeerHealth.Metadata.FAILED)
         : PeerHealth.Report.NORMAL;
+  }
+
+  /** Returns true if requests stop waiting for the peer's disk, as {@code HealthMonitor} has it. */
+  boolean givesUpOn(PeerId peer) {
+    return health(peer).disk() == PeerHealth.Disk.STALLED && !allows(PeerUse.REPLICATE, peer);
   }
 
   @Override

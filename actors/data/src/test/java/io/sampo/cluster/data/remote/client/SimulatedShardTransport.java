@@ -2,9 +2,11 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
+import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
@@ -49,21 +51,22 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
     /**
      * Runs {@code work} on the peer and returns its responses in order. A lost response fails its
      * future, and so does a silence of the peer that exceeds {@code maxSilence} and the usual
-     * limit.
+     * limit, or a disk that hangs if the work {@code needsDisk}.
      */
     <T> List<CompletableFuture<T>> ask(
         PeerId to,
         int responses,
         Function<SimulatedShardServer, List<CompletionStage<T>>> work,
         Duration limit,
-        Duration maxSilence);
+        Duration maxSilence,
+        boolean needsDisk);
 
     default <T> List<CompletableFuture<T>> ask(
         PeerId to,
         int responses,
         Function<SimulatedShardServer, List<CompletionStage<T>>> work,
         Duration limit) {
-      return ask(to, responses, work, limit, Duration.ZERO);
+      return ask(to, responses, work, limit, Duration.ZERO, true);
     }
   }
 
@@ -137,7 +140,8 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
                 1,
                 end -> List.of(end.write(replica, write, options, hops, handover)),
                 limit,
-                maxSilence)
+                maxSilence,
+                true)
             .getFirst()
             .exceptionally(failure -> {
               throw new CompletionException(rejected(peer, Futures.cause(failure)));
@@ -156,8 +160,16 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
   @Override
   public CompletionStage<ShardResponse> send(
       PeerId peer, ReplicaId replica, ShardRequest<?> request, String operation, Duration limit) {
+    boolean needsDisk =
+        !(request instanceof ReplicationRequest.Withdraw || request instanceof ReadRequest<?>);
     return network
-        .<ShardResponse>ask(peer, 1, end -> List.of(end.respond(replica, request, limit)), limit)
+        .<ShardResponse>ask(
+            peer,
+            1,
+            end -> List.of(end.respond(replica, request, limit)),
+            limit,
+            Duration.ZERO,
+            needsDisk)
         .getFirst()
         .exceptionally(failure -> {
           throw new CompletionException(rejected(peer, Futures.cause(failure)));
