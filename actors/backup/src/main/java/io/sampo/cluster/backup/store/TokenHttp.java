@@ -23,6 +23,9 @@ record TokenHttp(HttpConnector connector, boolean isMetadata) implements BucketH
   /** A token has a few kilobytes. */
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
+  /** The status of Azure's metadata service during an update, which takes up to 70 seconds. */
+  private static final int UPDATING = 410;
+
   private static final class OutageException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -60,7 +63,8 @@ record TokenHttp(HttpConnector connector, boolean isMetadata) implements BucketH
     } catch (IOException e) {
       throw isWrongSetting(e) ? e : new OutageException(e.toString());
     }
-    if (BucketException.isTransient(response.status())) {
+    if (BucketException.isTransient(response.status())
+        || (isMetadata && response.status() == UPDATING)) {
       throw new OutageException("the token service answers with status " + response.status());
     }
     return response;

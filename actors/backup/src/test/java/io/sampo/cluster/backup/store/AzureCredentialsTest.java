@@ -157,6 +157,15 @@ class AzureCredentialsTest {
   }
 
   @Test
+  void anUpdateOfTheMetadataServiceIsAwaited() throws IOException {
+    try (var mock = new ScriptedServer(reply(410, ""), token("updated", 3600), DELETED)) {
+      store(new AzureCredentials.ManagedIdentity(Optional.of("updating")), mock).remove("a");
+
+      assertThat(mock.headers("Authorization")).hasSize(3).endsWith("Bearer updated");
+    }
+  }
+
+  @Test
   void anOutageOfAnyTokenServiceIsRetried() throws IOException {
     var file = Files.writeString(folder.resolve("token"), "oidc");
     for (var credentials :
