@@ -7,6 +7,9 @@ import { postPoints, reloadPoint } from "./requests.js";
 import { textSearchOf } from "./text-search.js";
 /** @import { TextSearch } from "./text-search.js" */
 
+/** Starts the name of a vector in which `sampo embed` keeps the hashes of the texts it embedded. */
+const HASH_PREFIX = "sampo_hash_";
+
 /**
  * @param {string} collection
  * @param {Api.Point} listed
@@ -33,7 +36,7 @@ export async function editPoint(collection, listed) {
       const payload = parseObject(value("payload"));
       // The vectors come first, so that a failing model leaves the point unchanged.
       const operations = [
-        ...vectorUpdates(embedded, await reloadPoint(collection, listed), payload),
+        ...vectorUpdates(config, embedded, await reloadPoint(collection, listed), payload),
         { overwrite_payload: { points: [id], shard_key, payload } },
       ];
       return postPoints(collection, "/batch?wait=true", { operations });
@@ -44,11 +47,13 @@ export async function editPoint(collection, listed) {
 
 /**
  * Returns the operations that embed each changed text, or delete its vector if it is now blank.
+ * They delete its hash too, or `sampo embed` would skip the point if the old text returns.
+ * @param {Api.Config} config
  * @param {TextSearch["vectors"]} embedded
  * @param {Api.Point} point
  * @param {Record<string, unknown>} edited
  */
-function vectorUpdates(embedded, { id, shard_key, payload }, edited) {
+function vectorUpdates(config, embedded, { id, shard_key, payload }, edited) {
   /** @type {Record<string, object>} */
   const vector = {};
   const deleted = [];
@@ -60,6 +65,7 @@ function vectorUpdates(embedded, { id, shard_key, payload }, edited) {
     if (values.length > 0)
       vector[name] = { ...document, text: values.map(asText).join("\n").normalize() };
     else deleted.push(name);
+    if (config.params.sparse_vectors?.[HASH_PREFIX + name]) deleted.push(HASH_PREFIX + name);
   }
   return [
     Object.keys(vector).length > 0 && { update_vectors: { points: [{ id, vector }], shard_key } },

@@ -87,6 +87,10 @@ class DashboardTextSearchTest {
                 + BM25
                 + ", 'dense': {'model': 'mock/m'}}, 'sources': {'bm25': ['\\'the text\\'', 'more.tags']}");
 
+    put(
+        "edited/points/vectors?wait=true",
+        "{'points': [{'id': 1, 'vector': {'sampo_hash_bm25': {'indices': [7], 'values': [1]}}}]}");
+
     edit(0, "{'the text': 'grey wolf', 'more': {'tags': ['wild', 7]}}");
     edit(1, "{'the text': ' '}");
 
@@ -96,6 +100,11 @@ class DashboardTextSearchTest {
     lists(0);
     page.fill("search", "wild kebab" + Keys.ENTER);
     lists(3, 0);
+    try (var http = new RawHttpClient(server.url(), Browser.TIMEOUT)) {
+      assertThat(http.send("GET", "/collections/edited/points/1", Optional.empty()).text())
+          .contains("\"vector\"")
+          .doesNotContain("bm25");
+    }
   }
 
   private static void edit(int id, String payload) {
@@ -132,7 +141,8 @@ class DashboardTextSearchTest {
     put(
         collection,
         """
-        {'vectors': {'dense': {'size': 3, 'distance': 'Dot'}}, 'sparse_vectors': {'bm25': {'modifier': 'idf'}},
+        {'vectors': {'dense': {'size': 3, 'distance': 'Dot'}},
+         'sparse_vectors': {'bm25': {'modifier': 'idf'}, 'sampo_hash_bm25': {}},
          'metadata': {'text_search': {'field': 'the text', 'vectors': %s}}}\
         """
             .formatted(vectors));
