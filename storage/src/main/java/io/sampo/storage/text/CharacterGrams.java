@@ -39,10 +39,10 @@ final class CharacterGrams {
             character >= FIRST_CHARACTER && covers(MultilingualTokenizer.script(character)));
   }
 
-  /** Emits the n-grams of a run. Only single characters have a position. */
-  static void emit(String run, int script, TextAnalyzer.Document terms) {
+  /** Emits a run's n-grams from {@code minLength} on. Only single characters have a position. */
+  static void emit(String run, int script, int minLength, TextAnalyzer.Document terms) {
     var normal = Normalizer.normalize(run, Normalizer.Form.NFKC);
-    for (int length = 1; length <= maxLength(script); length++) {
+    for (int length = minLength; length <= maxLength(script); length++) {
       boolean hasPosition = length == 1;
       slide(normal, length, gram -> terms.take(gram, hasPosition));
     }

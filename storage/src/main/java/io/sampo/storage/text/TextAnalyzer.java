@@ -1,5 +1,6 @@
 package io.sampo.storage.text;
 
+import com.ibm.icu.lang.UScript;
 import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
@@ -105,13 +106,17 @@ public final class TextAnalyzer {
   /**
    * Emits the n-grams of a text that {@link #hasGrams}, and the tokens of other scripts between
    * them. The terms that have a position spell the text in order.
+   *
+   * @param forPhrases false to leave out the single characters that only a phrase can ask for
    */
-  public void grams(String text, Document terms) {
+  public void grams(String text, boolean forPhrases, Document terms) {
     MultilingualTokenizer.runs(
         text,
         (run, script) -> {
           if (CharacterGrams.covers(script)) {
-            CharacterGrams.emit(run, script, terms);
+            // In the other scripts, one character can be a token of several code points.
+            boolean skipsCharacters = !forPhrases && minTokenLength > 1 && script == UScript.HAN;
+            CharacterGrams.emit(run, script, skipsCharacters ? 2 : 1, terms);
           } else {
             document(run, terms);
           }
@@ -142,6 +147,7 @@ public final class TextAnalyzer {
     if (hasGrams(text)) {
       grams(
           text,
+          true,
           (term, hasPosition) -> {
             if (hasPosition) {
               characters.add(term);

@@ -64,6 +64,7 @@ final class TextIndexBuilder implements ValueToRowsIndex.Builder {
     }
     analysis.grams(
         text,
+        phrases != null,
         (gram, hasPosition) -> {
           int term = add(row, gram, hasPosition);
           if (frequencies != null && !hasPosition && analysis.ranksGrams()) {

@@ -11,6 +11,7 @@ import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
+import io.sampo.storage.text.TextAnalyzer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +32,17 @@ class UnspacedTextIndexTest {
 
   private static SegmentPayloadIndexes index(
       long minLength, FieldSchema.@Nullable Stopwords stopwords, List<String> texts) {
+    return index(minLength, stopwords, true, texts);
+  }
+
+  private static SegmentPayloadIndexes index(
+      long minLength,
+      FieldSchema.@Nullable Stopwords stopwords,
+      boolean hasPhrases,
+      List<String> texts) {
     var text =
         new TextParams(
-            Tokenizer.MULTILINGUAL, minLength, 20L, true, null, true, stopwords, null, true);
+            Tokenizer.MULTILINGUAL, minLength, 20L, true, null, hasPhrases, stopwords, null, true);
     var params = new Params(null, null, null, null, null, null, null, null, text, null);
     var indexes = SegmentPayloadIndexes.empty();
     indexes.createOrThrow(
@@ -67,6 +76,7 @@ class UnspacedTextIndexTest {
             .toList();
     for (long minLength : new long[] {1, 2}) {
       var indexes = index(minLength, null, texts);
+      var withoutPhrases = index(minLength, null, false, texts);
       for (var word : words) {
         int[] expected =
             IntStream.range(0, texts.size()).filter(row -> texts.get(row).contains(word)).toArray();
@@ -76,6 +86,9 @@ class UnspacedTextIndexTest {
               .as("%s, minimum %d", match, minLength)
               .contains(expected);
         }
+        assertThat(rows(withoutPhrases, new Match.Text(word)))
+            .as("%s, minimum %d, without phrases", word, minLength)
+            .contains(expected);
       }
     }
   }
@@ -104,6 +117,18 @@ class UnspacedTextIndexTest {
     assertThat(rows(indexes, new Match.Phrase("连接超时"))).containsExactly(2);
     assertThat(rows(indexes, new Match.Phrase("超时连接"))).isEmpty();
     assertThat(rows(indexes, new Match.Phrase("网络政策"))).containsExactly(3);
+  }
+
+  @Test
+  void storesNoChineseCharactersThatOnlyAPhraseCouldAskFor() {
+    var analyzer =
+        new TextAnalyzer(
+            new TextParams(Tokenizer.MULTILINGUAL, 2L, 20L, true, null, null, null, null, null));
+    var grams = new ArrayList<String>();
+
+    analyzer.grams("可退货", false, (gram, _) -> grams.add(gram));
+
+    assertThat(grams).containsExactly("#可退", "#退货");
   }
 
   @Test
