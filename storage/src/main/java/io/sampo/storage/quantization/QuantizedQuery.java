@@ -38,6 +38,12 @@ public final class QuantizedQuery {
    */
   private static final float MIN_RESCORED_SPREAD = 1.5f;
 
+  /** Top hits within this many standard errors are taken for near copies of one vector. */
+  private static final float MAX_COPY_SPREAD = 0.5f;
+
+  /** The minimum spread if the top hits are copies, because one error then shifts them all. */
+  private static final float MIN_SPREAD_AFTER_COPIES = 4;
+
   /**
    * Minimum gap between a perfect score and the worst hit's score, as a multiple of the error
    * caused by quantizing the query. With a smaller gap, 8-bit scores cannot rank the hits reliably.
@@ -49,6 +55,9 @@ public final class QuantizedQuery {
    * Above it, vectors with fewer than 8 bits per dimension cannot rank the hits reliably.
    */
   private static final float MAX_CROWDING = 5;
+
+  /** The standard errors by which the top hits may be nearer than their estimates. */
+  private static final float CROWDING_ERRORS = 2;
 
   /** The standard error of rounding to whole steps: 1/√12. */
   private static final float ROUNDING_ERROR = 0.289f;
@@ -146,21 +155,26 @@ public final class QuantizedQuery {
    * query. They are not if those rows are close together relative to their distance from the
    * centroid, as in a tight cluster or when a few dimensions dominate.
    *
+   * @param top the best estimate
    * @param high the estimate at rank {@code n / 4}
    * @param low the estimate at rank {@code n}
    * @param row the row at rank {@code n}
    */
-  public boolean canRank(float high, float low, int row) {
+  public boolean canRank(float top, float high, float low, int row) {
     if (rows.areLimited()) {
-      return !(high - low < MIN_RESCORED_SPREAD * standardError(row));
+      float error = standardError(row);
+      boolean areCopies = top - high < MAX_COPY_SPREAD * error;
+      return !(high - low < (areCopies ? MIN_SPREAD_AFTER_COPIES : MIN_RESCORED_SPREAD) * error);
     }
     var space = rows.space();
     double perScore = space.isEuclid() ? 1 : 2.0 * weight;
     double best = space.isEuclid() ? 0 : (double) weight * space.maxLength() * space.maxLength();
-    double distance = Math.sqrt(Math.max(0, perScore * (best - low)));
     if (rows.bits() < Byte.SIZE) {
-      return !(distance * MAX_CROWDING < centroidDistance);
+      // The rows of a cluster have similar codes, so their estimates may all be too low.
+      double nearest = perScore * (best - low - CROWDING_ERRORS * standardError(row));
+      return !(Math.sqrt(Math.max(0, nearest)) * MAX_CROWDING < centroidDistance);
     }
+    double distance = Math.sqrt(Math.max(0, perScore * (best - low)));
     double times =
         rows.memory()
             .get(QuantizedVectorEncoder.FLOAT, rows.offset(row) + QuantizedVectorEncoder.TIMES);

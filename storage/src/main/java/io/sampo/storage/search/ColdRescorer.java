@@ -24,6 +24,15 @@ final class ColdRescorer {
   /** A candidate whose estimate is this many standard errors below the last hit is never read. */
   private static final float CERTAIN_ERRORS = 3;
 
+  /**
+   * The largest sum, per hit, of the unread candidates' chances to beat the last hit. The sum
+   * overstates the misses, as the best estimates are mostly too high: about 1% are then missed.
+   */
+  private static final double MAX_UNREAD_CHANCES = 0.7;
+
+  /** With this slope, the logistic function approximates the normal distribution. */
+  private static final double NORMAL_SLOPE = 1.7;
+
   /** Reading pays while this share of the hits is from the later half of the reads. */
   private static final double MIN_GAIN = 0.2;
 
@@ -38,6 +47,9 @@ final class ColdRescorer {
 
   /** Rows that differ by less than this are a cluster, even if their reads find no hits. */
   private static final double CLUSTER_SPREAD = 0.3;
+
+  /** Rows are near copies if this many share a score on average. */
+  private static final int NEAR_COPIES = 5;
 
   /** With fewer reads, it is unknown whether the later ones would gain. */
   private static final int CERTAIN_READS_PER_HIT = 2;
@@ -107,6 +119,7 @@ final class ColdRescorer {
           && !isGaining()
           && (scores.size() >= effort.usual()
               || candidates.get(next).bound(effort.errors()) < floor())
+          && !arePromising(candidates.subList(next, candidates.size()))
           && !ranksBadly(candidates.get(next))) {
         return true;
       }
@@ -123,6 +136,20 @@ final class ColdRescorer {
         && (isOutOfReach(candidates.getLast())
             || (scores.size() >= CERTAIN_READS_PER_HIT * judgedHits
                 && !ranksBadly(candidates.getLast())));
+  }
+
+  /**
+   * Returns true if unread candidates are together likely to hold hits, although each is not.
+   * Coarse codes, such as those of short vectors, leave very many just outside the margin.
+   */
+  private boolean arePromising(List<Candidate> unread) {
+    float floor = floor();
+    double chances = 0;
+    for (var candidate : unread) {
+      double errors = (floor - candidate.bound(effort.errors() - 1)) / candidate.standardError();
+      chances += candidate.segment().passRate() / (1 + Math.exp(NORMAL_SLOPE * errors));
+    }
+    return chances > MAX_UNREAD_CHANCES * judgedHits;
   }
 
   private float floor() {
@@ -154,7 +181,20 @@ final class ColdRescorer {
     double variance =
         laterScores().map(score -> (score - mean) * (score - mean)).average().orElse(0);
     return gain() >= CHANCE_GAIN
-        || Math.sqrt(variance) < (isGaining() ? MIN_SPREAD : CLUSTER_SPREAD) * last.standardError();
+        || Math.sqrt(variance) < (isGaining() ? MIN_SPREAD : CLUSTER_SPREAD) * last.standardError()
+        || areNearCopies(last);
+  }
+
+  /**
+   * Returns true if the reads were of near copies of a few vectors. These share the errors of their
+   * codes, so they are too small a sample to show that later candidates hold no hits.
+   */
+  private boolean areNearCopies(Candidate last) {
+    var sorted = scores.stream().mapToDouble(Float::doubleValue).sorted().toArray();
+    double minGap = last.standardError() / sorted.length;
+    long gaps =
+        IntStream.range(1, sorted.length).filter(i -> sorted[i] - sorted[i - 1] > minGap).count();
+    return (gaps + 1) * NEAR_COPIES <= sorted.length;
   }
 
   /** Reads candidates of which about {@code size} match, and returns the index after them. */

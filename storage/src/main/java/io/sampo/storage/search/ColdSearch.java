@@ -149,7 +149,7 @@ final class ColdSearch implements SegmentSearchStrategy {
     int remaining = MAX_FACTOR * effort.usual() - reads;
     if (remaining > reads) {
       var more = newCandidates(remaining + effort.most());
-      segments.stream().filter(ColdSegment::isScanned).forEach(one -> one.scanAndTest(more, tally));
+      segments.forEach(one -> one.scanAndTest(more, tally));
       reader.rescoreAll(more);
     }
   }

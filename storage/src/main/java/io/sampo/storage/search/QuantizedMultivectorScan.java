@@ -11,6 +11,7 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorField;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Scans multivectors in two steps. It first computes an upper bound on each row's MaxSim score from
@@ -135,14 +136,10 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     private final float[] centroidSimilarities;
     private final float[] slacks;
 
-    /** The similarity bounds of the current block, per query vector. */
-    private final float[][] bounds;
+    private final MaxSimBound usual;
 
-    /**
-     * For each query vector, the highest upper bound on its similarity to the current point's
-     * vectors.
-     */
-    private final float[] highest;
+    /** Has the strict margin, and exists only for a score threshold. */
+    private final @Nullable MaxSimBound strict;
 
     private int block = -1;
 
@@ -152,8 +149,8 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
       parts = new BinaryQuantizedQuery[multi.rows()];
       centroidSimilarities = new float[parts.length];
       slacks = new float[parts.length];
-      bounds = new float[parts.length][BinaryQuantizedBlockEncoder.BLOCK];
-      highest = new float[parts.length];
+      usual = new MaxSimBound(parts.length);
+      strict = query.minScore() > Float.NEGATIVE_INFINITY ? new MaxSimBound(parts.length) : null;
       // Independent errors partly cancel: their sum grows with the square root of their count.
       float errors = ERROR_MARGIN / (float) Math.sqrt(parts.length);
       for (int i = 0; i < parts.length; i++) {
@@ -166,26 +163,24 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
     }
 
     /**
-     * Returns an upper bound on the MaxSim score of the point with vectors {@code [first, end)}.
+     * Returns an upper bound on the MaxSim score of the point with vectors {@code [first, end)}. As
+     * in {@link BlockEstimator#bound}, it passes the threshold unless the strict bound misses that.
      */
     float of(int first, int end) {
-      Arrays.fill(highest, Float.NEGATIVE_INFINITY);
       for (int vector = first; vector < end; ) {
         load(vector / BinaryQuantizedBlockEncoder.BLOCK);
         int start = vector % BinaryQuantizedBlockEncoder.BLOCK;
         int stop = Math.min(BinaryQuantizedBlockEncoder.BLOCK, start + end - vector);
-        for (int part = 0; part < parts.length; part++) {
-          for (int place = start; place < stop; place++) {
-            highest[part] = Math.max(highest[part], bounds[part][place]);
-          }
+        usual.add(start, stop);
+        if (strict != null) {
+          strict.add(start, stop);
         }
         vector += stop - start;
       }
-      float sum = 0;
-      for (float one : highest) {
-        sum += one;
-      }
-      return sum;
+      float bound = usual.take();
+      return strict != null && strict.take() > query.minScore()
+          ? Math.max(bound, Math.nextUp(query.minScore()))
+          : bound;
     }
 
     private void load(int wanted) {
@@ -198,8 +193,46 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
       for (int part = 0; part < parts.length; part++) {
         kernels.estimate(
             parts[part], table.memory(), at, centroidSimilarities[part], Float.POSITIVE_INFINITY);
-        kernels.bound(parts[part], table.memory(), errorsAt, slacks[part], bounds[part], 0);
+        kernels.bound(parts[part], table.memory(), errorsAt, slacks[part], usual.bounds[part], 0);
+        if (strict != null) {
+          float slack = slacks[part] * SearchPlan.STRICT_ERROR_MARGIN / ERROR_MARGIN;
+          kernels.bound(parts[part], table.memory(), errorsAt, slack, strict.bounds[part], 0);
+        }
       }
+    }
+  }
+
+  /** Adds up the bound of one point at a time. */
+  private static final class MaxSimBound {
+    /** The similarity bounds of the current block, per query vector. */
+    private final float[][] bounds;
+
+    /** For each query vector, the highest bound among the current point's vectors. */
+    private final float[] highest;
+
+    MaxSimBound(int parts) {
+      bounds = new float[parts][BinaryQuantizedBlockEncoder.BLOCK];
+      highest = new float[parts];
+      Arrays.fill(highest, Float.NEGATIVE_INFINITY);
+    }
+
+    /** Adds the vectors {@code [start, stop)} of the current block to the point. */
+    void add(int start, int stop) {
+      for (int part = 0; part < highest.length; part++) {
+        for (int place = start; place < stop; place++) {
+          highest[part] = Math.max(highest[part], bounds[part][place]);
+        }
+      }
+    }
+
+    /** Returns the point's bound, and begins the next point. */
+    float take() {
+      float sum = 0;
+      for (float one : highest) {
+        sum += one;
+      }
+      Arrays.fill(highest, Float.NEGATIVE_INFINITY);
+      return sum;
     }
   }
 

@@ -40,16 +40,19 @@ record QuantizedScanWithFallback(
     var found = hits.another(count);
     estimating.search(from, to, found, tally);
     found.sort();
-    if (found.size() == count
-        && !codes
-            .get()
-            .canRank(found.score(count / 4 - 1), found.score(count - 1), found.row(count - 1))) {
+    if (found.size() == count && !canRank(found)) {
       exact.search(from, to, hits, tally);
       return;
     }
     for (int i = 0; i < found.size() && !(found.score(i) < hits.floor()); i++) {
       hits.offer(found.score(i), segment, found.row(i));
     }
+  }
+
+  private boolean canRank(TopHits sorted) {
+    int last = sorted.size() - 1;
+    float high = sorted.score(sorted.size() / 4 - 1);
+    return codes.get().canRank(sorted.score(0), high, sorted.score(last), sorted.row(last));
   }
 
   @Override

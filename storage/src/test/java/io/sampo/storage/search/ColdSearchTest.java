@@ -144,7 +144,7 @@ class ColdSearchTest {
       rig.index(null);
       rig.engine().limitPageCache(CacheLevel.CODES);
 
-      assertThat(rig.recall(PARAMS, 1)).isGreaterThan(0.95);
+      assertThat(rig.recall(PARAMS, 1)).isGreaterThan(0.97);
     }
   }
 

@@ -17,7 +17,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,19 +33,25 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Forces every strategy of {@link SearchPlan} at every cache level, and compares its hits with
  * brute force. A shard is described by its distribution, distance, number of points and traits.
  * {@code -Dshards=A,B} replaces the shards of the long test, and {@code -Dseed=N} their points.
- * {@code -Dqueries=N} sets its queries per cell.
+ * {@code -Dqueries=N} sets its most queries per cell, and {@code -Dcells=REGEX} selects cells by
+ * name.
  */
 class SearchStrategiesTest {
   /** How far a strategy's recall may be below that of the ordinary search in memory. */
   private static final double MAX_RECALL_LOSS = 0.03;
 
-  /** The recall of two hits of one query, which a cell of very few queries may lose by chance. */
-  private static final double CHANCE_LOSS = 0.2;
+  /** A cell that has lost no more than this after a sixth of its queries needs no further ones. */
+  private static final double CLEAR_RECALL_LOSS = 0.005;
+
+  private static final int QUERIES = 120;
+  private static final int SAMPLE_QUERIES = 30;
 
   private static final double MIN_ORDINARY_RECALL = 0.9;
 
   /** The number of searches after which the codes of a recurring filter are packed. */
   private static final int PACKING_SEARCHES = 60;
+
+  private static final Pattern CELLS = Pattern.compile(System.getProperty("cells", ""));
 
   @TempDir(factory = TempDirFactory.Standard.class)
   Path folder;
@@ -74,12 +83,12 @@ class SearchStrategiesTest {
 
   @Test
   void everyStrategyFindsTheNearestInASampleOfShards() {
-    check("FEW_CLUSTERS COSINE 2000 PAYLOAD_M", 3);
-    check("REPEATED COSINE 3000 WIDE", 6);
-    check("SHIFTED EUCLID 900 PRODUCT BY_SHARD UPDATED", 4);
-    check("UNEQUAL_LENGTHS DOT 500 BINARY FLOAT16", 4);
-    check("DUPLICATES COSINE 400 MULTIVECTOR", 4);
-    check("ORDINARY DOT 400 SPARSE", 4);
+    check("FEW_CLUSTERS COSINE 2000 PAYLOAD_M", SAMPLE_QUERIES);
+    check("REPEATED COSINE 3000 WIDE", SAMPLE_QUERIES);
+    check("SHIFTED EUCLID 900 PRODUCT BY_SHARD UPDATED", SAMPLE_QUERIES);
+    check("UNEQUAL_LENGTHS DOT 500 BINARY FLOAT16", SAMPLE_QUERIES);
+    check("DUPLICATES COSINE 400 MULTIVECTOR", SAMPLE_QUERIES);
+    check("ORDINARY DOT 400 SPARSE", SAMPLE_QUERIES);
 
     assertThat(failures).isEmpty();
     assertThat(reached).containsExactly(ForcedPlan.values());
@@ -101,8 +110,8 @@ class SearchStrategiesTest {
         "CLUSTERED COSINE 1500 MULTIVECTOR",
         "REPEATED COSINE 9000",
         "REPEATED EUCLID 6000 TURBO BY_SEGMENT UPDATED",
-        // With more near copies than its beam holds, a graph search loses hits even in memory.
         "NEAR_DUPLICATES COSINE 1500",
+        "NEAR_DUPLICATES COSINE 7000",
         "DUPLICATES DOT 4000 FLOAT16",
         "DUPLICATES EUCLID 4000 INLINE_STORAGE",
         "UNEQUAL_LENGTHS DOT 4000 WIDE",
@@ -122,7 +131,7 @@ class SearchStrategiesTest {
   @Tag("long")
   @MethodSource("shards")
   void everyStrategyFindsTheNearest(String shard) {
-    check(shard, Integer.getInteger("queries", 20));
+    check(shard, Integer.getInteger("queries", QUERIES));
 
     assertThat(failures).isEmpty();
   }
@@ -151,7 +160,7 @@ class SearchStrategiesTest {
     private final StrategyShard shard;
     private final Distance distance;
     private final List<Probe> probes;
-    private final Map<Selection, Double> ordinaryRecalls = new EnumMap<>(Selection.class);
+    private final Map<Selection, double[]> ordinaryRecalls = new EnumMap<>(Selection.class);
 
     /** What determined the cells so far. Levels that lead to the same search share one run. */
     private final Set<List<Object>> checked = new HashSet<>();
@@ -165,8 +174,11 @@ class SearchStrategiesTest {
       var params = new SearchParams(null, false, false, shard.rescoring(), null, null);
       for (var selection : Selection.values()) {
         var search = new StrategySearch(shard, selection, params, PlanOption.Policy.CHEAPEST);
-        ordinaryRecalls.put(
-            selection, measure(name + ", ordinary, " + selection, search, MIN_ORDINARY_RECALL));
+        var cell = name + ", ordinary, " + selection;
+        var recalls =
+            IntStream.range(0, probes.size()).mapToDouble(i -> run(cell, search, i)).toArray();
+        ordinaryRecalls.put(selection, recalls);
+        require(cell, DoubleStream.of(recalls).average().orElseThrow(), MIN_ORDINARY_RECALL);
       }
     }
 
@@ -179,12 +191,11 @@ class SearchStrategiesTest {
               new StrategySearch(shard, selection, plan.params(shard.rescoring()), plan.policy());
           List<Object> key =
               List.of(plan, selection, cached.stream().map(plan::codesUsed).toList());
-          if (!checked.contains(key) && applies(plan, search)) {
+          var cell = "%s, %s, %s, %s".formatted(name, level, plan, selection);
+          if (CELLS.matcher(cell).find() && !checked.contains(key) && applies(plan, search)) {
             checked.add(key);
             reached.add(plan);
-            var cell = "%s, %s, %s, %s".formatted(name, level, plan, selection);
-            double loss = Math.max(MAX_RECALL_LOSS, CHANCE_LOSS / probes.size());
-            var _ = measure(cell, search, ordinary - loss);
+            compare(cell, search, ordinary);
           }
         });
       }
@@ -205,33 +216,43 @@ class SearchStrategiesTest {
       return plan.isIn(search.plan(probe)) && search.run(probe, null).method().equals(plan.method);
     }
 
-    /** Runs each query with and without a threshold, and returns the recall. */
-    private double measure(String cell, StrategySearch search, double minRecall) {
-      double recall = 0;
-      int removed = 0;
-      for (int i = 0; i < probes.size(); i++) {
-        var probe = probes.get(i);
-        var hits = search.run(probe, null);
-        assertThat(hits.ids())
-            .as(cell)
-            .hasSize(probe.limit())
-            .doesNotHaveDuplicates()
-            .allMatch(id -> probe.allows(id, search.selection()));
-        recall += probe.recall(hits.ids(), search.selection()) / probes.size();
+    /** Compares a cell's recall with that of the ordinary search for the same queries. */
+    private void compare(String cell, StrategySearch search, double[] ordinary) {
+      double found = 0;
+      double expected = 0;
+      int count = 0;
+      do {
+        found += run(cell, search, count);
+        expected += ordinary[count++];
+      } while (count < probes.size()
+          && (count != probes.size() / 6 || expected - found > CLEAR_RECALL_LOSS * count));
+      require(cell, found / count, expected / count - MAX_RECALL_LOSS);
+    }
 
-        int passing = i % 2 == 0 ? 1 : probe.limit() / 2;
-        float score = hits.scores().get(passing - 1);
-        float margin = 1e-6f * Math.max(1, Math.abs(score));
-        float threshold = distance.largerIsBetter() ? score - margin : score + margin;
-        removed += Math.max(0, passing - search.run(probe, threshold).ids().size());
-      }
+    private void require(String cell, double recall, double minRecall) {
       if (recall < minRecall - 1e-9) {
         failures.add("%s: recall %.3f, below %.3f".formatted(cell, recall, minRecall));
       }
-      if (removed > 0) {
-        failures.add("%s: thresholds removed %d hits".formatted(cell, removed));
+    }
+
+    /** Runs a query with and without a threshold, and returns its recall. */
+    private double run(String cell, StrategySearch search, int query) {
+      var probe = probes.get(query);
+      var hits = search.run(probe, null);
+      assertThat(hits.ids())
+          .as(cell)
+          .hasSize(probe.limit())
+          .doesNotHaveDuplicates()
+          .allMatch(id -> probe.allows(id, search.selection()));
+
+      int passing = query % 2 == 0 ? 1 : probe.limit() / 2;
+      float score = hits.scores().get(passing - 1);
+      float margin = 1e-6f * Math.max(1, Math.abs(score));
+      float threshold = distance.largerIsBetter() ? score - margin : score + margin;
+      if (search.run(probe, threshold).ids().size() < passing) {
+        failures.add("%s: a threshold removed a hit of query %d".formatted(cell, query));
       }
-      return recall;
+      return probe.recall(hits.ids(), search.selection());
     }
   }
 }

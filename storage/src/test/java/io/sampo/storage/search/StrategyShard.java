@@ -30,7 +30,6 @@ import io.sampo.storage.vector.VectorRows;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -100,25 +99,26 @@ final class StrategyShard implements AutoCloseable {
    * A query.
    *
    * @param limit includes the request's offset, as it does for every shard
-   * @param scores the exact score of each live point, by id
-   * @param ranking the ids of the live points, best first
+   * @param scores the exact score of each point by id, or negative infinity for a deleted one
    */
-  record Probe(VectorValue vector, int limit, Map<Integer, Double> scores, List<Integer> ranking) {
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  record Probe(VectorValue vector, int limit, double[] scores) {
     boolean allows(int id, Selection selection) {
-      return id % selection.step == 0 && scores.containsKey(id);
+      return id % selection.step == 0 && scores[id] > Double.NEGATIVE_INFINITY;
     }
 
     double recall(List<Integer> hits, Selection selection) {
-      double last =
-          score(
-              ranking.stream().filter(id -> allows(id, selection)).limit(limit).toList().getLast());
-      return (double)
-              hits.stream().filter(id -> score(id) >= last - PRECISION * Math.abs(last)).count()
-          / limit;
+      long found = hits.stream().filter(id -> countBetter(id, selection) < limit).count();
+      return (double) found / limit;
     }
 
-    private double score(int id) {
-      return Objects.requireNonNull(scores.get(id));
+    private int countBetter(int id, Selection selection) {
+      double least = scores[id] + PRECISION * Math.abs(scores[id]);
+      int count = 0;
+      for (int other = 0; other < scores.length; other += selection.step) {
+        count += scores[other] > least ? 1 : 0;
+      }
+      return count;
     }
   }
 
@@ -273,16 +273,11 @@ final class StrategyShard implements AutoCloseable {
               ? values.get(random.nextInt(values.size()))
               : value(() -> data.query(random, dimension));
       var parts = rows(query);
-      var scores = new HashMap<Integer, Double>();
+      var scores = new double[stored.lastKey() + 1];
+      Arrays.fill(scores, Double.NEGATIVE_INFINITY);
       stored.forEach(
-          (id, point) -> scores.put(id, RecallHarness.maxSim(distance, parts, rows(point))));
-      var ranking =
-          scores.entrySet().stream()
-              .sorted(Map.Entry.comparingByValue())
-              .map(Map.Entry::getKey)
-              .toList()
-              .reversed();
-      probes.add(new Probe(query, i % 4 == 3 ? 30 : 10, scores, ranking));
+          (id, point) -> scores[id] = RecallHarness.maxSim(distance, parts, rows(point)));
+      probes.add(new Probe(query, i % 4 == 3 ? 30 : 10, scores));
     }
     return probes;
   }

@@ -28,6 +28,11 @@ class ExactQueryScorer implements GraphQueryScorer {
   }
 
   @Override
+  public float standardError(int row) {
+    return 0;
+  }
+
+  @Override
   public int touch(int row) {
     return CpuCachePrefetcher.touch(rows.memory(), rows.offset(row), rows.strideBytes());
   }

@@ -270,7 +270,9 @@ public final class GraphIndex {
             : GraphSearchStopCriteria.of(settings().width(wanted));
     var outcome = searches.search(query, reach, scope, most, hits);
     if (outcome == SearchOutcome.TOO_COARSE) {
-      outcome = withoutCodes.search(query, GraphSearchStopCriteria.of(wanted), scope, most, hits);
+      // The codes of the entry points may favor a wrong cluster too, which would fill the beam.
+      var entered = scope.enteringAt(EntryPoints.rows(graph().entries()));
+      outcome = withoutCodes.search(query, GraphSearchStopCriteria.of(wanted), entered, most, hits);
     }
     return outcome == SearchOutcome.COMPLETE;
   }

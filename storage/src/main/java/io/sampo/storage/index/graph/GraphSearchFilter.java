@@ -34,6 +34,11 @@ public record GraphSearchFilter(
         : new GraphSearchFilter(accepted, null, false, Double.POSITIVE_INFINITY);
   }
 
+  /** Returns a filter that starts at the best of these rows, unless it has its own entry points. */
+  GraphSearchFilter enteringAt(int[] rows) {
+    return first == null ? new GraphSearchFilter(accepted, rows, skips, maxWidening, hints) : this;
+  }
+
   /** Returns the largest beam in which to look for {@code width} accepted rows. */
   int maxWidth(int width) {
     return accepted == null ? width : (int) Math.max(width, width * maxWidening);

@@ -54,6 +54,7 @@ public final class QuantizedQueryScorer implements GraphQueryScorer {
     }
     long last = found.get(count - 1);
     return query.canRank(
+        found.scoreAt(1),
         BeamCandidateList.score(found.get(count / 4 - 1)),
         BeamCandidateList.score(last),
         BeamCandidateList.row(last));

@@ -15,6 +15,9 @@ final class StandardGraphSearch implements GraphTraversal {
   /** Rows expanded together, so that their cache misses overlap. */
   private static final int BATCH = 4;
 
+  /** The least margin of early termination, in standard errors of a score. */
+  private static final float MIN_MARGIN_ERRORS = 2;
+
   private final BinaryQuantizedQuery query;
   private final GraphQueryScorer comparison;
   private final @Nullable BinaryQuantizedPrefilter prefilter;
@@ -132,10 +135,7 @@ final class StandardGraphSearch implements GraphTraversal {
   /** Picks the next rows to expand and prefetches their links. Returns their count. */
   private int next(Graph graph, GraphSearchStopCriteria reach, BeamCandidateList found, int batch) {
     var links = graph.links();
-    expansionFloor =
-        Math.max(
-            found.scoreAt(reach.rows()),
-            reach.floor(graph.rows().distance(), found.scoreAt(reach.rank())));
+    expansionFloor = Math.max(found.scoreAt(reach.rows()), earlyFloor(graph, reach, found));
     int count = 0;
     while (count < batch) {
       int row = beam.expand();
@@ -146,6 +146,20 @@ final class StandardGraphSearch implements GraphTraversal {
       expanding[count++] = row;
     }
     return count;
+  }
+
+  /**
+   * Returns the score at which the search terminates early. That margin is relative to the hits'
+   * distance, which in a tight cluster is less than the error of the scores.
+   */
+  private float earlyFloor(Graph graph, GraphSearchStopCriteria reach, BeamCandidateList found) {
+    float worst = found.scoreAt(reach.rank());
+    float floor = reach.floor(graph.rows().distance(), worst);
+    if (floor == Float.NEGATIVE_INFINITY) {
+      return floor;
+    }
+    float error = comparison.standardError(BeamCandidateList.row(found.get(reach.rank() - 1)));
+    return Math.min(floor, worst - MIN_MARGIN_ERRORS * error);
   }
 
   /**
