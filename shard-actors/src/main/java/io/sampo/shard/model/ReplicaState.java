@@ -123,6 +123,17 @@ public enum ReplicaState {
   }
 
   /**
+   * Whether the replica holds a whole copy of its shard, even if it serves no requests. Unlike an
+   * in-sync replica, a listener's copy may lack the latest writes.
+   */
+  public boolean holdsData() {
+    return switch (this) {
+      case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, ACTIVE_READ, LISTENER -> true;
+      case DEAD, INITIALIZING, PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, MANUAL_RECOVERY -> false;
+    };
+  }
+
+  /**
    * Returns true if the two states are equal, or if both are in-sync states. Resharding moves
    * replicas between in-sync states without repairing them, so such a change must not clear a
    * recorded write failure.
