@@ -45,6 +45,7 @@ import io.sampo.node.telemetry.MemoryAndDiskUsageMeter;
 import io.sampo.node.telemetry.ProcessTelemetryReader;
 import io.sampo.node.tls.ApiTlsEngineFactory;
 import io.sampo.node.tls.MutualTlsEngineFactory;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
@@ -57,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -103,6 +105,11 @@ final class ModuleSettingsFactory {
         meter,
         meter::pageCacheBytes,
         InstantSource.system(),
+        (time, history) ->
+            new ClusterClock(
+                time,
+                () -> TimeUnit.NANOSECONDS.toMillis(SystemScheduler.INSTANCE.nanoTime()),
+                history),
         UUID::randomUUID,
         () -> peerId.orElseGet(() -> new SecureRandom().nextLong(1, PEER_ID_BOUND)),
         CollectionConfigWriter::bytes,

@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.TombstonePolicy;
@@ -22,6 +23,11 @@ public record TombstoneRetention(ReplicaSetTracker sets, ClusterMembershipView p
   public long purgeBefore(ReplicaId replica, long nowMillis) {
     return Math.min(
         sets.retainedFrom(replica).orElse(Long.MAX_VALUE), ownWritesBefore(replica, nowMillis));
+  }
+
+  /** Returns this policy with a retention that no step of the clock shortens. */
+  public TombstonePolicy ignoringSteps(ClusterClock clock) {
+    return (replica, nowMillis) -> purgeBefore(replica, nowMillis - clock.leadMillis(RETENTION));
   }
 
   private long ownWritesBefore(ReplicaId replica, long nowMillis) {

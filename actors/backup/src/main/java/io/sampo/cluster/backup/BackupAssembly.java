@@ -24,13 +24,13 @@ import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +63,7 @@ public final class BackupAssembly {
       StampedWriter stamped,
       MemoryBudget memory,
       SnapshotOperationCounters counts,
-      InstantSource clock,
+      ClusterClock clock,
       Supplier<UUID> ids,
       Executor shortTasks,
       Executor fileTasks,
@@ -182,7 +182,7 @@ public final class BackupAssembly {
   /** Builds the feature, deletes the temporary files of a previous run, and serves its calls. */
   public static BackupAssembly open(BackupFoundation foundation, Dependencies dependencies) {
     var assembly = new BackupAssembly(foundation, dependencies);
-    foundation.temporary().deleteLeftovers(dependencies.clock().instant());
+    foundation.temporary().deleteLeftovers(dependencies.clock());
     assembly.serve();
     return assembly;
   }

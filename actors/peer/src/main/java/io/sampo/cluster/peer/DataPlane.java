@@ -25,6 +25,7 @@ import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.actor.ReadPolicy;
 import io.sampo.shard.actor.ReplicaSettings;
 import io.sampo.shard.handle.ReplicaHandle;
@@ -98,6 +99,7 @@ final class DataPlane {
   private final ExpiredPointDeleter expiredPoints;
   private final RecallSampler recall;
   private final Executor moves;
+  private final ClusterClock clock;
 
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(
@@ -107,13 +109,16 @@ final class DataPlane {
       NodeExecutors executors,
       MetadataServices plane,
       RunningArchivers archivers,
+      ClusterClock clock,
       Disk disk) {
+    this.clock = clock;
     this.settings = settings;
     this.self = self;
     this.executors = executors;
     this.plane = plane;
     catalog = plane.metadata().catalog();
-    retention = new HistoryRetention(catalog::state, archivers::unarchivedSince, settings.clock());
+    retention =
+        new HistoryRetention(catalog::state, archivers::unarchivedSince, clock, settings.clock());
     JournalExtension.install(
         system, retention::sinceMillis, plane.health().watching(settings.metrics().journal()));
     schemas = new CatalogSchemas(catalog, this::mayCompareVectors, settings.scheduler());
@@ -257,7 +262,7 @@ final class DataPlane {
         new PekkoWalTruncator(system),
         new WalOperationReader(system),
         new ReplicaSetReplicator(sets, client),
-        new TombstoneRetention(sets, plane.peers()),
+        new TombstoneRetention(sets, plane.peers()).ignoringSteps(clock),
         self,
         this::now);
   }

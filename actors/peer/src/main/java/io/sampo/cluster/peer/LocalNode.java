@@ -68,6 +68,8 @@ import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerClient;
+import io.sampo.runtime.ClockHistory;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
@@ -90,6 +92,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -109,6 +112,7 @@ public final class LocalNode {
    * @param residency when replicas close
    * @param usage measures this machine's resource usage
    * @param freeForFiles measures the bytes that the page cache may take
+   * @param clusterClock adds a monotonic time to the cluster's time and its stored history
    * @param peerIds generates the peer id at the first startup
    * @param scheduler runs all delayed tasks, and is the monotonic clock
    * @param remotes the clients of other clusters, by name
@@ -128,6 +132,7 @@ public final class LocalNode {
       Supplier<ResourceUsage> usage,
       LongSupplier freeForFiles,
       InstantSource clock,
+      BiFunction<InstantSource, ClockHistory, ClusterClock> clusterClock,
       Supplier<UUID> uuids,
       LongSupplier peerIds,
       Function<CollectionConfig, byte[]> configJson,
@@ -194,6 +199,8 @@ public final class LocalNode {
   private final MetadataServices plane;
   private final Catalog catalog;
   private final PeerClient calls;
+  private final ClockFile clockFile;
+  private final ClusterClock clock;
 
   /** The metadata client for whatever changes collections, which archives must follow. */
   private final MetadataCommandClient commands;
@@ -229,17 +236,24 @@ public final class LocalNode {
     this.plane = plane;
     catalog = plane.metadata().catalog();
     calls = plane.newPeerClient(self, executors.gathers());
+    clockFile = new ClockFile(DISK, settings.storagePath());
+    clock =
+        settings
+            .clusterClock()
+            .apply(() -> plane.peers().bounded(settings.clock().instant()), clockFile.read());
     var foundation =
         BackupFoundation.open(
             settings.snapshots(),
-            new ArchiveCatalog(catalog, plane.peers(), settings.clock()),
+            new ArchiveCatalog(catalog, plane.peers(), clock),
             plane.commands(),
             new PeerTasks(calls, plane.peers(), settings.scheduler()),
             settings.memory(),
             settings.uuids(),
             executors.gathers());
     commands = foundation.commands();
-    data = new DataPlane(system, settings, self, executors, plane, foundation.archivers(), DISK);
+    data =
+        new DataPlane(
+            system, settings, self, executors, plane, foundation.archivers(), clock, DISK);
     upkeep = newUpkeep();
     inference = newInference();
     apis =
@@ -364,7 +378,7 @@ public final class LocalNode {
             apis.stamped(),
             settings.memory(),
             counts,
-            settings.clock(),
+            clock,
             settings.uuids(),
             executors.gathers(),
             executors.backups(),
@@ -400,7 +414,7 @@ public final class LocalNode {
             feed,
             data.replication().verifier(),
             calls,
-            settings.clock(),
+            clock,
             settings.scheduler(),
             settings.uuids(),
             executors.gathers()),
@@ -430,6 +444,7 @@ public final class LocalNode {
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
         .thenRun(node::exportRaftState)
+        .thenRun(node::saveClockHistory)
         .thenRun(node::openShards)
         .thenApply(_ -> node);
   }
@@ -462,6 +477,10 @@ public final class LocalNode {
             settings.scheduler(),
             executors.chores())
         .follow();
+  }
+
+  private void saveClockHistory() {
+    clockFile.follow(clock, settings.scheduler(), executors.chores());
   }
 
   private void openShards() {
@@ -673,6 +692,7 @@ public final class LocalNode {
     return backups
         .stop()
         .thenCompose(_ -> data.stop())
+        .thenRun(() -> clockFile.close(clock))
         .thenCompose(_ -> plane.stop())
         .thenRun(executors::stop)
         .thenRun(diskBudget::close);

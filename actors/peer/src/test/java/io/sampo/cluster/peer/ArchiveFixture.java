@@ -129,7 +129,8 @@ abstract class ArchiveFixture {
   }
 
   static @Nullable String damage(TestNode peer) {
-    return get(archives(peer).status()).getFirst().damage();
+    var all = get(archives(peer).status()); // empty until the peer has started archiving
+    return all.isEmpty() ? null : all.getFirst().damage();
   }
 
   List<Path> descriptors(TestNode node) {
@@ -163,13 +164,18 @@ abstract class ArchiveFixture {
             peers.stream().findFirst().map(TestNode::uri),
             0,
             bucketSettings(),
-            clock,
+            nodeClock(),
             new TestInstruments(),
             residency,
             disk);
     peers.add(peer);
     get(peer.node().loaded());
     return peer;
+  }
+
+  /** Returns the peers' wall clock. Moving {@link #clock} lets time pass, and is no step. */
+  InstantSource nodeClock() {
+    return clock;
   }
 
   Optional<BucketSettings> bucketSettings() {

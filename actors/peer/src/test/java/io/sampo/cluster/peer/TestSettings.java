@@ -9,6 +9,7 @@ import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.inference.InferenceSettings;
 import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.cluster.wire.TestPeer;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.settings.ConfigKey;
@@ -94,6 +95,12 @@ final class TestSettings {
         () -> ResourceUsage.UNKNOWN,
         () -> Long.MAX_VALUE / 2,
         clock,
+        // Tests let time pass by moving the clock, unless they ask for a step.
+        (time, history) ->
+            new ClusterClock(
+                time,
+                clock instanceof SteppingClock stepping ? stepping::monotonicMillis : time::millis,
+                history),
         UUID::randomUUID,
         () -> peerId,
         collection -> collection.toString().getBytes(StandardCharsets.UTF_8),

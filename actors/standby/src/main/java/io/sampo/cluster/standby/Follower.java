@@ -82,7 +82,7 @@ final class Follower implements Runnable {
     this.sourceId = sourceId;
     this.term = term;
     mirror = new DefinitionMirror(site, collection, term);
-    state = FollowerStateMachine.start(checkpoint, site.clock().millis());
+    state = FollowerStateMachine.start(checkpoint, site.monotonicMillis());
   }
 
   UUID collection() {
@@ -137,7 +137,7 @@ final class Follower implements Runnable {
     while (!stopped && !Thread.currentThread().isInterrupted()) {
       var before = state;
       var next =
-          FollowerStateMachine.evolve(before, attempt(before.action()), site.clock().millis());
+          FollowerStateMachine.evolve(before, attempt(before.action()), site.monotonicMillis());
       if (before.current().comparison() != null && next.current().comparison() == null) {
         LOG.info(
             "Collection {} has been compared with its source; {} points were copied",

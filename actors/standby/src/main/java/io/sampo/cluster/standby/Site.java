@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -108,5 +109,10 @@ public record Site(
 
   Duration elapsedSince(long startNanos) {
     return Duration.ofNanos(scheduler.nanoTime() - startNanos);
+  }
+
+  /** Returns a time for measuring durations, which no step of the clock affects. */
+  long monotonicMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime());
   }
 }

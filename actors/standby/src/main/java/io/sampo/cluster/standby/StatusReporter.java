@@ -126,7 +126,8 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
         state,
         progress
             .filter(_ -> role.state() == StandbyRole.State.FOLLOWING)
-            .map(now -> Math.max(0, nowMillis - now.syncedMillis()))
+            // A date in the future is no sign that the copy is current.
+            .map(now -> Math.abs(nowMillis - now.syncedMillis()))
             .orElse(null),
         follower.map(Follower::copiedPoints).orElse(0L),
         follower

@@ -35,7 +35,27 @@ public final class ArchiveCalls {
       @Nullable String endReason,
       boolean damaged,
       @Nullable UUID owner,
-      long startedMillis) {
+      long startedMillis,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long era,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean misdated) {
+    /** Returns the part from a moment on. */
+    StoredRange from(long millis, boolean isMisdated) {
+      return new StoredRange(
+          collection,
+          chain,
+          name,
+          peer,
+          retainSec,
+          millis,
+          toMillis,
+          endReason,
+          damaged,
+          owner,
+          startedMillis,
+          era,
+          isMisdated);
+    }
+
     /** Returns the range with another end. */
     StoredRange until(long millis, @Nullable String reason, boolean isDamaged) {
       return new StoredRange(
@@ -49,7 +69,9 @@ public final class ArchiveCalls {
           reason,
           isDamaged,
           owner,
-          startedMillis);
+          startedMillis,
+          era,
+          misdated);
     }
   }
 
@@ -84,8 +106,12 @@ public final class ArchiveCalls {
   static final PeerCall<ListRanges, Ranges> LIST_RANGES =
       PeerTasks.call("list_ranges", ListRanges.class, Ranges.class);
 
-  /** Lists the collections that the peer archives. */
-  record ListArchiving() {}
+  /**
+   * Lists the collections that the peer archives.
+   *
+   * @param durably true if clients will see their newest moments
+   */
+  record ListArchiving(@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean durably) {}
 
   static final PeerCall<ListArchiving, ArchivingList> LIST_ARCHIVING =
       PeerTasks.call("list_archiving", ListArchiving.class, ArchivingList.class);

@@ -2,17 +2,17 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.UUID;
 
 /** What the catalog says about archives at the moment of each call. Thread-safe. */
-public record ArchiveCatalog(Catalog catalog, ClusterMembershipView members, InstantSource clock) {
+public record ArchiveCatalog(Catalog catalog, ClusterMembershipView members, ClusterClock clock) {
   /** Returns the time on the clock that stamps writes. */
   long nowMillis() {
-    return members.bounded(clock.instant()).toEpochMilli();
+    return clock.millis();
   }
 
   /** Returns the collection if it exists and has {@code sampo_changes}. */

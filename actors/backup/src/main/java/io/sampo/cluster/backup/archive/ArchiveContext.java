@@ -11,12 +11,12 @@ import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -42,7 +42,7 @@ public record ArchiveContext(
     LocalBackups backups,
     PeerTasks peers,
     Duration interval,
-    InstantSource clock,
+    ClusterClock clock,
     Scheduler scheduler,
     Supplier<UUID> ids,
     Executor tasks) {

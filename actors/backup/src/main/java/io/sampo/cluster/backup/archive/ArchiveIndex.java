@@ -7,6 +7,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,11 +33,17 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
 
   private static final String PARTED = "gap: this cluster has another history from here on";
 
+  /** Decides which of the ranges with a moment restores it, as {@link Timeline} describes. */
+  private static final Comparator<StoredRange> PRECEDENCE =
+      Comparator.comparing(StoredRange::misdated).thenComparingLong(StoredRange::era);
+
   ArchiveIndex {
     ranges =
         ranges.stream()
             .sorted(
-                Comparator.comparing(StoredRange::name).thenComparingLong(StoredRange::fromMillis))
+                Comparator.comparing(StoredRange::name)
+                    .thenComparingLong(StoredRange::era)
+                    .thenComparingLong(StoredRange::fromMillis))
             .toList();
   }
 
@@ -142,6 +149,19 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return range.fromMillis() <= millis && millis <= range.toMillis();
   }
 
+  /** Returns the index without the ranges that a later era of their collection has followed. */
+  ArchiveIndex lastEras() {
+    var last =
+        ranges.stream()
+            .filter(range -> isRestorable(range) || range.endReason() == null)
+            .collect(Collectors.toMap(StoredRange::collection, StoredRange::era, Math::max));
+    return new ArchiveIndex(
+        ranges.stream()
+            .filter(range -> range.era() >= last.getOrDefault(range.collection(), 0L))
+            .toList(),
+        missing);
+  }
+
   /** Returns the newest restorable moment. Throws if later ones are lost, which nobody expects. */
   long latest() {
     var newest =
@@ -180,8 +200,9 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
       throw outside(Instant.ofEpochMilli(millis).toString());
     }
     new ArchiveIndex(found, missing).requireOneCollection();
-    requireOneOwner(found.getLast(), millis);
-    return found.getLast();
+    var range = Collections.min(found.reversed(), PRECEDENCE);
+    requireOneOwner(range, millis);
+    return range;
   }
 
   /** A third cluster cannot tell the original from a copy, even if only one has the moment. */

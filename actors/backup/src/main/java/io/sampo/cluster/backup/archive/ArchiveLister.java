@@ -100,13 +100,14 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
             .map(base -> context.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
   }
 
-  List<ArchiveCalls.Archiving> archiving() {
-    var all = new ArrayList<>(archivers.describe());
+  /** Describes the archivers of all peers; {@code durably} if clients will see their moments. */
+  List<ArchiveCalls.Archiving> archiving(boolean durably) {
+    var all = new ArrayList<>(durably ? archivers.describeDurably() : archivers.describe());
     if (all.size() < archivers.collections().size()) {
       for (var listing :
           context
               .peers()
-              .askOthers(ArchiveCalls.LIST_ARCHIVING, new ArchiveCalls.ListArchiving())
+              .askOthers(ArchiveCalls.LIST_ARCHIVING, new ArchiveCalls.ListArchiving(durably))
               .byPeer()
               .values()) {
         all.addAll(listing.collections());
@@ -117,7 +118,7 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
 
   List<ArchivesApi.Status> status() {
     var known = new HashMap<UUID, ArchiverStatus>();
-    archiving().forEach(one -> known.put(one.collection(), one.status()));
+    archiving(false).forEach(one -> known.put(one.collection(), one.status()));
     return archivers.collections().stream()
         .map(entry -> Objects.requireNonNullElseGet(known.get(entry.uuid()), () -> unknown(entry)))
         .map(ArchiverStatus::describe)

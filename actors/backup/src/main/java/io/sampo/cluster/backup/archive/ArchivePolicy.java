@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.runtime.ClusterClock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -112,35 +113,38 @@ record ArchivePolicy(Duration interval) {
   }
 
   /** Returns the earliest moment that must stay restorable. */
-  static long horizon(Chain chain, long nowMillis) {
-    return nowMillis - Math.min(chain.retainSec(), nowMillis / 1000) * 1000;
+  static long horizon(Chain chain, ClusterClock clock) {
+    return clock.horizonMillis(chain.retention());
   }
 
-  static boolean isExpired(Chain chain, long nowMillis) {
+  static boolean isExpired(Chain chain, ClusterClock clock) {
     var end = chain.end();
-    return end != null && end.millis() < horizon(chain, nowMillis);
+    return end != null && end.millis() < horizon(chain, clock);
   }
 
   /**
    * Returns the chain without what no moment since the horizon needs. Damaged bases stay, because
    * their files may return. An unreadable one stops all sweeps, so it stays only for a day.
    */
-  static Chain trim(Chain stored, long nowMillis) {
+  static Chain trim(Chain stored, ClusterClock clock) {
     var incident = stored.incident();
-    long graceMillis = Math.min(stored.retainSec(), UNREADABLE_GRACE.toSeconds()) * 1000;
-    boolean mayReturn = incident != null && Math.abs(nowMillis - incident.millis()) < graceMillis;
+    var grace = Duration.ofSeconds(Math.min(stored.retainSec(), UNREADABLE_GRACE.toSeconds()));
+    boolean mayReturn =
+        incident != null
+            && incident.millis() > clock.horizonMillis(grace)
+            && !clock.isFromEarlierSetting(incident.millis(), grace);
     var chain =
         stored.retaining(
             stored.firstChunk(),
             stored.bases().stream()
                 .filter(base -> mayReturn || base.damage() == null || !base.damage().unreadable())
                 .toList());
-    return chain
-        .baseAt(horizon(chain, nowMillis))
-        .map(oldest ->
-            chain.retaining(
-                oldest.chunk(),
-                chain.bases().subList(chain.bases().indexOf(oldest), chain.bases().size())))
-        .orElse(chain);
+    return chain.baseAt(horizon(chain, clock)).map(oldest -> startAt(chain, oldest)).orElse(chain);
+  }
+
+  private static Chain startAt(Chain chain, Chain.Base oldest) {
+    var bases = chain.bases();
+    var kept = chain.retaining(oldest.chunk(), bases.subList(bases.indexOf(oldest), bases.size()));
+    return chain.timeline() == null ? kept : kept.with(chain.times().from(oldest.capturedMillis()));
   }
 }

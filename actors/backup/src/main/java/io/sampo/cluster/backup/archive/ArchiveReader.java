@@ -49,8 +49,7 @@ final class ArchiveReader implements FeedArchive {
         if (archives.isForeign(chain)) {
           continue; // a copy of this cluster gives the same stamps to other operations
         }
-        long horizon =
-            ArchivePolicy.horizon(chain.retainedFor(retention.get()), archives.nowMillis());
+        long horizon = archives.clock().horizonMillis(retention.get());
         var found = read(chain, new Query(log, known, wanted, maxBytes, horizon));
         if (!found.isEmpty()) {
           return found;

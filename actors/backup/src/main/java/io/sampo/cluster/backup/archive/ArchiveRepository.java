@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -55,9 +54,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
 
     /** Returns the valid chains, oldest first. */
     List<Chain> chains() {
-      return valid.values().stream()
-          .sorted(Comparator.comparingLong(Chain::startedMillis))
-          .toList();
+      return valid.values().stream().sorted(Chain.BY_SUCCESSION).toList();
     }
 
     /** Returns the backups that the valid chains need. */
@@ -162,7 +159,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     return descriptors.stream()
         .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, this::readIfValid))
         .flatMap(Optional::stream)
-        .sorted(Comparator.comparingLong(Chain::startedMillis))
+        .sorted(Chain.BY_SUCCESSION)
         .toList();
   }
 

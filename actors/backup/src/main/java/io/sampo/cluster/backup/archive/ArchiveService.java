@@ -56,7 +56,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     peers.serve(
         ArchiveCalls.LIST_ARCHIVING,
         tasks,
-        _ -> new ArchiveCalls.ArchivingList(archivers.describe()));
+        list ->
+            new ArchiveCalls.ArchivingList(
+                list.durably() ? archivers.describeDurably() : archivers.describe()));
     peers.serve(
         ArchiveCalls.HAS_CHAIN,
         tasks,
@@ -108,7 +110,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   public CompletionStage<List<Archive>> list() {
     return context.async(() ->
         lister
-            .index(lister.archiving())
+            .index(lister.archiving(true))
             .archives(collection -> context.archived(collection).isPresent()));
   }
 

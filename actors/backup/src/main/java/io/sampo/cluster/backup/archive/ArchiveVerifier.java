@@ -14,7 +14,7 @@ record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLis
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
 
   VerifiedContent verify(UUID collection, String backup) {
-    var active = lister.archiving();
+    var active = lister.archiving(false);
     for (var chain : context.repository().chainsOf(collection)) {
       for (var base : chain.bases()) {
         if (base.backup().equals(backup)) {

@@ -23,7 +23,9 @@ public record ArchiverStatus(
         collection,
         peer == null ? null : peer.value(),
         ageMillis == null ? null : ageMillis / 1e3,
-        ageMillis == null || ageMillis > Math.max(MAX_AGE_MILLIS, 2 * intervalMillis),
+        ageMillis == null
+            || ageMillis < 0
+            || ageMillis > Math.max(MAX_AGE_MILLIS, 2 * intervalMillis),
         error,
         damage,
         intervalMillis / 1e3);

@@ -20,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Gatherers;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,6 +104,18 @@ final class Archivers {
   List<ArchiveCalls.Archiving> describe() {
     return collections().stream()
         .flatMap(entry -> find(entry.uuid()).map(archiver -> archiver.describe(entry)).stream())
+        .toList();
+  }
+
+  /** Describes the archivers for a listing of their moments. Blocks. */
+  List<ArchiveCalls.Archiving> describeDurably() {
+    return collections().stream()
+        .gather(
+            Gatherers.mapConcurrent(
+                ArchiveRepository.MAX_CONCURRENT_READS,
+                (CollectionEntry entry) ->
+                    find(entry.uuid()).map(archiver -> archiver.describeDurably(entry))))
+        .flatMap(Optional::stream)
         .toList();
   }
 

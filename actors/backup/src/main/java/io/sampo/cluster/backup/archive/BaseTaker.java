@@ -100,7 +100,9 @@ final class BaseTaker {
       return false;
     }
     context.repository().requireRoom(0);
-    long correctionMillis = context.nowMillis() - context.clock().millis();
+    var writer = chain.writer();
+    long startedMillis = writer.nowMillis();
+    long completeMillis = writer.completeMillis();
     var backup =
         context
             .backups()
@@ -109,11 +111,21 @@ final class BaseTaker {
                 new BaseCheck(context.catalog(), checkpoint)::require,
                 context.repository()::requireRoom);
     var origin = Objects.requireNonNull(backup.origin());
+    // The backup's own date holds unless the clock has stepped meanwhile.
+    long nowMillis = writer.nowMillis();
+    long capturedMillis =
+        startedMillis <= origin.capturedMillis() && origin.capturedMillis() <= nowMillis
+            ? origin.capturedMillis()
+            : nowMillis;
+    if (!ArchivePolicy.lacksBase(chain.stored())) {
+      // The base may have writes with later dates, so moments that have a base keep theirs.
+      completeMillis = writer.completeMillis();
+    }
     var base =
         new Chain.Base(
             backup.name(),
-            origin.startedMillis() + correctionMillis,
-            origin.capturedMillis() + Math.max(0, correctionMillis) + 1,
+            startedMillis,
+            Math.max(capturedMillis, completeMillis) + 1,
             backup.sizeBytes(),
             checkpoint.chunk(),
             checkpoint.cursor().index());

@@ -4,6 +4,7 @@ import io.sampo.cluster.backup.incremental.BaseDamage;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The stored description of a series of chunks without a gap, and of the backups to which they
- * apply. Times are epoch milliseconds. Release 0.3.0 ignores and drops the last three components.
+ * apply. Times are epoch milliseconds. Release 0.3.0 ignores and drops the last four components,
+ * and 0.4.0 the last one.
  *
  * @param name the collection's name
  * @param peer the peer that wrote to it last
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param session that of the last writer
  * @param aliveMillis renewed daily by the writer, also while the collection is idle
  * @param incident the last damage that was found
+ * @param timeline absent until a writer of 0.5.0 has had the chain
  */
 record Chain(
     int format,
@@ -36,8 +39,14 @@ record Chain(
     @Nullable End end,
     @Nullable ArchiveSession session,
     long aliveMillis,
-    @Nullable Incident incident) {
+    @Nullable Incident incident,
+    @Nullable Timeline timeline) {
   static final int FORMAT = 1;
+
+  /** Orders the chains of a collection as they were written. */
+  static final Comparator<Chain> BY_SUCCESSION =
+      Comparator.comparingLong((Chain chain) -> chain.times().era())
+          .thenComparingLong(Chain::startedMillis);
 
   /**
    * A backup that has every operation of the chunks up to {@code chunk}.
@@ -109,6 +118,15 @@ record Chain(
     bases = List.copyOf(bases);
   }
 
+  /** Returns its timeline, which is uneventful if none is stored. */
+  Timeline times() {
+    return Objects.requireNonNullElse(timeline, Timeline.FIRST);
+  }
+
+  Duration retention() {
+    return Duration.ofSeconds(retainSec);
+  }
+
   /** Returns the bases without known damage, oldest first. */
   List<Base> usableBases() {
     return bases.stream().filter(base -> base.damage() == null).toList();
@@ -176,6 +194,24 @@ record Chain(
     return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, latest);
   }
 
+  Chain with(Timeline times) {
+    return new Chain(
+        format,
+        collection,
+        id,
+        name,
+        peer,
+        retainSec,
+        startedMillis,
+        firstChunk,
+        bases,
+        end,
+        session,
+        aliveMillis,
+        incident,
+        times);
+  }
+
   /** Keeps an earlier end. */
   Chain ended(long millis, String reason) {
     return ended(new End(millis, reason, null));
@@ -209,7 +245,8 @@ record Chain(
         end,
         session,
         aliveMillis,
-        incident);
+        incident,
+        timeline);
   }
 
   /** Takes over the findings for the bases that it still has. A new one is an incident. */

@@ -22,24 +22,22 @@ record ChainExpirer(ArchiveContext context) {
 
   /** Returns true if {@link #trim} has something to do. Does not block. */
   boolean needsTrim(Chain open) {
-    long now = context.nowMillis();
     return open.bases().isEmpty()
-        ? open.startedMillis() < ArchivePolicy.horizon(open, now)
-        : !ArchivePolicy.trim(open, now).equals(open);
+        ? open.startedMillis() < ArchivePolicy.horizon(open, context.clock())
+        : !ArchivePolicy.trim(open, context.clock()).equals(open);
   }
 
   /** Returns what is to be kept of the open chain. */
   Chain trim(Chain stored) {
     var chain = withCurrentRetention(stored);
-    long now = context.nowMillis();
     if (!chain.bases().isEmpty()) {
-      return ArchivePolicy.trim(chain, now);
+      return ArchivePolicy.trim(chain, context.clock());
     }
     // Base backups keep failing, and only the change stream can use the chunks.
     long first = chain.firstChunk();
     for (var chunks = context.repository().chunks().iterate(chain, first); chunks.hasNext(); ) {
       var name = chunks.next().name();
-      if (name.completeMillis() >= ArchivePolicy.horizon(chain, now)) {
+      if (name.completeMillis() >= ArchivePolicy.horizon(chain, context.clock())) {
         break;
       }
       first = name.number();
@@ -67,12 +65,12 @@ record ChainExpirer(ArchiveContext context) {
 
   /** Returns true if {@link #retire(Chain, String)} has something to do. Does not block. */
   boolean needsRetiring(Chain stored) {
-    long now = context.nowMillis();
     if (stored.end() == null) {
-      return !context.isForeign(stored) || now - stored.aliveMillis() > ABANDONED_AFTER.toMillis();
+      return !context.isForeign(stored)
+          || stored.aliveMillis() < context.clock().horizonMillis(ABANDONED_AFTER);
     }
     var chain = withCurrentRetention(stored);
-    return ArchivePolicy.isExpired(chain, now) || !ArchivePolicy.trim(chain, now).equals(stored);
+    return isExpired(chain) || !ArchivePolicy.trim(chain, context.clock()).equals(stored);
   }
 
   /** Ends a chain that no peer writes, and deletes it once its retention has passed. */
@@ -81,25 +79,35 @@ record ChainExpirer(ArchiveContext context) {
       return;
     }
     var chain = withCurrentRetention(stored);
-    long now = context.nowMillis();
     if (chain.end() == null) {
       context
           .repository()
           .update(
-              stored, chain.ended(now, context.isForeign(chain) ? "its writer is gone" : reason));
-    } else if (ArchivePolicy.isExpired(chain, now)) {
+              stored,
+              chain.ended(
+                  context.nowMillis(), context.isForeign(chain) ? "its writer is gone" : reason));
+    } else if (isExpired(chain)) {
       remove(chain);
     } else {
-      var trimmed = ArchivePolicy.trim(chain, now);
+      var trimmed = ArchivePolicy.trim(chain, context.clock());
       context.repository().update(stored, trimmed);
       removeTrimmed(stored, trimmed);
     }
   }
 
+  /** A chain that ended while this cluster's clock was ahead does not wait for that date. */
+  private boolean isExpired(Chain chain) {
+    var end = chain.end();
+    return ArchivePolicy.isExpired(chain, context.clock())
+        || (end != null
+            && !context.isForeign(chain)
+            && context.clock().isFromEarlierSetting(end.millis(), chain.retention()));
+  }
+
   /** Returns true once an operator has had the time of the retention to replace the file. */
   boolean isExpired(ArchiveRepository.Descriptor damaged) {
-    var age = Duration.between(damaged.file().written(), Instant.ofEpochMilli(context.nowMillis()));
-    return age.compareTo(context.retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION)) > 0;
+    var retention = context.retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION);
+    return damaged.file().written().toEpochMilli() < context.clock().horizonMillis(retention);
   }
 
   void remove(ArchiveRepository.Descriptor damaged) {
@@ -118,6 +126,7 @@ record ChainExpirer(ArchiveContext context) {
             new Chain.End(0, "its descriptor was damaged", null),
             null,
             0,
+            null,
             null));
   }
 
@@ -142,7 +151,9 @@ record ChainExpirer(ArchiveContext context) {
         listing.chains().stream()
             .anyMatch(chain -> chain.end() == null && context.isForeign(chain));
     var settled =
-        isShared ? Instant.ofEpochMilli(context.nowMillis()).minus(MAX_UNLISTED_AGE) : Instant.MAX;
+        isShared
+            ? Instant.ofEpochMilli(context.clock().horizonMillis(MAX_UNLISTED_AGE))
+            : Instant.MAX;
     var unused = new HashSet<String>();
     before.bases().forEach(base -> unused.add(base.backup()));
     all.forEach((name, written) -> {

@@ -20,6 +20,7 @@ final class ChainOpener {
   private static final String FOREIGN_WRITER =
       "a copy of this cluster, or this one before its disks were rolled back, wrote to the same archive";
 
+  static final String CLOCK_SET_BACK = "gap: the clock was set back";
   private static final String LOST_CHUNK = "the last chunk is missing or damaged";
 
   private final ArchiveContext context;
@@ -108,19 +109,47 @@ final class ChainOpener {
   }
 
   private Optional<OpenChain> resume(Chain last, ArchiveSession session, Duration retention) {
-    var taken = last.retainedFor(retention).writtenBy(context.self(), session, context.nowMillis());
+    long now = context.nowMillis();
+    var taken = last.retainedFor(retention).writtenBy(context.self(), session, now);
     var writer =
         ChainWriter.resume(context, definitions, last, session.term(), context::isUpgraded);
     // A chain without a base may have failed before its first chunk.
     if (writer.isEmpty() && !last.bases().isEmpty()) {
       report(LOST_CHUNK);
     }
-    context
-        .repository()
-        .update(
-            last,
-            writer.isPresent() ? taken : taken.ended(context.nowMillis(), "gap: " + LOST_CHUNK));
-    return writer.map(resumed -> new OpenChain(context, resumed, taken, isClosed));
+    if (writer.isEmpty()) {
+      context.repository().update(last, taken.ended(now, "gap: " + LOST_CHUNK));
+      return Optional.empty();
+    }
+    long complete = writer.get().completeMillis();
+    if (now < complete - Timeline.MAX_STEP_MILLIS) {
+      LOG.warn("Archive {} needs a new range, because the clock was set back", collection);
+      writer.get().seal();
+      // Earlier releases have recorded no skips, and have kept a chain's dates in the future.
+      var times =
+          last.timeline() == null ? last.times().misdatedAfter(now) : last.times().setBackTo(now);
+      var end = new Chain.End(complete, CLOCK_SET_BACK, writer.get().lastChunk().file());
+      context.repository().update(last, taken.with(times).ended(end));
+      return Optional.empty();
+    }
+    var resumed = taken.with(last.times().skipping(complete, now, Timeline.Cause.PAUSE));
+    context.repository().update(last, resumed);
+    return Optional.of(new OpenChain(context, writer.get(), resumed, isClosed));
+  }
+
+  /** Returns the timeline of a chain that follows this cluster's last one. */
+  private Timeline nextTimeline(ArchiveSession session, long nowMillis) {
+    var chains = context.repository().chainsOf(collection);
+    return chains.stream()
+        .filter(chain -> !chain.isForeignTo(session))
+        .reduce((_, later) -> later)
+        .or(() -> chains.stream().reduce((_, later) -> later))
+        .map(last ->
+            last.times()
+                .next(
+                    Math.max(last.startedMillis(), last.end() == null ? 0 : last.end().millis()),
+                    nowMillis))
+        .orElse(Timeline.FIRST);
   }
 
   private OpenChain start(CollectionEntry entry, ArchiveSession session, Duration retention) {
@@ -140,7 +169,8 @@ final class ChainOpener {
             null,
             session,
             now,
-            incident);
+            incident,
+            nextTimeline(session, now));
     var writer =
         ChainWriter.start(context, definitions, chain, session.term(), context::isUpgraded);
     incident = null;

@@ -3,11 +3,15 @@ package io.sampo.cluster.backup.archive;
 import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** Derives the moments that a chain restores. */
 final class ChainRanges {
+  private static final String CLOCK_STEPPED = "gap: the clock stepped forward";
+
   private ChainRanges() {}
 
   /**
@@ -46,7 +50,32 @@ final class ChainRanges {
       ranges.add(
           range(chain, peer, Long.MAX_VALUE).until(0, problem.orElse(reason), problem.isPresent()));
     }
-    return ranges;
+    return ranges.stream().flatMap(range -> split(range, chain.times()).stream()).toList();
+  }
+
+  /** Takes out the moments that the clock has stepped over, and sets the misdated ones apart. */
+  private static List<StoredRange> split(StoredRange whole, Timeline times) {
+    var cuts = new ArrayList<>(times.steps());
+    long misdated = Objects.requireNonNullElse(times.misdatedMillis(), Long.MAX_VALUE);
+    if (misdated != Long.MAX_VALUE
+        && cuts.stream().noneMatch(cut -> cut.fromMillis() == misdated)) {
+      cuts.add(new Timeline.Skip(misdated, misdated + 1, Timeline.Cause.STEP));
+    }
+    cuts.sort(Comparator.comparingLong(Timeline.Skip::fromMillis));
+    var parts = new ArrayList<StoredRange>();
+    var rest = whole.from(whole.fromMillis(), whole.fromMillis() > misdated);
+    for (var cut : cuts) {
+      // An open chain goes on beyond its last chunk, and so reaches every step.
+      boolean isReached = rest.toMillis() > cut.fromMillis() || rest.endReason() == null;
+      if (rest.fromMillis() < cut.toMillis() && isReached) {
+        if (rest.fromMillis() <= cut.fromMillis()) {
+          parts.add(rest.until(Math.min(rest.toMillis(), cut.fromMillis()), CLOCK_STEPPED, false));
+        }
+        rest = rest.from(cut.toMillis(), cut.toMillis() > misdated);
+      }
+    }
+    parts.add(rest);
+    return parts;
   }
 
   private static StoredRange range(Chain chain, PeerId peer, long fromMillis) {
@@ -61,6 +90,8 @@ final class ChainRanges {
         null,
         false,
         chain.session() == null ? null : chain.session().owner(),
-        chain.startedMillis());
+        chain.startedMillis(),
+        chain.times().era(),
+        false);
   }
 }

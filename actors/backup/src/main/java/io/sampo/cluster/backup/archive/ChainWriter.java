@@ -6,6 +6,7 @@ import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.FeedResult;
 import io.sampo.cluster.data.feed.Gap;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.Origin;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
@@ -18,11 +19,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Appends what the feed delivers to one chain. Methods block, and one thread calls them at a time.
+ *
+ * <p>Invariant: whatever it stores is dated after {@link #completeMillis}, which never decreases.
+ * It keeps to one setting of the clock, and ignores any large step until {@link #followClock}.
  */
 final class ChainWriter {
   private static final long CHUNK_BYTES = 4L << 20;
@@ -60,6 +65,9 @@ final class ChainWriter {
   private FeedCursor cursor;
   private long bytes;
 
+  /** The latest reading of the clock's setting by which it dates. */
+  private volatile ClusterClock.Reading setting;
+
   /** The last definition whose date is final. */
   private @Nullable Content definition;
 
@@ -90,7 +98,8 @@ final class ChainWriter {
     this.dates = new DefinitionDates(cursor);
     this.cursor = cursor;
     this.last = last;
-    this.completeMillis = last.completeMillis();
+    this.completeMillis = chain.times().completeMillis(last);
+    this.setting = context.clock().read();
   }
 
   /** Stores a new chain, which begins after the operations that the collection has now. */
@@ -156,6 +165,43 @@ final class ChainWriter {
   /** Returns the time before which all acknowledged writes are stored. Thread-safe. */
   long completeMillis() {
     return completeMillis;
+  }
+
+  /** Returns the time by its setting of the clock. Thread-safe. */
+  long nowMillis() {
+    var now = context.clock().read();
+    long step = now.stepSince(setting);
+    return Math.abs(step) > Timeline.MAX_STEP_MILLIS ? now.millis() - step : now.millis();
+  }
+
+  /**
+   * Adopts the clock's present setting, unless that is too far back for the chain to go on.
+   *
+   * @param onStep must store a step forward, before any chunk is complete beyond it
+   * @return false if the chain must end
+   */
+  boolean followClock(Consumer<Timeline.Skip> onStep) {
+    var now = context.clock().read();
+    long step = now.stepSince(setting);
+    if (step < -Timeline.MAX_STEP_MILLIS
+        || now.millis() < completeMillis - Timeline.MAX_STEP_MILLIS) {
+      return false;
+    }
+    if (step > Timeline.MAX_STEP_MILLIS) {
+      seal();
+      long from = Math.max(setting.millis(), completeMillis);
+      onStep.accept(new Timeline.Skip(from, now.millis(), Timeline.Cause.STEP));
+    }
+    setting = now;
+    return true;
+  }
+
+  /** Returns what no chunk shows of the chain's end, if anything. Thread-safe. */
+  Optional<Timeline.Idle> idle() {
+    long complete = completeMillis; // first, because a round stores its chunk before it sets this
+    var chunk = last;
+    return Optional.of(new Timeline.Idle(chunk.id(), complete))
+        .filter(_ -> complete > chunk.completeMillis());
   }
 
   /** Returns the last chunk that it has stored or continues. Thread-safe. */
@@ -236,6 +282,8 @@ final class ChainWriter {
   private final class Round {
     private final List<Chunk.Section> sections = new ArrayList<>();
     private final ChunkBuffer buffer;
+    private final long started = nowMillis();
+    private final OperationDates operationDates;
     private FeedCursor next = cursor;
     private long pendingBytes;
     private boolean isComplete;
@@ -245,10 +293,12 @@ final class ChainWriter {
 
     Round(ChunkBuffer buffer) {
       this.buffer = buffer;
+      // After a step back, a late operation is one that followed the step.
+      boolean isSetBack = context.nowMillis() < started - Timeline.MAX_STEP_MILLIS;
+      operationDates = new OperationDates(completeMillis, isSetBack ? started : 0);
     }
 
     Optional<String> run(BooleanSupplier confirm) {
-      long started = context.nowMillis();
       // A peer that is cut off does not know which shards there are, or which replicas are in sync.
       boolean isConfirmed = confirm.getAsBoolean();
       known = definitions.pending();
@@ -302,7 +352,7 @@ final class ChainWriter {
               .filter(version -> version.entry().key(key).isEmpty())
               .mapToLong(DefinitionLog.Version::sinceMillis)
               .findFirst()
-              .orElseGet(context::nowMillis);
+              .orElseGet(ChainWriter.this::nowMillis);
       return deleted - completeMillis <= MAX_DELETION_MILLIS;
     }
 
@@ -324,9 +374,14 @@ final class ChainWriter {
 
     private boolean take(FeedResult.Page page) {
       int before = sections.size();
+      long now = nowMillis();
       for (var log : page.logs()) {
         if (!log.operations().isEmpty()) {
-          var operations = log.operations().stream().map(Round::withoutMigration).toList();
+          var operations =
+              log.operations().stream()
+                  .map(
+                      operation -> operationDates.date(log.log(), withoutMigration(operation), now))
+                  .toList();
           sections.add(new Chunk.Section(log.log(), operations));
           pendingBytes += operations.stream().mapToLong(ChunkCodec::estimateBytes).sum();
         }
@@ -392,11 +447,19 @@ final class ChainWriter {
               hasOtherSettings(previous, content)
                   ? version.settingsMillis(completeMillis)
                   : version.sinceMillis();
-          changed.add(new Chunk.Definition(since, content));
+          changed.add(new Chunk.Definition(possibleDate(since), content));
           previous = content;
         }
       }
       return changed;
+    }
+
+    /** A definition's date has the bounds of an operation's, unless it is the chain's first. */
+    private long possibleDate(long sinceMillis) {
+      long millis = Math.min(sinceMillis, nowMillis());
+      return last.number() == 0 && completeMillis == chain.startedMillis()
+          ? millis
+          : Math.max(millis, completeMillis + 1);
     }
 
     /** Even equal settings may hide others, such as an index that was created and dropped. */

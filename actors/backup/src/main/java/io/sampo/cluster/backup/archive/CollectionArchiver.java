@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.job.ClaimedJob;
 import io.sampo.cluster.control.job.RepeatedTask;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,7 +31,11 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   /** Enough for a replica to start. A shard that is down delays a request by as much. */
   private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(2);
 
+  /** Enough for a base that shares most files with the last one, and less than a restore waits. */
+  private static final Duration BASE_PATIENCE = Duration.ofSeconds(20);
+
   private static final Duration FLUSH_PAUSE = Duration.ofMillis(50);
+  private static final String UNSTEADY_CLOCK = "gap: the clock has stepped forward too often";
 
   private final ArchiveContext context;
   private final UUID collection;
@@ -48,6 +53,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
 
   private volatile @Nullable OpenChain open;
   private volatile boolean isClosed;
+  private volatile boolean hasClockEndedChain;
 
   /** The newest moment that an earlier chain restores, or when this archiver started. */
   private volatile long coveredMillis;
@@ -141,12 +147,30 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     boolean isPast = millis <= context.nowMillis();
     long startNanos = context.scheduler().nanoTime();
     flush();
+    if (needsFirstBaseOfEra()) {
+      while (needsFirstBaseOfEra()
+          && context.scheduler().nanoTime() - startNanos < BASE_PATIENCE.toNanos()) {
+        context.scheduler().pause(FLUSH_PAUSE).join();
+      }
+      flush();
+    }
     while (isPast
         && lacks(millis)
         && context.scheduler().nanoTime() - startNanos < FLUSH_PATIENCE.toNanos()) {
       context.scheduler().pause(FLUSH_PAUSE).join();
       flush();
     }
+  }
+
+  /** Returns true from a step back of the clock until the writes after it can be restored. */
+  private boolean needsFirstBaseOfEra() {
+    var chain = open;
+    return !isClosed
+        && context.archived(collection).isPresent()
+        && (chain == null
+            ? hasClockEndedChain
+            : (hasClockEndedChain || chain.stored().times().era() > 0)
+                && chain.stored().bases().isEmpty());
   }
 
   private boolean lacks(long millis) {
@@ -207,6 +231,15 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     }
     var writer = chain.writer();
     var last = writer.lastChunk();
+    if (!followClock(chain)) {
+      LOG.warn(
+          "The archive of collection {} needs a new range: the clock has stepped", entry.name());
+      appendLast(chain, entry);
+      hasClockEndedChain = true;
+      rounds.hurry();
+      return end(
+          chain, chain.stored().times().isFull() ? UNSTEADY_CLOCK : ChainOpener.CLOCK_SET_BACK);
+    }
     var gap = writer.append(entry, this::confirm);
     if (gap.isPresent()) {
       LOG.warn("The archive of collection {} has a {}", entry.name(), gap.get());
@@ -225,6 +258,20 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     }
     upkeep.wake();
     return true;
+  }
+
+  /** Records a step forward of the clock, and returns false if the chain cannot go on. */
+  private boolean followClock(OpenChain chain) {
+    return !chain.stored().times().isFull()
+        && chain
+            .writer()
+            .followClock(step ->
+                // If there is a rival, the round ends by leaving the chain to it.
+                chain.tryUpdate(stored ->
+                    stored.with(
+                        stored
+                            .times()
+                            .skipping(step.fromMillis(), step.toMillis(), step.cause()))));
   }
 
   private @Nullable OpenChain tryOpen(CollectionEntry entry) {
@@ -260,7 +307,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   private boolean end(OpenChain chain, String reason) {
     chain.writer().seal();
     var end = chain.endHere(reason);
-    boolean isOwn = update(chain, stored -> stored.ended(end));
+    long now = context.nowMillis();
+    boolean isOwn = update(chain, stored -> stored.with(stored.times().setBackTo(now)).ended(end));
     release(chain);
     return isOwn;
   }
@@ -339,6 +387,23 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     }
   }
 
+  /**
+   * Describes the archive for a listing of its moments, and stores what only this peer knows of
+   * them. Blocks.
+   */
+  ArchiveCalls.Archiving describeDurably(CollectionEntry entry) {
+    var described = describe(entry); // first, so that no later moment is shown than is stored
+    var chain = open;
+    try {
+      if (chain != null && hasBase()) {
+        chain.writer().idle().ifPresent(chain::storeIdle);
+      }
+    } catch (RejectedException | StorageException e) {
+      LOG.debug("Cannot store the end of archive {}: {}", collection, e.getMessage());
+    }
+    return described;
+  }
+
   boolean hasBase() {
     var chain = open;
     return chain != null && chain.restorableMillis().isPresent();
@@ -354,6 +419,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   ArchiveCalls.Archiving describe(CollectionEntry entry) {
     var chain = open;
     long newest = chain == null ? coveredMillis : chain.restorableMillis().orElse(coveredMillis);
+    long age = context.nowMillis() - newest;
     var damage = watch.damage();
     var error =
         rounds
@@ -362,7 +428,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
             .or(upkeep::error)
             .or(inspections::error)
             .or(vacuums::error)
-            .or(() -> damage);
+            .or(() -> damage)
+            .or(() ->
+                Optional.of("The clock was set back, and the next range has no base yet")
+                    .filter(_ -> age < -Timeline.MAX_STEP_MILLIS));
     return new ArchiveCalls.Archiving(
         collection,
         chain == null ? null : chain.writer().id(),
@@ -371,7 +440,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
         new ArchiverStatus(
             entry.name(),
             context.self(),
-            Math.max(0, context.nowMillis() - newest),
+            age < -Timeline.MAX_STEP_MILLIS ? age : Math.max(0, age),
             context.interval().toMillis(),
             error.orElse(null),
             damage.orElse(null)));

@@ -70,7 +70,7 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
   private record Selection(StoredRange range, ArchiveCalls.RestoreMoment request) {}
 
   private Selection select(@Nullable String source, OptionalLong moment, String target) {
-    var all = lister.outline(lister.archiving());
+    var all = lister.outline(lister.archiving(false));
     var name =
         source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolve(source, moment, all);
     var own = all.only(name).collections();
@@ -81,8 +81,9 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
     }
     var index = lister.indexOf(own).only(name);
     index.damaged().forEach(collection -> client.inspect(collection).join());
-    long atMillis = moment.isPresent() ? moment.getAsLong() : index.latest();
-    var range = index.at(atMillis);
+    var candidates = moment.isPresent() ? index : index.lastEras();
+    long atMillis = moment.orElseGet(candidates::latest);
+    var range = candidates.at(atMillis);
     return new Selection(
         range, new ArchiveCalls.RestoreMoment(range.collection(), range.chain(), atMillis, target));
   }

@@ -109,7 +109,24 @@ final class OpenChain {
 
   /** Returns an end at this writer's last chunk, which hides those of any other. */
   Chain.End endHere(String reason) {
-    return new Chain.End(context.nowMillis(), reason, writer.lastChunk().file());
+    long millis = Math.max(context.nowMillis(), writer.completeMillis());
+    return new Chain.End(millis, reason, writer.lastChunk().file());
+  }
+
+  /**
+   * Stores how far the chain goes beyond its last chunk, so that a successor with a slow clock adds
+   * nothing to those moments. Leaves a lost or foreign descriptor to the next round.
+   */
+  synchronized void storeIdle(Timeline.Idle idle) {
+    if (isClosed.getAsBoolean() || idle.equals(stored.times().idle())) {
+      return;
+    }
+    var seen = context.repository().findDescriptor(stored.collection(), stored.id()).orElse(null);
+    var changed = stored.with(stored.times().with(idle));
+    if (seen != null && stored.equals(read(seen)) && write(seen, changed)) {
+      tag = null;
+      stored = changed;
+    }
   }
 
   /** Returns the newest moment that it restores, if it has a usable base. Does not block. */

@@ -76,6 +76,9 @@ record BackupCreator(
 
   private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards, Keys keys) {}
 
+  /** A run of a schedule, with its {@link StoredBackup.Origin#sequence}. */
+  record ScheduledRun(StoredBackupSchedule schedule, long sequence) {}
+
   /** A pinned shard with its manifest, and the files that this lists. */
   private record ListedShard(
       PinnedShard pinned, byte[] manifest, List<ShardSnapshotFileEntry> files) {
@@ -93,8 +96,8 @@ record BackupCreator(
       CompletableFuture<Boolean> byOwner) {}
 
   /** Backs up the named collections, or all if none is named. */
-  StoredBackup create(List<String> named, Optional<StoredBackupSchedule> schedule) {
-    return create(named, schedule, null, (_, _) -> {});
+  StoredBackup create(List<String> named, Optional<ScheduledRun> run) {
+    return create(named, run, null, (_, _) -> {});
   }
 
   /** Backs up one collection for its archive; the checks can reject it before a file is stored. */
@@ -145,10 +148,11 @@ record BackupCreator(
 
   private StoredBackup create(
       List<String> named,
-      Optional<StoredBackupSchedule> schedule,
+      Optional<ScheduledRun> run,
       @Nullable UUID archive,
       BiConsumer<BackupDescriptor, List<ListedShard>> check) {
 
+    var schedule = run.map(ScheduledRun::schedule);
     long started = clock.millis();
     var pinned = pin(named);
     try {
@@ -158,7 +162,8 @@ record BackupCreator(
               clock.millis(),
               schedule.map(StoredBackupSchedule::name).orElse(null),
               schedule.map(stored -> stored.definition().id()).orElse(null),
-              archive);
+              archive,
+              run.map(ScheduledRun::sequence).orElse(null));
 
       var descriptor = describe(pinned, origin);
       check.accept(descriptor, pinned.shards());

@@ -9,6 +9,7 @@ import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.wire.PeerCall;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.Comparator;
@@ -81,7 +82,19 @@ public final class BackupService implements BackupsApi {
   }
 
   CompletionStage<StoredBackup> create(StoredBackupSchedule stored) {
-    return local.create(stored.schedule().collections(), Optional.of(stored));
+    return listStored()
+        .thenCompose(all -> {
+          long sequence =
+              ScheduledBackups.nextSequence(
+                  all, stored.definition().id(), dependencies.catalog().state().index());
+          return local.create(
+              stored.schedule().collections(),
+              Optional.of(new BackupCreator.ScheduledRun(stored, sequence)));
+        });
+  }
+
+  ClusterClock clock() {
+    return dependencies.clock();
   }
 
   @Override
@@ -107,7 +120,7 @@ public final class BackupService implements BackupsApi {
   }
 
   /** Prefers the time in the descriptor, because copying a store changes the times of its files. */
-  private static long takenMillis(StoredBackup backup) {
+  static long takenMillis(StoredBackup backup) {
     return backup.origin() == null ? backup.createdMillis() : backup.origin().capturedMillis();
   }
 

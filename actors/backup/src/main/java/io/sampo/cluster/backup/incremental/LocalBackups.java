@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
-import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.task.PeerTasks;
@@ -10,6 +9,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
@@ -21,7 +21,6 @@ import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +58,7 @@ public final class LocalBackups {
       MetadataCommandClient commands,
       PeerTasks peers,
       BackupRepository repository,
-      InstantSource clock,
+      ClusterClock clock,
       Supplier<UUID> ids,
       Executor shortTasks,
       Executor fileTasks,
@@ -140,8 +139,8 @@ public final class LocalBackups {
   }
 
   CompletionStage<StoredBackup> create(
-      List<String> collections, Optional<StoredBackupSchedule> schedule) {
-    return exclusively(() -> creator.create(collections, schedule));
+      List<String> collections, Optional<BackupCreator.ScheduledRun> run) {
+    return exclusively(() -> creator.create(collections, run));
   }
 
   /**

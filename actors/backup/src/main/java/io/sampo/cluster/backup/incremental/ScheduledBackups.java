@@ -2,10 +2,15 @@ package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
+import io.sampo.runtime.ClusterClock;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** The steps of a scheduled run: create, verify, and apply the retention. */
 public record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps {
@@ -33,8 +38,7 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
         .listStored()
         .thenCompose(all -> {
           CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
-          for (var name :
-              expired(all, stored.definition().id(), stored.schedule().keepLast(), newest)) {
+          for (var name : expired(all, stored.definition(), newest, backups.clock())) {
             deleted = deleted.thenCompose(_ -> backups.expire(name));
           }
           return deleted.thenAccept(_ -> {});
@@ -42,16 +46,58 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
   }
 
   /**
-   * Selects from backups that are sorted by age. {@code newest} stays even if a clock has sorted it
-   * elsewhere. The last one stays too, so that two overlapping runs do not delete each other's
-   * backups.
+   * Returns the sequence of a schedule's next backup. The catalog index alone repeats after a
+   * rollback, and the listing alone lacks the stores of peers that are down.
+   */
+  static long nextSequence(List<StoredBackup> all, UUID schedule, long catalogIndex) {
+    return own(all, schedule)
+        .mapToLong(backup -> sequence(backup) + 1)
+        .reduce(catalogIndex, Math::max);
+  }
+
+  private static Stream<StoredBackup> own(List<StoredBackup> all, UUID schedule) {
+    return all.stream()
+        .filter(backup -> backup.origin() != null && schedule.equals(backup.origin().scheduleId()));
+  }
+
+  private static long sequence(StoredBackup backup) {
+    return Optional.ofNullable(backup.origin()).map(StoredBackup.Origin::sequence).orElse(0L);
+  }
+
+  /**
+   * Returns the backups that a run deletes. A step of the clock can cause a run ahead of time,
+   * which spares the backups that the regular runs would still keep.
    */
   static List<String> expired(
-      List<StoredBackup> oldestFirst, UUID schedule, long keepLast, String newest) {
+      List<StoredBackup> byDate,
+      StoredBackupSchedule.Definition definition,
+      String newest,
+      ClusterClock clock) {
+    long keepLast = definition.schedule().keepLast();
+    var interval = Duration.ofSeconds(definition.schedule().intervalSec());
+    var surplus = expired(byDate, definition.id(), keepLast, newest);
+    long harmlessMillis = Math.max(ClusterClock.MAX_SKEW.toMillis(), interval.toMillis() / 2);
+    if (surplus.isEmpty() || clock.spreadMillis(interval) <= harmlessMillis) {
+      return surplus;
+    }
+    long horizon = clock.horizonMillis(interval.multipliedBy(keepLast));
+    return byDate.stream()
+        .filter(backup -> BackupService.takenMillis(backup) < horizon)
+        .map(StoredBackup::name)
+        .filter(surplus::contains)
+        .toList();
+  }
+
+  /**
+   * Selects by succession, and among the backups of earlier releases by date. {@code newest} stays
+   * wherever it is sorted. The last one stays too, so that two overlapping runs do not delete each
+   * other's backups.
+   */
+  static List<String> expired(
+      List<StoredBackup> byDate, UUID schedule, long keepLast, String newest) {
     var own =
-        oldestFirst.reversed().stream()
-            .filter(
-                backup -> backup.origin() != null && schedule.equals(backup.origin().scheduleId()))
+        own(byDate.reversed(), schedule)
+            .sorted(Comparator.comparingLong(ScheduledBackups::sequence).reversed())
             .map(StoredBackup::name)
             .toList();
     return own.stream()

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.backup.BackupsApi;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -30,13 +31,15 @@ public record StoredBackup(
    * When and why a backup was taken. It holds each shard as of one moment between the two times.
    *
    * @param archive the id of the collection whose archive has this backup as a base
+   * @param sequence orders a schedule's backups whatever the clocks show; absent up to 0.4.0
    */
   public record Origin(
       long startedMillis,
       long capturedMillis,
       @Nullable String schedule,
       @Nullable UUID scheduleId,
-      @Nullable UUID archive) {}
+      @Nullable UUID archive,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long sequence) {}
 
   /** Describes the backup for clients. */
   BackupsApi.Backup describe() {

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.runtime.ClusterClock;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -151,7 +152,8 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
     var age =
         Duration.between(
             success.orElseGet(() -> Instant.ofEpochMilli(definition.createdMillis())), now);
-    long ageSec = Math.max(0, age.toSeconds());
+    boolean isInFuture = age.plus(ClusterClock.MAX_SKEW).isNegative();
+    long ageSec = isInFuture ? age.toSeconds() : Math.max(0, age.toSeconds());
     var schedule = schedule();
     return new ScheduleStatus(
         name,
@@ -162,7 +164,7 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
         schedule.verify(),
         nextRun(now).truncatedTo(ChronoUnit.SECONDS),
         ageSec,
-        ageSec > 2 * schedule.intervalSec(),
+        isInFuture || ageSec > 2 * schedule.intervalSec(),
         lastGood().map(GoodBackup::name).orElse(null),
         success.orElse(null),
         supervisor(state).isEmpty()

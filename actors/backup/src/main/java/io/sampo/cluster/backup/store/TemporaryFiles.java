@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.store;
 
+import io.sampo.runtime.ClusterClock;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -32,20 +33,24 @@ public record TemporaryFiles(Path root, PeerId self, Path storage, Supplier<UUID
     return new TemporaryFiles(root.resolveSibling(name), self, storage, ids);
   }
 
-  /** Deletes this node's files, and those that other nodes have abandoned. */
-  public void deleteLeftovers(Instant now) {
+  /**
+   * Deletes this node's files, and those that other nodes have abandoned. A node that has not run
+   * for long cannot tell whether its clock is ahead, and leaves the latter alone.
+   */
+  public void deleteLeftovers(ClusterClock clock) {
+    var horizon = Instant.ofEpochMilli(clock.horizonMillis(ABANDONED_AFTER));
     for (var name : names()) {
       if (ownOperation(name).isPresent()) {
         DISK.delete(root.resolve(name));
-      } else {
-        deleteIfAbandoned(root.resolve(name), now);
+      } else if (clock.hasRunFor(ABANDONED_AFTER)) {
+        deleteIfAbandoned(root.resolve(name), horizon);
       }
     }
   }
 
-  private static void deleteIfAbandoned(Path file, Instant now) {
+  private static void deleteIfAbandoned(Path file, Instant horizon) {
     try {
-      if (ImmutableFileOperations.statusChanged(file).plus(ABANDONED_AFTER).isBefore(now)) {
+      if (ImmutableFileOperations.statusChanged(file).isBefore(horizon)) {
         DISK.delete(file);
       }
     } catch (StorageException _) {

@@ -3,8 +3,10 @@ package io.sampo.cluster.backup.archive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.backup.incremental.BaseDamage;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -70,22 +72,22 @@ class ArchivePolicyTest {
   void keepsTheBaseOfTheOldestRetainedMoment() {
     var chain = chain(7200, 9 * HOUR, 3 * HOUR, HOUR);
 
-    var trimmed = ArchivePolicy.trim(chain, NOW);
+    var trimmed = ArchivePolicy.trim(chain, at(NOW));
 
     assertThat(trimmed.bases()).isEqualTo(chain.bases().subList(1, 3));
     assertThat(trimmed.firstChunk()).isEqualTo(chain.bases().get(1).chunk());
-    assertThat(ArchivePolicy.trim(chain(60, HOUR), NOW).bases()).hasSize(1);
+    assertThat(ArchivePolicy.trim(chain(60, HOUR), at(NOW)).bases()).hasSize(1);
     var forever = chain(Long.MAX_VALUE, 9 * HOUR, HOUR);
-    assertThat(ArchivePolicy.trim(forever, NOW)).isEqualTo(forever);
+    assertThat(ArchivePolicy.trim(forever, at(NOW))).isEqualTo(forever);
   }
 
   @Test
   void retainsAnEndedChainFromItsEndAndNotFromItsLastWrite() {
     var chain = chain(7200, 900 * HOUR);
 
-    assertThat(ArchivePolicy.isExpired(chain, NOW)).isFalse();
-    assertThat(ArchivePolicy.isExpired(chain.ended(NOW - HOUR, "deleted"), NOW)).isFalse();
-    assertThat(ArchivePolicy.isExpired(chain.ended(NOW - 3 * HOUR, "deleted"), NOW)).isTrue();
+    assertThat(ArchivePolicy.isExpired(chain, at(NOW))).isFalse();
+    assertThat(ArchivePolicy.isExpired(chain.ended(NOW - HOUR, "deleted"), at(NOW))).isFalse();
+    assertThat(ArchivePolicy.isExpired(chain.ended(NOW - 3 * HOUR, "deleted"), at(NOW))).isTrue();
   }
 
   @Test
@@ -103,7 +105,7 @@ class ArchivePolicyTest {
     var chain = intact.inspected(List.of(lost), NOW);
 
     assertThat(POLICY.needsBase(chain, new ArchivePolicy.Backlog(0, false, false), NOW)).isTrue();
-    assertThat(ArchivePolicy.trim(chain, NOW).bases())
+    assertThat(ArchivePolicy.trim(chain, at(NOW)).bases())
         .containsExactly(intact.bases().getFirst(), lost);
   }
 
@@ -113,8 +115,12 @@ class ArchivePolicyTest {
     var unreadable = intact.bases().getFirst().with(new BaseDamage("unreadable", true), null);
     var chain = intact.inspected(List.of(unreadable), NOW);
 
-    assertThat(ArchivePolicy.trim(chain, NOW + 23 * HOUR)).isEqualTo(chain);
-    assertThat(ArchivePolicy.trim(chain, NOW + 25 * HOUR).bases())
+    assertThat(ArchivePolicy.trim(chain, at(NOW + 23 * HOUR))).isEqualTo(chain);
+    assertThat(ArchivePolicy.trim(chain, at(NOW + 25 * HOUR)).bases())
         .containsExactly(intact.bases().getLast());
+  }
+
+  private static ClusterClock at(long millis) {
+    return ClusterClock.trusting(() -> Instant.ofEpochMilli(millis));
   }
 }

@@ -12,6 +12,7 @@ import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.metadata.DisabledRaftGroup;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerClient;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -30,7 +31,8 @@ class ArchiverClientTest {
 
   private final ClusterMembershipView members = ClusterMembershipView.alone(SELF);
   private final ArchiveCatalog archives =
-      new ArchiveCatalog(new Catalog(claimed(), SystemScheduler.INSTANCE), members, CLOCK);
+      new ArchiveCatalog(
+          new Catalog(claimed(), SystemScheduler.INSTANCE), members, ClusterClock.trusting(CLOCK));
   private final RunningArchivers archivers = new RunningArchivers(archives, Duration.ofSeconds(1));
   private final CompletableFuture<Boolean> flushed = new CompletableFuture<>();
 

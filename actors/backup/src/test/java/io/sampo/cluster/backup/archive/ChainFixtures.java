@@ -30,6 +30,7 @@ final class ChainFixtures {
         null,
         null,
         0,
+        null,
         null);
   }
 }

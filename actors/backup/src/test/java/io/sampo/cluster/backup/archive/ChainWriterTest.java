@@ -19,6 +19,8 @@ import io.sampo.cluster.data.feed.LogResult;
 import io.sampo.cluster.data.feed.MigrationCheck;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.feed.ShardLog;
+import io.sampo.runtime.ClockHistory;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.ReplicaState;
@@ -68,6 +70,10 @@ class ChainWriterTest {
 
   @TempDir Path folder;
   private long nowMillis = 1000;
+
+  /** How much of {@link #nowMillis} is due to steps of the clock. */
+  private long errorMillis;
+
   private int writers;
   private boolean links = true;
 
@@ -96,7 +102,10 @@ class ChainWriterTest {
               null,
               null,
               Duration.ofSeconds(5),
-              () -> Instant.ofEpochMilli(nowMillis),
+              new ClusterClock(
+                  () -> Instant.ofEpochMilli(nowMillis),
+                  () -> nowMillis - errorMillis,
+                  ClockHistory.EMPTY),
               SystemScheduler.INSTANCE,
               () -> COLLECTION,
               Runnable::run);
@@ -240,6 +249,85 @@ class ChainWriterTest {
     peer.round(3000, true);
     peer.writer.seal();
     assertThat(replayed(plan(0, PLAIN, 1800))).containsExactly(stampOf(write));
+  }
+
+  private List<Stamp> writesAt(long millis) {
+    return repository()
+        .chunks()
+        .read(plan(0, PLAIN, millis).chunks(), Reservation.UNLIMITED)
+        .stream()
+        .flatMap(Chunk::operations)
+        .filter(operation -> operation.time().toEpochMilli() <= millis)
+        .map(FeedOperation::stamp)
+        .toList();
+  }
+
+  @Test
+  void aWriteWithASlowClockJoinsNoMomentThatWasComplete() {
+    var peer = new Peer(1, PLAIN);
+    peer.round(5000, true);
+    var first = peer.log(LOG, 5500, WRITE);
+    var slow = peer.log(LOG, 1500, WRITE);
+    var next = peer.log(LOG, 5200, WRITE);
+    peer.round(6000, true);
+
+    assertThat(writesAt(5499)).isEmpty();
+    assertThat(writesAt(5500)).containsExactly(stampOf(first), stampOf(slow), stampOf(next));
+  }
+
+  @Test
+  void aWriteWithAFastClockIsPartOfTheMomentsAfterItsRound() {
+    var peer = new Peer(1, PLAIN);
+    var fast = peer.log(LOG, 900_000_000, WRITE);
+    peer.round(2000, true);
+
+    assertThat(writesAt(2000)).containsExactly(stampOf(fast));
+  }
+
+  @Test
+  void aDefinitionWithASlowClockJoinsNoMomentThatWasComplete() {
+    var peer = new Peer(1, PLAIN);
+    peer.round(5000, true);
+    peer.definitions.add(2000, withVector("v"));
+    peer.round(6000, true);
+
+    assertThat(vectorsAt(5000)).doesNotContain("v");
+    assertThat(vectorsAt(6000)).contains("v");
+  }
+
+  @Test
+  void aSuccessorWithASlowClockAddsNothingToTheListedMomentsOfAnIdleChain() {
+    var former = new Peer(1, PLAIN);
+    former.round(2000, true);
+    former.round(900_000, true);
+    var chain = repository().find(COLLECTION, COLLECTION).orElseThrow();
+    repository().write(chain.with(chain.times().with(former.writer.idle().orElseThrow())));
+
+    nowMillis = 895_000;
+    var next = new Peer(2, PLAIN);
+    var write = next.log(LOG, 895_000, WRITE);
+    next.round(901_000, true);
+
+    assertThat(writesAt(900_000)).isEmpty();
+    assertThat(writesAt(901_000)).containsExactly(stampOf(write));
+  }
+
+  @Test
+  void aWriterIgnoresAStepUntilItIsRecorded() {
+    var peer = new Peer(1, PLAIN);
+    var steps = new ArrayList<Timeline.Skip>();
+    peer.round(2000, true);
+    assertThat(peer.writer.followClock(steps::add)).isTrue();
+
+    errorMillis = 500_000;
+    peer.round(503_000, true);
+    assertThat(peer.writer.completeMillis()).isEqualTo(3000);
+    assertThat(peer.writer.followClock(steps::add)).isTrue();
+    assertThat(steps).containsExactly(new Timeline.Skip(3000, 503_000, Timeline.Cause.STEP));
+
+    errorMillis = 0;
+    nowMillis = 4000;
+    assertThat(peer.writer.followClock(steps::add)).isFalse();
   }
 
   @Test

@@ -136,7 +136,7 @@ class BackupSweeperTest {
   void readsEachDescriptorOnceForTheBasesOfAllCollections() {
     var collections = Stream.generate(this::newId).limit(10).toList();
     for (var collection : collections) {
-      var origin = new StoredBackup.Origin(0, 0, null, null, collection);
+      var origin = new StoredBackup.Origin(0, 0, null, null, collection, null);
       var base = new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin);
       store.write("backups/" + collection + ".json", base.toBytes());
     }

@@ -2,6 +2,8 @@ package io.sampo.cluster.backup.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.ClockHistory;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.storage.model.PeerId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,16 +33,36 @@ class TemporaryFilesTest {
     var ofOtherId = Files.createFile(node(12, "storage/former/1").next());
     Files.setLastModifiedTime(ofOtherId, FileTime.fromMillis(0)); // like a link to an old segment
 
-    starting.deleteLeftovers(Instant.now().plus(Duration.ofDays(6)));
+    starting.deleteLeftovers(after(Duration.ofDays(6), Duration.ZERO));
 
     assertThat(own).doesNotExist();
     assertThat(ofSameId).exists();
     assertThat(ofOtherId).exists();
     assertThat(starting.operations()).isEmpty();
 
-    starting.deleteLeftovers(Instant.now().plus(Duration.ofDays(8)));
+    starting.deleteLeftovers(after(Duration.ofDays(8), Duration.ZERO));
 
     assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void aClockThatIsAheadDeletesNoFileOfAnotherNode() throws IOException {
+    var other = Files.createFile(node(2, "other").next());
+    var year = Duration.ofDays(365);
+
+    node(1, "new").deleteLeftovers(ClusterClock.trusting(() -> Instant.now().plus(year)));
+    node(1, "old").deleteLeftovers(after(Duration.ofDays(6), year));
+
+    assertThat(other).exists();
+  }
+
+  /** Returns the clock of a node that has run for a month and {@code passed}, and then stepped. */
+  private static ClusterClock after(Duration passed, Duration step) {
+    long elapsed = Duration.ofDays(30).plus(passed).toMillis();
+    var now = Instant.now().plus(passed);
+    long offset = now.toEpochMilli() - elapsed;
+    var history = new ClockHistory(List.of(new ClockHistory.Span(elapsed, offset, offset)));
+    return new ClusterClock(() -> now.plus(step), () -> 0, history);
   }
 
   @Test

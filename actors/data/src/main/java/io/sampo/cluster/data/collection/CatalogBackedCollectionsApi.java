@@ -121,7 +121,8 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
             dependencies.peers(),
             shards,
             dependencies.capacity(),
-            dependencies.ids());
+            dependencies.ids(),
+            dependencies.scheduler());
   }
 
   @Override

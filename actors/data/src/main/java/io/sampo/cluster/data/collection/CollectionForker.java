@@ -49,7 +49,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
     }
     var catalog = dependencies.catalog();
     var limit = Objects.requireNonNullElse(timeout, MAX_WAIT);
-    var started = dependencies.peers().now();
+    long startNanos = dependencies.scheduler().nanoTime();
     var outcome = new RestoreOutcome(start.job(), List.of(name));
     // Listen first: a fork that fails is deleted together with its error.
     var _ = catalog.await(outcome, limit);
@@ -73,7 +73,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
             .thenCompose(_ -> {
               outcome.requireSuccess();
               return awaitVisible(
-                  start.uuid(), limit.minus(Duration.between(started, dependencies.peers().now())));
+                  start.uuid(), limit.minusNanos(dependencies.scheduler().nanoTime() - startNanos));
             })
             .thenApply(_ -> true);
     return new CatalogPropagation(catalog, dependencies.peers()).after(forked, timeout);

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.JsonPath;
@@ -37,7 +38,8 @@ record ShardKeyManager(
     ClusterMembershipView peers,
     ShardReadinessWaiter shards,
     ShardCreationMemoryCheck capacity,
-    Supplier<UUID> ids) {
+    Supplier<UUID> ids,
+    Scheduler scheduler) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardKeyManager.class);
 
   CompletionStage<Boolean> create(
@@ -46,8 +48,9 @@ record ShardKeyManager(
       @Nullable Duration timeout,
       UnaryOperator<CatalogCommand> wrap) {
     var allowed = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
-    var end = peers.now().plus(allowed);
-    Supplier<Duration> left = () -> atLeastOneMilli(Duration.between(peers.now(), end));
+    long startNanos = scheduler.nanoTime();
+    Supplier<Duration> left =
+        () -> atLeastOneMilli(allowed.minusNanos(scheduler.nanoTime() - startNanos));
     CollectionEntry entry;
     CatalogCommand.CreateShardKey command;
     try {

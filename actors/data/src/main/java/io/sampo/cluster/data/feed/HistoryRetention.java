@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.ReplicaId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -15,17 +16,22 @@ import java.util.stream.Stream;
  */
 public final class HistoryRetention {
   private final Supplier<CatalogState> catalog;
-  private final InstantSource clock;
+  private final ClusterClock clock;
+  private final InstantSource fileClock;
   private final Function<ReplicaId, Optional<Instant>> unarchivedSince;
   private volatile boolean isComplete;
 
   /**
    * Creates the retention; {@code unarchivedSince} runs on the WAL's thread, and must not block.
+   *
+   * @param fileClock this machine's clock, which dates the files of the WAL
    */
   public HistoryRetention(
       Supplier<CatalogState> catalog,
       Function<ReplicaId, Optional<Instant>> unarchivedSince,
-      InstantSource clock) {
+      ClusterClock clock,
+      InstantSource fileClock) {
+    this.fileClock = fileClock;
     this.unarchivedSince = unarchivedSince;
     this.catalog = catalog;
     this.clock = clock;
@@ -43,7 +49,7 @@ public final class HistoryRetention {
     }
     return ReplicaId.ofPersistenceId(persistenceId).stream()
         .flatMap(id -> Stream.concat(bySetting(id).stream(), unarchivedSince.apply(id).stream()))
-        .mapToLong(Instant::toEpochMilli)
+        .mapToLong(since -> since.toEpochMilli() - Math.max(0, clock.millis() - fileClock.millis()))
         .min()
         .orElse(Long.MAX_VALUE);
   }
@@ -53,6 +59,6 @@ public final class HistoryRetention {
         .get()
         .collection(id.collection())
         .flatMap(entry -> entry.config().settings().changeRetention())
-        .map(clock.instant()::minus);
+        .map(retention -> Instant.ofEpochMilli(clock.horizonMillis(retention)));
   }
 }

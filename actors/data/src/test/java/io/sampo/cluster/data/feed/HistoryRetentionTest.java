@@ -3,6 +3,7 @@ package io.sampo.cluster.data.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ShardId;
 import java.time.Instant;
@@ -21,6 +22,7 @@ class HistoryRetentionTest {
         new HistoryRetention(
             () -> CatalogState.EMPTY,
             id -> Optional.of(Instant.ofEpochMilli(5)).filter(_ -> id.equals(HELD)),
+            ClusterClock.trusting(InstantSource.fixed(Instant.EPOCH)),
             InstantSource.fixed(Instant.EPOCH));
     assertThat(retention.sinceMillis(HELD.persistenceId())).isZero();
     assertThat(retention.sinceMillis(OTHER.persistenceId())).isZero();
