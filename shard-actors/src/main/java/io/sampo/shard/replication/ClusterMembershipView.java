@@ -90,6 +90,11 @@ public interface ClusterMembershipView {
   /** Returns true if the clock of peer {@code onClockOf} is estimated to be past {@code moment}. */
   boolean hasPassed(Instant moment, PeerId onClockOf);
 
+  /** Returns true while other peers may not have noticed that this peer's clock was set back. */
+  default boolean hasClockSteppedBack() {
+    return false;
+  }
+
   /** Returns false until a heartbeat of that peer has shown how its clock differs from this one. */
   default boolean knowsClockOf(PeerId peer) {
     return true;

@@ -112,6 +112,9 @@ record HeartbeatMembershipView(
 
   @Override
   public Instant bounded(Instant local) {
+    if (metadata.state().peers().known().size() == 1) {
+      return local; // the clocks of removed peers do not count
+    }
     return Instant.ofEpochMilli(
         liveness.clocks().bounded(local.toEpochMilli(), scheduler.nanoTime()));
   }
@@ -129,7 +132,16 @@ record HeartbeatMembershipView(
 
   @Override
   public boolean hasPassed(Instant moment, PeerId onClockOf) {
-    return now().isAfter(onClockOf.equals(self) ? moment : liveness.onOwnClock(moment, onClockOf));
+    return liveness
+        .clocks()
+        .hasPassed(onClockOf, moment.toEpochMilli(), scheduler.nanoTime())
+        .filter(_ -> !onClockOf.equals(self))
+        .orElseGet(() -> now().isAfter(moment));
+  }
+
+  @Override
+  public boolean hasClockSteppedBack() {
+    return liveness.clocks().hasSteppedBack(clock.millis(), scheduler.nanoTime());
   }
 
   @Override

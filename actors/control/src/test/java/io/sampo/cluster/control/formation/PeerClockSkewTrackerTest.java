@@ -67,6 +67,44 @@ class PeerClockSkewTrackerTest {
   }
 
   @Test
+  void aClockThatWonATieStopsCountingWithItsPeer() {
+    clocks.recordHeartbeat(B, NOW - YEAR, NOW, 0);
+
+    assertThat(clocks.bounded(NOW + 1_000, nanos(1_000))).isEqualTo(NOW + 1_000 - YEAR);
+    assertThat(clocks.bounded(NOW + 6_000, nanos(6_000))).isEqualTo(NOW + 6_000);
+  }
+
+  @Test
+  void aPeerThatIsLeftAloneKeepsTheTimeOnWhichBothAgreed() {
+    clocks.recordHeartbeat(B, NOW, NOW, 0);
+    clocks.recordHeartbeat(B, NOW + 250 - YEAR, NOW + 250 + YEAR, nanos(250));
+
+    assertThat(clocks.bounded(NOW + 6_000 + YEAR, nanos(6_000))).isEqualTo(NOW + 6_000);
+  }
+
+  @Test
+  void deadlinesFromBeforeAndAfterAStepBackBothKeepTheirLength() {
+    clocks.recordHeartbeat(B, NOW, NOW, 0);
+    clocks.recordHeartbeat(B, NOW + 250 - YEAR, NOW + 250, nanos(250));
+
+    for (long deadline : new long[] {NOW + 300, NOW + 300 - YEAR}) {
+      assertThat(clocks.hasPassed(B, deadline, nanos(290))).contains(false);
+      assertThat(clocks.hasPassed(B, deadline, nanos(310))).contains(true);
+    }
+    assertThat(clocks.hasPassed(C, NOW, 0)).isEmpty();
+  }
+
+  @Test
+  void aStepBackOfTheLocalClockIsKnownUntilAllPeersFollowIt() {
+    clocks.recordHeartbeat(B, NOW, NOW, 0);
+
+    assertThat(clocks.hasSteppedBack(NOW + 100, nanos(100))).isFalse();
+    assertThat(clocks.hasSteppedBack(NOW - 3_000, nanos(200))).isTrue();
+    assertThat(clocks.hasSteppedBack(NOW + 6_800, nanos(10_000))).isTrue();
+    assertThat(clocks.hasSteppedBack(NOW + 16_800, nanos(20_000))).isFalse();
+  }
+
+  @Test
   void aCorrectedClockEndsTheSkew() {
     clocks.recordHeartbeat(B, NOW + YEAR, NOW, 0);
     for (long millis = 250; millis <= 11_000; millis += 250) {

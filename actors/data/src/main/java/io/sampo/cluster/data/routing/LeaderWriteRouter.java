@@ -341,9 +341,13 @@ final class LeaderWriteRouter {
     var failure = Failure.ofRemote(error);
     // If the last candidate is down, one that was only slow may still take the write.
     var leaders = failure == Failure.REMOTE_FAILED && !tried.hasNext() ? tried.restore() : tried;
+    // The leader takes a deadline for expired until a heartbeat shows it that the clock was set
+    // back.
+    boolean isMisjudged =
+        failure == Failure.REMOTE_NOT_SERVING && dependencies.peers().hasClockSteppedBack();
     if (failure == Failure.REMOTE_NOT_SERVING
         && handover.isEmpty()
-        && hasExpired(terms)
+        && (hasExpired(terms) || isMisjudged)
         && mayExtend(startTimeout)) {
       failure = Failure.REMOTE_LATE;
     }
@@ -365,6 +369,12 @@ final class LeaderWriteRouter {
         lost == null
             ? terms.epoch() == null && leaders.hasNext() && failure != Failure.PERMANENT
             : lost.mayHaveArrived();
+    if (isMisjudged && !mayStart) {
+      return dependencies
+          .scheduler()
+          .pause(START_TIMEOUT)
+          .thenCompose(_ -> perform(action, leaders, error));
+    }
     return mayStart
         ? awaitExpiry(terms).thenCompose(_ -> perform(action, leaders, error))
         : perform(action, leaders, error);
