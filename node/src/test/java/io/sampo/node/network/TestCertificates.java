@@ -43,6 +43,13 @@ public final class TestCertificates {
       return new Issued(this, commonName, own, signed(commonName, own, name, keys, false));
     }
 
+    /** Issues a certificate that is valid until a time of the form 20991231235959Z. */
+    public Issued issueUntil(String commonName, String notAfter) {
+      var own = newKeys("EC");
+      return new Issued(
+          this, commonName, own, signed(commonName, own, name, keys, false, notAfter));
+    }
+
     /** Creates an intermediate CA signed by this one. */
     public Authority delegate(String delegate) {
       var own = newKeys("EC");
@@ -111,6 +118,16 @@ public final class TestCertificates {
 
   private static byte[] signed(
       String name, KeyPair keys, String issuer, KeyPair issuerKeys, boolean authority) {
+    return signed(name, keys, issuer, issuerKeys, authority, "20991231235959Z");
+  }
+
+  private static byte[] signed(
+      String name,
+      KeyPair keys,
+      String issuer,
+      KeyPair issuerKeys,
+      boolean authority,
+      String notAfter) {
     var algorithm = algorithm(issuerKeys.getPrivate());
     var constraints =
         sequence(oid(2, 5, 29, 19), TRUE, tagged(4, authority ? sequence(TRUE) : sequence()));
@@ -120,7 +137,7 @@ public final class TestCertificates {
             integer(SERIALS.getAndIncrement()),
             algorithm,
             name(issuer),
-            sequence(time("20200101000000Z"), time("20991231235959Z")),
+            sequence(time("20200101000000Z"), time(notAfter)),
             name(name),
             keys.getPublic().getEncoded(),
             tagged(0xa3, sequence(constraints)));

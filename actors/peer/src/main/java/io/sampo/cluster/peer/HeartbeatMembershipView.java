@@ -58,12 +58,28 @@ record HeartbeatMembershipView(
   }
 
   private PeerHealth health(MemberId member) {
-    return member.peer().equals(self) ? own.get() : liveness.health(member, scheduler.nanoTime());
+    if (member.peer().equals(self)) {
+      return own.get();
+    }
+    long now = scheduler.nanoTime();
+    var health = liveness.health(member, now);
+    var failure = network.failureOf(member.value()).orElse(null);
+    return failure != null
+            && health.contact() == PeerHealth.Contact.HEARD
+            && liveness.wasHeardDuring(member, failure.sinceNanos(), failure.nanos())
+        ? new PeerHealth(
+            PeerHealth.Contact.ONE_WAY,
+            health.report(),
+            Duration.ofNanos(Math.min(health.age().toNanos(), now - failure.sinceNanos())))
+        : health;
   }
 
   /** Returns true if the member closes this peer's connections for its key or certificate. */
   boolean rejects(MemberId member) {
-    return false;
+    return network
+        .failureOf(member.value())
+        .filter(failure -> failure.error().kind().isRejection())
+        .isPresent();
   }
 
   /** Returns true if the member is known to be unfit to lead Raft or to host the coordinator. */

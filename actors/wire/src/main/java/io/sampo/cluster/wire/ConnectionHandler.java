@@ -7,12 +7,14 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +68,15 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
    */
   record Target(long member, PeerAddress address, int minProtocol) {}
 
+  /** Is told whether an open outgoing connection still gets through. */
+  interface Observer {
+    /** Reports that the other end has been silent for long, or has received nothing. */
+    void onDoubt(boolean isSilent);
+
+    /** Reports the first response after a doubt. */
+    void onResponse();
+  }
+
   private final Listener listener;
   private final Channel channel;
   private final @Nullable Target target;
@@ -82,7 +93,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   /** What the other end counts as; {@code null} until the identity check has passed. */
   private @Nullable Standing standing;
 
-  private volatile @Nullable String refusal;
+  private volatile @Nullable ConnectError error;
+  private volatile @Nullable Observer observer;
+  private boolean isDoubted;
+  private boolean wasActive;
 
   /** The other peer's protocol version, from its first handshake frame. */
   private long protocol;
@@ -100,7 +114,11 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     this.channel = channel;
     this.target = target;
     this.peer = target == null ? null : target.address();
-    this.handshake = new Handshake(auth, target != null);
+    this.handshake =
+        new Handshake(
+            auth,
+            target != null,
+            target == null ? identity::failsToReach : _ -> target.member() != Hello.NOBODY);
     this.assembly = new MessageAssembler(dependencies.maxBytes());
     this.outbox =
         new ConnectionSendQueue(
@@ -121,9 +139,43 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     return outbox.wasOpened();
   }
 
-  /** Returns why the identity check has closed this outgoing connection, if it has. */
-  @Nullable String refusal() {
-    return refusal;
+  /** Returns why this outgoing connection has failed before it was open, if that is known. */
+  @Nullable ConnectError error() {
+    return error;
+  }
+
+  void setObserver(Observer observer) {
+    this.observer = observer;
+  }
+
+  /** Keeps the first error of an attempt to connect, because later ones only follow from it. */
+  private void explain(Function<PeerAddress, ConnectError> explanation) {
+    var known = error;
+    if (target != null
+        && wasActive
+        && !wasOpened()
+        && (known == null || !known.kind().isSpecific())) {
+      error = explanation.apply(target.address());
+    }
+  }
+
+  private void doubt(boolean isSilent) {
+    var told = observer;
+    if (told != null && wasOpened()) {
+      isDoubted = true;
+      told.onDoubt(isSilent);
+    }
+  }
+
+  /** A keep-alive request shows that frames do not arrive, and any other frame that they do. */
+  private void observe(Frame frame) {
+    var told = observer;
+    if (frame.kind() == Frame.Kind.PROBE) {
+      doubt(false);
+    } else if (isDoubted && told != null) {
+      isDoubted = false;
+      told.onResponse();
+    }
   }
 
   @Override
@@ -147,6 +199,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    wasActive = true;
     if (target != null) {
       write(greeting(identity.own().address()));
     } else {
@@ -195,6 +248,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   @Override
   protected void channelRead0(ChannelHandlerContext context, Frame frame) {
     silences = 0;
+    observe(frame);
     var sender = peer == null ? greeted(frame) : peer;
     peer = sender;
     if (frame.kind() == Frame.Kind.GREETING || frame.kind() == Frame.Kind.ECHO) {
@@ -239,6 +293,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   private void proceed(PeerAddress sender, Optional<Frame> response) {
     response.ifPresent(target != null ? this::write : frame -> send(List.of(frame)));
     if (handshake.isRejected()) {
+      explain(ConnectError::wrongKey);
       closeSoon();
     } else if (target != null && !introduced && handshake.isPassed()) {
       introduced = true;
@@ -278,7 +333,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
 
   private void onHello(Frame frame) {
     // A closed channel can still deliver frames, but would never release its member's run.
-    if (standing != null || refusal != null || !channel.isActive()) {
+    if (standing != null || error != null || !channel.isActive()) {
       throw new IllegalArgumentException("an unexpected Hello");
     }
     var other = Hello.read(frame.body());
@@ -308,7 +363,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
         outbox.open();
       }
       case IdentityCheck.Refused(var reason) -> {
-        refusal = reason;
+        error = reason;
         close();
       }
     }
@@ -337,13 +392,19 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
         close();
       } else {
         ping();
+        if (silences > 1) {
+          doubt(true);
+        }
       }
+    } else if (event instanceof SslHandshakeCompletionEvent done && !done.isSuccess()) {
+      explain(at -> ConnectError.ofHandshake(at, done.cause()));
     }
     super.userEventTriggered(context, event);
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    explain(at -> ConnectError.ofHandshake(at, cause));
     LOG.debug(
         "Closing the connection with {}: {}",
         peer == null ? "an unknown peer" : peer,

@@ -5,6 +5,7 @@ import io.sampo.cluster.wire.PeerAuthenticationPolicy.Outcome;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Mutual authentication at one end of one connection. Only the connection's thread may call it.
 ///
@@ -24,6 +25,7 @@ final class Handshake {
 
   private final PeerAuthenticationPolicy auth;
   private final boolean initiates;
+  private final Predicate<PeerAddress> isReported;
   private final byte[] ownNonce;
   private byte[] nonces = NOTHING;
   private Stage stage = Stage.BEGUN;
@@ -36,7 +38,14 @@ final class Handshake {
     UNAUTHENTICATED
   }
 
-  Handshake(PeerAuthenticationPolicy auth, boolean initiates) {
+  /**
+   * Creates one end.
+   *
+   * @param isReported tests whether a rejection of that peer shows as a {@link ConnectFailure}, and
+   *     so needs no warning
+   */
+  Handshake(PeerAuthenticationPolicy auth, boolean initiates, Predicate<PeerAddress> isReported) {
+    this.isReported = isReported;
     this.auth = auth;
     this.initiates = initiates;
     this.ownNonce = auth.keys().isEmpty() ? NOTHING : PeerApiKeys.nonce();
@@ -89,7 +98,7 @@ final class Handshake {
     }
     stage = Stage.UNAUTHENTICATED;
     if (otherEnforces) {
-      auth.warn("Peer %s demands an API key, and this peer has none. %s".formatted(other, HINT));
+      warn(other, "demands an API key, and this peer has none");
     } else if (auth.isEnabled()) {
       warn(other, "has no API key, or runs an earlier build");
     }
@@ -139,6 +148,9 @@ final class Handshake {
   }
 
   private void warn(PeerAddress other, String what) {
+    if (isRejected() && isReported.test(other)) {
+      return;
+    }
     var result =
         isRejected()
             ? "The connection is closed"

@@ -45,7 +45,11 @@ final class IdentityCheck {
 
   record Opened(Standing standing) implements Outcome {}
 
-  record Refused(String reason) implements Outcome {}
+  record Refused(ConnectError error) implements Outcome {
+    Refused(String reason) {
+      this(new ConnectError(ConnectError.Kind.NOT_ADMITTED, reason));
+    }
+  }
 
   /** The result of the check at the end that has accepted a connection. */
   record Reply(Hello hello, Verdict verdict, Standing standing) {}
@@ -207,7 +211,7 @@ final class IdentityCheck {
       claim.holder().connections.remove(via);
       return onRefusal(wanted, verdict);
     }
-    member(wanted).onReached();
+    member(wanted).onReached(nanoTime.getAsLong());
     return new Opened(standing(wanted, claim, via));
   }
 
@@ -225,7 +229,7 @@ final class IdentityCheck {
     var member = member(wanted);
     member.unchecked().add(connection);
     member.onProtocol(protocol);
-    member.onReached();
+    member.onReached(nanoTime.getAsLong());
     return new Opened(
         new Standing() {
           @Override
@@ -259,6 +263,14 @@ final class IdentityCheck {
           });
       return true;
     };
+  }
+
+  /** Returns true if this peer's connections to the member at an address fail. */
+  boolean failsToReach(PeerAddress address) {
+    return directory
+        .memberAt(address)
+        .flatMap(id -> member(id).failure(nanoTime.getAsLong()))
+        .isPresent();
   }
 
   void warn(String message) {
@@ -323,11 +335,9 @@ final class IdentityCheck {
         .ifPresent(registered -> suggest(wanted, registered));
   }
 
-  private Refused mismatch(long wanted, PeerAddress at, String who) {
+  private static Refused mismatch(long wanted, PeerAddress at, String who) {
     var reason = "%s answers at %s instead of %s".formatted(who, at, Hello.name(wanted));
-    warnings.warn(
-        "Closed a connection: %s. Check the name service and each peer's --uri".formatted(reason));
-    return new Refused(reason);
+    return new Refused(new ConnectError(ConnectError.Kind.STRANGER, reason));
   }
 
   private Refused onRefusal(long by, Verdict verdict) {

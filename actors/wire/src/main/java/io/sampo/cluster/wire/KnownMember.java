@@ -3,6 +3,7 @@ package io.sampo.cluster.wire;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +51,10 @@ final class KnownMember {
   private final Set<Connection> unchecked = ConcurrentHashMap.newKeySet();
 
   private volatile @Nullable Run run;
-  private volatile @Nullable PeerMismatch mismatch;
+  private volatile @Nullable ConnectFailure failure;
+
+  /** When the member last answered or restarted. Attempts that began earlier are outdated. */
+  private OptionalLong reachedNanos = OptionalLong.empty();
 
   /** The announced protocol version; 0 until the first connection. */
   private volatile int protocol;
@@ -93,6 +97,7 @@ final class KnownMember {
         if (holder != before) {
           addresses.settle(at);
           run = holder;
+          onReached(nowNanos);
         }
       }
       claim = new Claim(verdict, holder);
@@ -139,25 +144,28 @@ final class KnownMember {
     redirect.accept(address);
   }
 
-  /** Records an attempt to connect that has not reached the member. */
-  synchronized void onFailure(PeerAddress address, @Nullable String whoAnswered, long nowNanos) {
+  /** Makes the next attempt use another of the member's addresses, if it has one. */
+  synchronized void skip(PeerAddress address) {
     addresses.skip(address);
-    var last = mismatch;
-    if (whoAnswered != null) {
-      mismatch =
-          new PeerMismatch(address, whoAnswered, last == null ? 1 : last.count() + 1, nowNanos);
-    } else if (last != null && last.address().equals(address)) {
-      mismatch = null;
+  }
+
+  /** Records an attempt to connect that has not reached the member. */
+  synchronized void onFailure(ConnectFailure attempt) {
+    if (reachedNanos.isEmpty() || attempt.sinceNanos() - reachedNanos.getAsLong() >= 0) {
+      var last = failure;
+      failure = last == null ? attempt : last.then(attempt);
     }
   }
 
   /** Records that an outgoing connection has reached the member. */
-  synchronized void onReached() {
-    mismatch = null;
+  synchronized void onReached(long nowNanos) {
+    failure = null;
+    reachedNanos = OptionalLong.of(nowNanos);
   }
 
-  Optional<PeerMismatch> mismatch() {
-    return Optional.ofNullable(mismatch);
+  Optional<ConnectFailure> failure(long nowNanos) {
+    var last = failure;
+    return last != null && last.isRecent(nowNanos) ? Optional.of(last) : Optional.empty();
   }
 
   Optional<Integer> protocol() {

@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -27,6 +28,10 @@ final class OutboundPeerConnection {
   private static final Duration MIN_CONNECTION_LIFETIME = Duration.ofSeconds(1);
 
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
+  /** A connection that was used this recently gives the other end no reason to ask for life. */
+  private static final Duration RECENT_USE = Duration.ofSeconds(1);
+
   private static final String QUEUE_FULL = "the send queue is full";
 
   /**
@@ -46,7 +51,13 @@ final class OutboundPeerConnection {
     ConnectionHandler begin(Channel channel, PeerAddress address);
 
     /** Reports an attempt that has ended before it could carry a message. */
-    default void onFailure(PeerAddress address, @Nullable String refusal) {}
+    default void skip(PeerAddress address) {}
+
+    /** Reports why the peer could not be reached. */
+    default void onFailure(ConnectFailure attempt) {}
+
+    /** Reports that a connection works, although it had seemed not to. */
+    default void onReached() {}
   }
 
   private final Route route;
@@ -139,7 +150,10 @@ final class OutboundPeerConnection {
   /** Ends a connection that is no longer the current one, and so cannot get a handler any more. */
   private void abandon(Connection connection) {
     if (connection.handler == null) {
-      ended(connection, "the attempt to connect was given up");
+      ended(
+          connection,
+          new ConnectError(
+              ConnectError.Kind.CLOSED, connection.to + ": the attempt to connect was given up"));
     } else {
       connection.handler.close();
     }
@@ -186,7 +200,9 @@ final class OutboundPeerConnection {
             dependencies
                 .sockets()
                 .connect(
-                    to, channel -> started(connection, channel), why -> ended(connection, why)));
+                    to,
+                    channel -> started(connection, channel),
+                    error -> ended(connection, error)));
     return connection;
   }
 
@@ -197,6 +213,7 @@ final class OutboundPeerConnection {
       return handler;
     }
     connection.handler = handler;
+    handler.setObserver(new PortCheck(connection.to));
     if (!connection.early.isEmpty()) {
       handler.send(List.copyOf(connection.early));
       connection.early.clear();
@@ -204,22 +221,64 @@ final class OutboundPeerConnection {
     return handler;
   }
 
-  private void ended(Connection connection, String why) {
+  /**
+   * Tries the peer's port when frames seem not to arrive there. A firewall that starts to drop
+   * packets would otherwise show only after the keep-alive requests have closed the connection.
+   */
+  private final class PortCheck implements ConnectionHandler.Observer {
+    private final PeerAddress address;
+
+    PortCheck(PeerAddress address) {
+      this.address = address;
+    }
+
+    @Override
+    public void onDoubt(boolean isSilent) {
+      long startNanos = dependencies.nanoTime().getAsLong();
+      if (isSilent || isInUse(startNanos)) {
+        dependencies
+            .connects()
+            .execute(() ->
+                dependencies
+                    .sockets()
+                    .tryPort(address)
+                    .ifPresent(error -> route.onFailure(attempt(address, error, startNanos))));
+      }
+    }
+
+    @Override
+    public void onResponse() {
+      route.onReached();
+    }
+  }
+
+  private synchronized boolean isInUse(long nowNanos) {
+    return nowNanos - usedNanos < RECENT_USE.toNanos();
+  }
+
+  private ConnectFailure attempt(PeerAddress address, ConnectError error, long startNanos) {
+    return new ConnectFailure(address, error, 1, startNanos, dependencies.nanoTime().getAsLong());
+  }
+
+  private void ended(Connection connection, ConnectError socketError) {
     boolean opened;
     String message;
     synchronized (this) {
       var handler = connection.handler;
-      var refusal = handler == null ? null : handler.refusal();
+      var error = Objects.requireNonNullElse(handler == null ? null : handler.error(), socketError);
       opened = handler != null && handler.wasOpened();
-      message = refusal != null ? refusal : connection.to + ": " + why;
+      message = error.reason();
       if (current == connection) {
+        if (!opened) {
+          route.onFailure(attempt(connection.to, error, connection.startNanos));
+        }
         current = null;
         lastError = message;
         rejectedNanos = dependencies.nanoTime().getAsLong();
         rejected = rejectedNanos - connection.startNanos < MIN_CONNECTION_LIFETIME.toNanos();
       }
       if (!opened) {
-        route.onFailure(connection.to, refusal);
+        route.skip(connection.to);
       }
     }
     for (long number : connection.awaited) {

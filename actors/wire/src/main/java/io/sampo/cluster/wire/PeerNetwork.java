@@ -19,7 +19,6 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The RPC layer between peers: sends one-way messages and requests, and routes incoming ones to
@@ -156,9 +155,9 @@ public final class PeerNetwork implements AutoCloseable {
     return identity.member(member).address();
   }
 
-  /** Returns who answers in a member's place, if the last attempt to reach it has shown that. */
-  public Optional<PeerMismatch> mismatchOf(long member) {
-    return identity.member(member).mismatch();
+  /** Returns why a member cannot be reached, if the last attempt was recent and has failed. */
+  public Optional<ConnectFailure> failureOf(long member) {
+    return identity.member(member).failure(nanoTime.getAsLong());
   }
 
   /** Returns true while a member refuses this process, because another may still be this peer. */
@@ -463,8 +462,18 @@ public final class PeerNetwork implements AutoCloseable {
     }
 
     @Override
-    public void onFailure(PeerAddress address, @Nullable String refusal) {
-      identity.member(member).onFailure(address, refusal, nanoTime.getAsLong());
+    public void skip(PeerAddress address) {
+      identity.member(member).skip(address);
+    }
+
+    @Override
+    public void onFailure(ConnectFailure attempt) {
+      identity.member(member).onFailure(attempt);
+    }
+
+    @Override
+    public void onReached() {
+      identity.member(member).onReached(nanoTime.getAsLong());
     }
   }
 

@@ -20,12 +20,16 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.sampo.runtime.Futures;
+import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -118,10 +122,11 @@ final class PeerSocketManager implements AutoCloseable {
    * @param begun creates the connection's handler
    * @param ended receives the reason when the connection closes or cannot be opened
    */
-  void connect(PeerAddress to, Function<Channel, ConnectionHandler> begun, Consumer<String> ended) {
+  void connect(
+      PeerAddress to, Function<Channel, ConnectionHandler> begun, Consumer<ConnectError> ended) {
     var address = new InetSocketAddress(to.host(), to.port());
     if (address.isUnresolved()) {
-      ended.accept("cannot resolve host " + to.host());
+      ended.accept(ConnectError.unresolved(to));
       return;
     }
     ChannelFuture connecting =
@@ -141,11 +146,34 @@ final class PeerSocketManager implements AutoCloseable {
             .connect(address);
     connecting.addListener((ChannelFuture done) -> {
       if (done.isSuccess()) {
-        done.channel().closeFuture().addListener(_ -> ended.accept("the connection was closed"));
+        whenClosed(done.channel(), () -> ended.accept(ConnectError.closed(to)));
       } else {
-        ended.accept(String.valueOf(done.cause().getMessage()));
+        ended.accept(ConnectError.ofSocket(to, done.cause()));
       }
     });
+  }
+
+  /** Netty closes a channel before it passes on a TLS alert, which the action must see. */
+  private void whenClosed(Channel channel, Runnable action) {
+    Executor executor = settings.security().isPresent() ? channel.eventLoop() : Runnable::run;
+    channel.closeFuture().addListener(_ -> executor.execute(action));
+  }
+
+  /**
+   * Opens and closes a TCP connection, and returns its error. The other host's kernel accepts it
+   * even if the process is paused or short of CPU. Blocks.
+   */
+  Optional<ConnectError> tryPort(PeerAddress to) {
+    try (var socket = new Socket()) {
+      socket.connect(
+          new InetSocketAddress(to.host(), to.port()),
+          Math.toIntExact(settings.connectTimeout().toMillis()));
+      return Optional.empty();
+    } catch (UnknownHostException _) {
+      return Optional.of(ConnectError.unresolved(to));
+    } catch (IOException e) {
+      return Optional.of(ConnectError.ofSocket(to, e));
+    }
   }
 
   /** Completes, on an event loop, once every event loop has polled its sockets again. */

@@ -124,12 +124,12 @@ class IdentityCheckTest {
 
     assertThat(served).isEmpty();
     assertThat(first.announcedProtocol(3)).isEmpty();
-    assertThat(first.mismatchOf(3).orElseThrow().reason()).startsWith("peer 2 answers");
+    assertThat(first.failureOf(3).orElseThrow().error().reason()).startsWith("peer 2 answers");
 
     registry.remove(3L);
     var third = member(3);
     assertAnsweredBy(ask(first, 3), third);
-    assertThat(first.mismatchOf(3)).isEmpty();
+    assertThat(first.failureOf(3)).isEmpty();
   }
 
   @Test

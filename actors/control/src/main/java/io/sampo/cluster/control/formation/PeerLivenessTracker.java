@@ -45,6 +45,9 @@ public final class PeerLivenessTracker {
    */
   private static final Duration RELAY_ALLOWANCE = HeartbeatExchange.PERIOD.multipliedBy(3);
 
+  /** Several heartbeat intervals, so that heartbeats that were under way do not fill it. */
+  private static final Duration MIN_OVERLAP = Duration.ofSeconds(1);
+
   private final Duration failureTimeout;
   private final PeerClockSkewTracker clocks = new PeerClockSkewTracker();
   private final Map<Long, LastHeartbeat> recordHeartbeat = new HashMap<>();
@@ -66,6 +69,9 @@ public final class PeerLivenessTracker {
     boolean relayed;
     long ledNanos;
 
+    /** When the member was first heard after any silence. */
+    long heardSinceNanos;
+
     /** When the member was first heard with its current report, after any silence. */
     long reportedNanos;
 
@@ -76,6 +82,7 @@ public final class PeerLivenessTracker {
       this.heartbeat = heartbeat;
       this.nanos = nowNanos;
       this.ledNanos = nowNanos;
+      this.heardSinceNanos = nowNanos;
       this.reportedNanos = nowNanos;
       this.clock = new PeerClockSkewTracker.Clock(nowNanos);
     }
@@ -142,6 +149,9 @@ public final class PeerLivenessTracker {
     var known =
         recordHeartbeat.computeIfAbsent(
             heartbeat.from().value(), _ -> new LastHeartbeat(heartbeat, nowNanos));
+    if (!isRecent(known, nowNanos)) {
+      known.heardSinceNanos = nowNanos;
+    }
     if (!isRecent(known, nowNanos) || !known.heartbeat.report().equals(heartbeat.report())) {
       known.reportedNanos = nowNanos;
     }
@@ -236,6 +246,28 @@ public final class PeerLivenessTracker {
             PeerHealth.Contact.SILENT,
             PeerHealth.Report.NORMAL,
             Duration.ofNanos(nowNanos - known.nanos));
+  }
+
+  /**
+   * Returns true if the member has been heard for the failure timeout, and its heartbeats kept
+   * arriving during a second of the given period. Connections to a member that has just stopped or
+   * started fail too, but not while it is heard.
+   */
+  public synchronized boolean wasHeardDuring(MemberId member, long fromNanos, long toNanos) {
+    var known = recordHeartbeat.get(member.value());
+    if (known == null || known.nanos - known.heardSinceNanos < failureTimeout.toNanos()) {
+      return false;
+    }
+    long start = Math.max(0, known.heardSinceNanos - fromNanos);
+    long end = Math.min(toNanos - fromNanos, known.nanos - fromNanos);
+    return end - start >= MIN_OVERLAP.toNanos();
+  }
+
+  /** Returns for how long the member has been heard or silent, or empty if it never was heard. */
+  public synchronized Optional<Duration> contactAge(MemberId member, long nowNanos) {
+    return Optional.ofNullable(recordHeartbeat.get(member.value()))
+        .map(known -> isRecent(known, nowNanos) ? known.heardSinceNanos : known.nanos)
+        .map(since -> Duration.ofNanos(nowNanos - since));
   }
 
   /** Adds what the heartbeats show of the member's Raft thread, which is all that 0.4.0 tells. */

@@ -4,7 +4,7 @@ import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftTransport;
-import io.sampo.cluster.wire.PeerMismatch;
+import io.sampo.cluster.wire.ConnectFailure;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import java.time.InstantSource;
@@ -63,8 +63,8 @@ public final class PeerRaftTransport implements RaftTransport {
   }
 
   /**
-   * Returns the send failures of currently unreachable peers, by registered URI. If another process
-   * answers in a peer's place, the failure says who.
+   * Returns the send failures of currently unreachable peers, by registered URI. If connections
+   * fail for a specific reason, such as another process in the peer's place, the failure gives it.
    */
   public Map<String, RaftSendFailureStats> failures() {
     var peers = metadata.state().peers();
@@ -72,7 +72,8 @@ public final class PeerRaftTransport implements RaftTransport {
     var byUri = new HashMap<String, RaftSendFailureStats>();
     for (var peer : peers.known().values()) {
       network
-          .mismatchOf(peer.member())
+          .failureOf(peer.member())
+          .filter(failure -> failure.error().kind().isSpecific())
           .map(this::toStats)
           .or(() -> Optional.ofNullable(failures.get(peer.memberId())))
           .ifPresent(failure -> byUri.put(peer.uri(), failure));
@@ -80,8 +81,8 @@ public final class PeerRaftTransport implements RaftTransport {
     return byUri;
   }
 
-  private RaftSendFailureStats toStats(PeerMismatch mismatch) {
-    var latest = clock.instant().minusNanos(nanoTime.getAsLong() - mismatch.nanos());
-    return new RaftSendFailureStats(mismatch.count(), mismatch.reason(), latest);
+  private RaftSendFailureStats toStats(ConnectFailure failure) {
+    var latest = clock.instant().minusNanos(nanoTime.getAsLong() - failure.nanos());
+    return new RaftSendFailureStats(failure.count(), failure.error().reason(), latest);
   }
 }

@@ -65,6 +65,38 @@ class PeerLivenessTrackerTest {
         ownMillis);
   }
 
+  private void hearFor(long millis) {
+    for (long passed = 0; passed < millis; passed += 100) {
+      beat(100);
+      hear(A);
+    }
+  }
+
+  @Test
+  void failuresWhileHeartbeatsArriveShowALinkThatWorksOneWay() {
+    hearFor(5000);
+    long firstFailure = now;
+    hearFor(500);
+    assertThat(liveness.wasHeardDuring(A, firstFailure, now)).isFalse();
+    hearFor(500);
+    assertThat(liveness.wasHeardDuring(A, firstFailure, now)).isTrue();
+  }
+
+  @Test
+  void failuresAroundARestartDoNotShowALinkThatWorksOneWay() {
+    hearFor(5000);
+    long firstFailure = now;
+    beat(2000);
+    assertThat(liveness.wasHeardDuring(A, firstFailure, now)).isFalse();
+    beat(2000);
+    long lastFailure = now;
+    hearFor(2000);
+    assertThat(liveness.wasHeardDuring(A, firstFailure, now)).isFalse();
+    hearFor(3000);
+    assertThat(liveness.wasHeardDuring(A, firstFailure, lastFailure)).isFalse();
+    assertThat(liveness.wasHeardDuring(A, firstFailure, now)).isTrue();
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {0, 1L << 60, -(1L << 60), Long.MAX_VALUE - 1_000_000_000, Long.MIN_VALUE})
   void silenceIsLossWhereverTheClockBegins(long start) {
