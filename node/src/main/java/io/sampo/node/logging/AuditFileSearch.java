@@ -47,13 +47,15 @@ final class AuditFileSearch {
 
   private AuditFileSearch() {}
 
+  static boolean isAuditFile(Path file) {
+    return FILE_NAME.matcher(file.getFileName().toString()).matches();
+  }
+
   /** Returns the most recently written entries that match the query, newest first. */
   static List<AuditEntry> search(Path folder, AuditQuery query, Deadline deadline) {
     try (var files = Files.list(folder)) {
       var newestFirst =
-          files
-              .filter(file -> FILE_NAME.matcher(file.getFileName().toString()).matches())
-              .sorted(Comparator.reverseOrder());
+          files.filter(AuditFileSearch::isAuditFile).sorted(Comparator.reverseOrder());
       return query.take(
           newestFirst
               .flatMap(file -> lines(file, query.from()))

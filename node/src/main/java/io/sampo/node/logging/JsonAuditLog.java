@@ -76,16 +76,12 @@ public final class JsonAuditLog implements AuditLog {
     if (!Files.isWritable(folder)) {
       throw new StartFailure("Nothing can be written to " + AuditKeys.DIR + ", " + folder);
     }
-    var files = new RollingFileAppender<byte[]>();
+    var files = new AuditFileAppender(config.get(AuditKeys.MAX_FILES));
     var rolling = new TimeBasedRollingPolicy<byte[]>();
     rolling.setContext(context);
     rolling.setParent(files);
     var period = config.get(AuditKeys.ROTATES_HOURLY) ? "yyyy-MM-dd-HH" : "yyyy-MM-dd";
     rolling.setFileNamePattern(folder.resolve("audit.%d{" + period + ", UTC}.log").toString());
-    int maxFiles = config.get(AuditKeys.MAX_FILES);
-    // Logback counts only archived files, and 0 means that all are kept.
-    rolling.setMaxHistory(maxFiles == 0 ? 0 : Math.max(maxFiles - 1, 1));
-    rolling.setCleanHistoryOnStart(true);
     rolling.start();
     files.setRollingPolicy(rolling);
     return files;

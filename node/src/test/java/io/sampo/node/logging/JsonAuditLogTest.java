@@ -103,6 +103,19 @@ class JsonAuditLogTest {
   }
 
   @Test
+  void retainsANumberOfFilesHoweverOldTheClockMakesThemSeem() throws Exception {
+    var today = LocalDate.now(ZoneOffset.UTC);
+    var earlier = new ArrayList<Path>();
+    for (int days = 23; days >= 20; days--) {
+      earlier.add(Files.createFile(folder.resolve("audit." + today.minusDays(days) + ".log")));
+    }
+
+    open(3, false).close();
+
+    assertThat(files()).hasSize(3).startsWith(earlier.get(2), earlier.get(3));
+  }
+
+  @Test
   void fieldsFromTheClientAreBounded() throws Exception {
     var text = "x".repeat(100_000);
     var token = JWT.create().withSubject(text).sign(Algorithm.HMAC256("secret"));
