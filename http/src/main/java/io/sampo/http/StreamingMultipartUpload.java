@@ -1,6 +1,7 @@
 package io.sampo.http;
 
 import io.sampo.http.routes.MultipartUpload;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
@@ -80,8 +81,13 @@ record StreamingMultipartUpload(HttpRequest request, Duration silence, Materiali
   }
 
   private CompletionStage<Integer> save(BodyPartEntity content, Path file) {
+    var meter = DiskBudget.meterBulk(file);
     return content
         .getDataBytes()
+        .map(data -> {
+          meter.accept(data.size());
+          return data;
+        })
         .runWith(
             FileIO.toPath(file, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)),
             materializer)

@@ -17,6 +17,7 @@ import io.sampo.http.RestServer;
 import io.sampo.node.config.AuditKeys;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.node.config.PekkoConfig;
+import io.sampo.node.jvm.DiskMaintenance;
 import io.sampo.node.jvm.HeapHeadroomSwitch;
 import io.sampo.node.jvm.PeriodicGcSwitch;
 import io.sampo.node.logging.JsonAuditLog;
@@ -37,6 +38,7 @@ import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.node.warmup.ClientRequestCounts;
 import io.sampo.node.warmup.Warmup;
 import io.sampo.runtime.settings.ConfigKey;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.net.BindException;
@@ -149,6 +151,7 @@ final class Node {
               : Optional.empty(),
           snapshots);
       PeriodicGcSwitch.start(node.system);
+      DiskMaintenance.start(node.system, DiskBudget.open(settings.storagePath()));
       HeapHeadroomSwitch.start();
       return node;
     } catch (StartFailure | RuntimeException e) {

@@ -2,6 +2,7 @@ package io.sampo.grpc.error;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.Map;
@@ -22,6 +23,8 @@ public final class GrpcStatusMapper {
     return switch (failure) {
       case CompletionException e when e.getCause() != null -> of(e.getCause());
       case RejectedException e -> new ErrorTrailers(status(e.rejection()), metadata(e.rejection()));
+      case StorageException e when e.isDiskFull() ->
+          of(new RejectedException(e.failure().rejection()));
       case InvalidArgumentException e ->
           new ErrorTrailers(Status.INVALID_ARGUMENT.withDescription(e.text()));
       case GrpcServiceException e -> new ErrorTrailers(e.status());

@@ -2,7 +2,6 @@ package io.sampo.http.error;
 
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.OptionalLong;
@@ -36,9 +35,10 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
     return switch (failure) {
       case RejectedException rejected -> of(rejected.rejection());
       case RequestErrorException faulty -> of(faulty.fault());
+      case StorageException storage when storage.isDiskFull() -> of(storage.failure().rejection());
       case StorageException storage -> {
         LOG.error("A request failed with a storage error", storage);
-        yield of(rejection(storage.failure()));
+        yield of(storage.failure().rejection());
       }
       case StreamIdleTimeoutException _ ->
           new ErrorResponse(408, "The rest of the body did not come", OptionalLong.empty());
@@ -95,13 +95,5 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           case Rejection.InsufficientStorage _ -> 507;
         };
     return new ErrorResponse(status, rejection.text(), rejection.retryAfterSeconds());
-  }
-
-  private static Rejection rejection(StorageFailure failure) {
-    return switch (failure) {
-      case StorageFailure.DiskFull _ -> new Rejection.InsufficientStorage(failure.describe());
-      case StorageFailure.Corrupt _, StorageFailure.Lost _ ->
-          new Rejection.Internal(failure.describe());
-    };
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.node.startup;
 
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
@@ -31,6 +32,8 @@ public final class StorageLock implements AutoCloseable {
     QdrantStorageDetector.reject(folder);
     try {
       LocalDisk.INSTANCE.createFolder(folder);
+      var budget = DiskBudget.open(folder);
+      var _ = budget.room(DiskBudget.Use.DELETION); // frees ballast for a start on a full disk
       var channel =
           FileChannel.open(
               folder.resolve(NAME),
@@ -50,6 +53,7 @@ public final class StorageLock implements AutoCloseable {
               Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)),
           0);
       FileSystemCheck.warnIfUnfit(folder);
+      budget.maintain();
       return new StorageLock(channel);
     } catch (StorageException e) {
       throw unusable(folder, e.getCause() == null ? e : e.getCause());

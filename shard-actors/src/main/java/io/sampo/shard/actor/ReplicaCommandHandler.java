@@ -14,6 +14,7 @@ import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.wal.PendingUpdate;
 import io.sampo.shard.wal.UpdateQueue;
 import io.sampo.shard.wal.WalApplyWorker;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -163,7 +164,7 @@ public final class ReplicaCommandHandler {
    */
   boolean mustReconcile() {
     schema.refresh();
-    return !replayed && settings.space().availableBytes() > 0 && schema.findDue().isPresent();
+    return !replayed && schema.findDue().isPresent() && settings.space().hasRoomForState();
   }
 
   private Step reconcileAndBegin(ReplicaFsmState state) {
@@ -325,7 +326,7 @@ public final class ReplicaCommandHandler {
     }
     return pendingStateChange != null
             && !pendingStateChange.done().isDone()
-            && settings.space().availableBytes() > 0
+            && settings.space().hasRoomForState()
         ? become(state, pendingStateChange)
         : Step.NONE;
   }
@@ -348,13 +349,25 @@ public final class ReplicaCommandHandler {
 
   /** Fails the updates in progress, when the replica stops or a WAL write has failed. */
   void failPending() {
-    var why = new Rejection.Internal("the log could not be written");
     var group = persisting;
+    var why =
+        group != null && isDiskFull(group.bytes())
+            ? UpdateBatcher.DISK_FULL
+            : new Rejection.Internal("the log could not be written");
     if (group != null) {
       replica.reportMissedWrite(); // the other replicas may already have these updates
       group.fail(why);
       persisting = null;
     }
     updates.abort(why);
+  }
+
+  /** Pekko does not tell an actor why its write failed. */
+  private boolean isDiskFull(long bytes) {
+    try {
+      return settings.space().claim(DiskBudget.Use.REPLICATION, bytes) < bytes;
+    } catch (StorageException _) {
+      return false;
+    }
   }
 }

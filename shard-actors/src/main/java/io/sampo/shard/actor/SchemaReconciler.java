@@ -66,8 +66,8 @@ final class SchemaReconciler {
       validator = wanted.version() == 0 ? null : new VectorWriteValidator(logged.vectors());
       return Optional.empty();
     }
-    // The first attempt may use the disk's reserve, since a deletion frees space.
-    return wanted.equals(attempted) && space.availableBytes() <= 0
+    // The first attempt is made on any disk, since a deletion frees space.
+    return wanted.equals(attempted) && !space.hasRoomForState()
         ? Optional.empty()
         : Optional.of(wanted);
   }

@@ -6,6 +6,7 @@ import io.sampo.shard.wal.PendingUpdate;
 import io.sampo.shard.wal.UpdateChunkQueue;
 import io.sampo.shard.wal.UpdateQueue;
 import io.sampo.shard.wal.WalApplyWorker;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.Rejection;
 import java.time.InstantSource;
 import java.util.List;
@@ -22,6 +23,16 @@ final class UpdateBatcher {
 
   /** A group, and its updates after their conditions were evaluated, without those that failed. */
   record Resolution(List<PendingUpdate> group, List<PendingUpdate> updates) {}
+
+  static final Rejection DISK_FULL =
+      new Rejection.InsufficientStorage("no disk space is left to log the update");
+
+  /** The ranks that updates can have in the disk budget, in the order in which they stop. */
+  private static final List<DiskBudget.Use> USES =
+      List.of(DiskBudget.Use.UPSERT, DiskBudget.Use.REPLICATION, DiskBudget.Use.DELETION);
+
+  /** A deletion with its tombstones takes about this many times the space of its ids. */
+  private static final int DELETION_GROWTH = 4;
 
   private final LocalReplica replica;
   private final WalApplyWorker worker;
@@ -146,21 +157,39 @@ final class UpdateBatcher {
   }
 
   /**
-   * Checks that there is disk space for a batch of updates. Returns the batch if so; otherwise
-   * fails every update and returns an empty list.
+   * Returns the updates of a batch for which the disk budget has room, and fails the others. Each
+   * rank of the budget is admitted or rejected as a whole.
    */
   private List<PendingUpdate> withSpace(List<PendingUpdate> group) {
-    if (group.isEmpty()
-        || space.availableBytes() >= group.stream().mapToLong(PendingUpdate::appliedBytes).sum()) {
-      return group;
+    var admitted = group;
+    for (var use : USES) {
+      long bytes = 0;
+      boolean isUsed = false;
+      for (var update : admitted) {
+        var own = update.diskUse();
+        isUsed |= own == use;
+        bytes += update.appliedBytes() * (own == DiskBudget.Use.DELETION ? DELETION_GROWTH : 1);
+      }
+      if (!isUsed) {
+        continue;
+      }
+      if (space.claim(use, bytes) >= bytes) {
+        return admitted; // the later ranks have lower floors
+      }
+      reject(admitted.stream().filter(update -> update.diskUse() == use).toList());
+      admitted = admitted.stream().filter(update -> update.diskUse() != use).toList();
     }
-    if (group.stream().anyMatch(update -> update.draft() instanceof ReplicaWriteRequest.Copied)) {
+    if (!group.isEmpty()) {
+      wakeIfPending();
+    }
+    return admitted;
+  }
+
+  private void reject(List<PendingUpdate> updates) {
+    if (updates.stream().anyMatch(update -> update.draft() instanceof ReplicaWriteRequest.Copied)) {
       replica.reportMissedWrite();
     }
-    var full = new Rejection.InsufficientStorage("no disk space is left to log the update");
-    group.forEach(update -> update.fail(full));
-    wakeIfPending();
-    return List.of();
+    updates.forEach(update -> update.fail(DISK_FULL));
   }
 
   /**

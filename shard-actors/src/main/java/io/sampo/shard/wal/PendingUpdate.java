@@ -7,6 +7,7 @@ import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
@@ -94,6 +95,21 @@ public record PendingUpdate(
   /** Returns a low estimate of the disk space that the update will occupy once it is applied. */
   public long appliedBytes() {
     return bytes + size(draft, OperationSizeEstimator::repeatedBytes);
+  }
+
+  /** Returns the update's rank in the disk budget. */
+  public DiskBudget.Use diskUse() {
+    var operation = bound();
+    if (operation instanceof UpdateOperation.DeletePoints
+        || operation instanceof UpdateOperation.DeleteFieldIndex
+        || operation instanceof UpdateOperation.DeleteVectorName
+        || operation instanceof UpdateOperation.Reset
+        || (operation instanceof UpdateOperation.MergePoints(var points) && points.isEmpty())) {
+      return DiskBudget.Use.DELETION;
+    }
+    return draft instanceof ReplicaWriteRequest.Copied
+        ? DiskBudget.Use.REPLICATION
+        : DiskBudget.Use.UPSERT;
   }
 
   /** Estimates the total WAL size of the updates. */

@@ -139,7 +139,7 @@ public final class WalApplyWorker {
               () -> update.applied().complete(taken.operation()));
     } catch (StorageException e) {
       failed = e.failure();
-      update.applied().completeExceptionally(new RejectedException(rejection(e.failure())));
+      update.applied().completeExceptionally(new RejectedException(e.failure().rejection()));
       onFailure.accept(e.failure());
     } catch (RuntimeException bug) {
       logSkipped(taken, bug);
@@ -150,7 +150,7 @@ public final class WalApplyWorker {
   /** The operation leaves the backlog before its client can learn that it was applied. */
   private Optional<Rejection> applyCounted(OperationLogged taken, @Nullable StorageFailure broken) {
     try {
-      return broken == null ? applyOnCallingThread(taken) : Optional.of(rejection(broken));
+      return broken == null ? applyOnCallingThread(taken) : Optional.of(broken.rejection());
     } finally {
       unapplied.decrementAndGet();
     }
@@ -175,14 +175,6 @@ public final class WalApplyWorker {
    */
   public <T> T readOnCallingThread(Function<LocalShardReader, T> work) {
     return errors.contain(() -> work.apply(engine.view().stored()));
-  }
-
-  static Rejection rejection(StorageFailure failure) {
-    return switch (failure) {
-      case StorageFailure.DiskFull full -> new Rejection.InsufficientStorage(full.describe());
-      case StorageFailure.Corrupt corrupt -> new Rejection.Internal(corrupt.describe());
-      case StorageFailure.Lost lost -> new Rejection.Internal(lost.describe());
-    };
   }
 
   private void enqueue(Task task) {

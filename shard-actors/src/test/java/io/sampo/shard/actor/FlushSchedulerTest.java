@@ -111,7 +111,7 @@ class FlushSchedulerTest {
     return new ReplicaSettings(
         Duration.ofSeconds(1),
         flushAfterBytes,
-        () -> Long.MAX_VALUE,
+        (_, _) -> Long.MAX_VALUE,
         (_, to) -> truncations.add(to),
         new ReplicaFixture.NoHistory(),
         (_, operations, _) ->

@@ -197,7 +197,7 @@ class GroupCommitBatchTest {
 
   private GroupCommitBatch decide(ReplicaFsmState state, List<PendingUpdate> waiting) {
     return GroupCommitBatch.decide(
-        state, waiting, clock, new SchemaReconciler(fixture.replica, () -> Long.MAX_VALUE));
+        state, waiting, clock, new SchemaReconciler(fixture.replica, (_, _) -> Long.MAX_VALUE));
   }
 
   private static List<RemoteWriteCompletionFutures> copyAt(PeerId peer) {

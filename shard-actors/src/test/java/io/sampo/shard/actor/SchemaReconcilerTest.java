@@ -31,7 +31,7 @@ class SchemaReconcilerTest {
 
   private final ReplicaFixture fixture = new ReplicaFixture();
   private final UpdateQueue queue = fixture.replica.queue();
-  private final SchemaReconciler reconciler = new SchemaReconciler(fixture.replica, () -> 1);
+  private final SchemaReconciler reconciler = new SchemaReconciler(fixture.replica, (_, _) -> 1);
 
   private static UpdateOperation upsert(String vector) {
     var vectors = Map.<String, VectorValue>of(vector, new VectorValue.Dense(new float[] {1}));

@@ -43,7 +43,7 @@ class UpdateBatcherTest {
   private final UpdateBatcher drain =
       new UpdateBatcher(
           fixture.replica,
-          () -> availableBytes,
+          (_, _) -> availableBytes,
           InstantSource.fixed(Instant.EPOCH),
           wakes::incrementAndGet,
           resolutions::add);

@@ -27,6 +27,7 @@ import io.sampo.shard.port.EngineFactory;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.shard.residency.ResidencySettings;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.journal.JournalExtension;
@@ -199,7 +200,7 @@ class LocalReplicaManagerTest {
         new ReplicaSettings(
             Duration.ofMillis(50),
             1 << 20,
-            () -> available,
+            (use, _) -> use == DiskBudget.Use.DELETION ? Long.MAX_VALUE : available,
             (pid, to) -> truncate(pid, to),
             new ReplicaFixture.NoHistory(),
             this::send,
@@ -441,6 +442,21 @@ class LocalReplicaManagerTest {
     available = Long.MAX_VALUE;
     await(submit(upsert(2)).here().applied().toCompletableFuture());
     assertThat(engines.getLast().numbers()).containsExactly(2L);
+  }
+
+  @Test
+  void aFullDiskTakesTheDeletionsAmongItsUpdates() {
+    want(true);
+    available = 0;
+    var deletion = new UpdateOperation.DeletePoints(List.of(PointId.num(1)));
+
+    var before = submit(upsert(1)).here().logged().toCompletableFuture();
+    var deleted = submit(new ReplicaWriteRequest.Resolved(deletion)).here().logged();
+    var after = submit(upsert(2)).here().logged().toCompletableFuture();
+
+    assertThat(await(deleted.toCompletableFuture())).isPositive();
+    assertThatThrownBy(() -> await(before)).hasMessageContaining("Insufficient storage");
+    assertThatThrownBy(() -> await(after)).hasMessageContaining("Insufficient storage");
   }
 
   @Test

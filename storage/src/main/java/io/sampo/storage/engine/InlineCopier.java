@@ -2,12 +2,10 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.InlineCopy;
-import io.sampo.storage.io.FileSystemSpaceProbe;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.CacheLevel;
 import io.sampo.storage.memory.MappedPart.Mode;
 import io.sampo.storage.segment.DenseFieldStorage;
-import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,9 +18,6 @@ import org.slf4j.LoggerFactory;
 final class InlineCopier {
   private static final Logger LOG = LoggerFactory.getLogger(InlineCopier.class);
 
-  /** The copies may take one part in this many of the free disk space. */
-  private static final int FREE_SPACE_PARTS = 10;
-
   private InlineCopier() {}
 
   /** Returns the bytes of the copies that the segment should have, or 0 if it should have none. */
@@ -31,20 +26,12 @@ final class InlineCopier {
     if (!segment.cache().isSearched() && segment.cache().level() != CacheLevel.INLINE) {
       return 0;
     }
-    var copies = eligible(view);
-    long bytes = copies.stream().mapToLong(InlineCopy::bytes).sum();
-    long writtenBytes = copies.stream().mapToLong(copy -> copy.memory().byteSize()).sum();
-    // Room to spare is needed only to begin, so that a copy does not come and go.
-    long neededBytes = (writtenBytes > 0 ? FREE_SPACE_PARTS / 2 : FREE_SPACE_PARTS) * bytes;
-    return bytes > 0 && freeBytes(segment) >= neededBytes ? bytes : 0;
+    return eligible(view).stream().mapToLong(InlineCopy::bytes).sum();
   }
 
-  private static long freeBytes(Segment segment) {
-    try {
-      return FileSystemSpaceProbe.of(segment.place().folder()).usableBytes();
-    } catch (StorageException _) {
-      return 0; // a merge has just deleted the segment
-    }
+  /** Returns the disk space that the segment's copies take. */
+  static long writtenBytes(SegmentView view) {
+    return eligible(view).stream().mapToLong(copy -> copy.memory().byteSize()).sum();
   }
 
   private static List<InlineCopy> eligible(SegmentView view) {

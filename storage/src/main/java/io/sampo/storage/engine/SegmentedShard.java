@@ -449,6 +449,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public void retryIndexes() {
+    settings.cache().pollInlineCopies();
     if (!isMaintenanceDue() || !retrying.compareAndSet(false, true)) {
       return;
     }

@@ -45,7 +45,8 @@ final class ShardCacheClient implements PageCache.Client {
             new PageCache.Claim(
                 view.segment().cache(),
                 SegmentPageCachePolicy.parts(view.segment(), view.indexing()),
-                InlineCopier.wantedBytes(view)))
+                InlineCopier.wantedBytes(view),
+ InlineCopier.writtenBytes(view)))
         .toList();
   }
 

@@ -2,6 +2,7 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
@@ -56,6 +57,7 @@ final class ShardFlusher {
     last =
         last.handleAsync(
             (_, _) -> {
+              claimRoom();
               forceOrReport(segments, owner);
               replace(manifest);
               cleanups.forEach(Runnable::run);
@@ -95,6 +97,7 @@ final class ShardFlusher {
     last =
         last.handleAsync(
             (_, _) -> {
+              claimRoom();
               forceOrReport(segments, owner);
               HardLinkSnapshot.link(folder, manifest, into);
               return durable.logged();
@@ -135,6 +138,11 @@ final class ShardFlusher {
   void writeNow(Manifest manifest, List<Segment> segments) {
     force(segments);
     replace(manifest);
+  }
+
+  /** Frees ballast for a manifest. It is tried in any case, since a flush frees the WAL. */
+  private void claimRoom() {
+    var _ = settings.disk().budget(folder).room(DiskBudget.Use.DELETION);
   }
 
   private void forceOrReport(List<Segment> segments, Owner owner) {

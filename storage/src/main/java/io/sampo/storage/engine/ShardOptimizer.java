@@ -2,6 +2,7 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphSettings;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo;
@@ -73,7 +74,8 @@ final class ShardOptimizer {
   private final EngineSettings settings;
   private final Owner owner;
   private final MergeHistory history = new MergeHistory();
-  private final RetryDelay memoryDelay;
+  private final RetryDelay retryDelay;
+  private final MergeSpaceCheck space;
 
   // The following fields are written under the shard's lock; volatile ones are read without it.
   private volatile MergeThresholds thresholds;
@@ -82,7 +84,7 @@ final class ShardOptimizer {
   private volatile boolean closed;
   private volatile @Nullable String error;
   private volatile @Nullable RunningMerge running;
-  private volatile boolean lacksMemory;
+  private volatile boolean lacksRoom;
   private boolean scheduled;
   private boolean paused;
   private final BulkUploadDetector uploads = new BulkUploadDetector();
@@ -110,6 +112,7 @@ final class ShardOptimizer {
   }
 
   private static final class RunningMerge {
+    private final DiskBudget.Use use;
     private final SegmentMerger merge;
     private final MergeProgress tracker;
     private final List<@Nullable GraphSettings> graphs;
@@ -117,7 +120,8 @@ final class ShardOptimizer {
     /** The reason why the merge was cancelled, or {@code null}. */
     private volatile @Nullable String cancelled;
 
-    RunningMerge(SegmentMerger merge, MergeProgress tracker, List<@Nullable GraphSettings> graphs) {
+    RunningMerge(DiskBudget.Use use, SegmentMerger merge, MergeProgress tracker, List<@Nullable GraphSettings> graphs) {
+      this.use = use;
       this.merge = merge;
       this.tracker = tracker;
       this.graphs = graphs;
@@ -136,7 +140,8 @@ final class ShardOptimizer {
     this.thresholds = thresholds;
     this.owner = owner;
     idle = writing.newCondition();
-    memoryDelay = new RetryDelay(settings.clock());
+    space = new MergeSpaceCheck(settings.disk().budget(writer.folder()), writer.folder());
+    retryDelay = new RetryDelay(settings.clock());
   }
 
   /** Returns the most rows whose graph build needs no more than half of the memory budget. */
@@ -259,9 +264,9 @@ final class ShardOptimizer {
     }
   }
 
-  /** Returns true if a merge that was denied memory should be tried again. Thread-safe. */
+  /** Returns true if a merge that was denied memory or disk space should be tried again. Thread-safe. */
   boolean isRetryDue() {
-    return lacksMemory && running == null && memoryDelay.hasElapsed();
+    return lacksRoom && running == null && retryDelay.hasElapsed();
   }
 
   /** Schedules a merge if one is due. Requires the lock. */
@@ -274,8 +279,8 @@ final class ShardOptimizer {
     uploads.tick(settings.clock().instant());
     var next = next();
     due = next.isPresent();
-    if (lacksMemory && !(due && thresholds.enabled())) {
-      lacksMemory = false;
+    if (lacksRoom && !(due && thresholds.enabled())) {
+      lacksRoom = false;
       paused = false;
       error = null;
     }
@@ -344,8 +349,10 @@ final class ShardOptimizer {
   }
 
   private Optional<DueMerge> next(WritableSegmentSet group, List<SegmentView> views) {
-    return vacuum
-        .plan(MergePolicy.next(MergeHistory.mergeStats(views), thresholds), views)
+    var stats = MergeHistory.mergeStats(views);
+    return space
+        .findUrgent(stats)
+        .or(() -> vacuum.plan(MergePolicy.next(stats, thresholds), views))
         .map(merge -> new DueMerge(group, merge));
   }
 
@@ -362,20 +369,21 @@ final class ShardOptimizer {
         outcome = new Outcome.Done();
       }
       error = null;
-      lacksMemory = false;
-      memoryDelay.recordAttempt(true);
+      lacksRoom = false;
+      retryDelay.recordAttempt(true);
     } catch (CancellationException _) {
       // `cancelled` holds the reason.
     } catch (StorageException e) {
       // Ignore the error if a shard reset has deleted the merge's source segments.
       if (isOfCurrentSegments(now.merge)) {
         outcome = fail(e.failure().describe());
+        retryIfDiskFull(e);
         owner.mergeFailed(e);
       }
     } catch (RejectedException e) {
       outcome = fail(e.rejection().text());
-      memoryDelay.recordAttempt(false);
-      lacksMemory = true;
+      retryDelay.recordAttempt(false);
+      lacksRoom = true;
       settings.memory().spiller().spillAll();
     } catch (RuntimeException | Error e) {
       // Pause merging: a retry with the same segments would fail again.
@@ -391,6 +399,14 @@ final class ShardOptimizer {
           outcome instanceof Outcome.Cancelled && why != null
               ? new Outcome.Cancelled(why)
               : outcome);
+    }
+  }
+
+  /** No event signals that the disk has room again. */
+  private void retryIfDiskFull(StorageException failure) {
+    if (failure.isDiskFull()) {
+      retryDelay.recordAttempt(false);
+      lacksRoom = true;
     }
   }
 
@@ -486,6 +502,9 @@ final class ShardOptimizer {
   }
 
   private boolean isOver(RunningMerge now) {
+    if (now.cancelled == null && space.mustYield(now.use)) {
+      now.cancelled = "the disk is almost full";
+    }
     return closed || now.cancelled != null;
   }
 
@@ -499,16 +518,20 @@ final class ShardOptimizer {
         due = next.isPresent();
         return null;
       }
-      var rewrite = next.get().merge();
-      uploads.started(rewrite);
       var isOfPoints = next.get().group() == writer.points();
-      var sizes =
-          MergeHistory.sizes(
-              isOfPoints ? owner.view().segments() : owner.view().tombstones(), rewrite.segments());
+      var views = isOfPoints ? owner.view().segments() : owner.view().tombstones();
+      var fit =
+          space
+              .findFitting(next.get().merge(), MergeHistory.mergeStats(views), thresholds)
+              .orElseThrow(space::diskFull);
+      var rewrite = fit.merge();
+      uploads.started(rewrite);
+      var sizes = MergeHistory.sizes(views, rewrite.segments());
       var merge = writer.beginMerge(next.get().group(), rewrite, owner.view().operation());
       owner.segmentsChanged();
       var now =
           new RunningMerge(
+              fit.use(),
               merge,
               new MergeProgress(merge.merged().number(), rewrite.why(), sizes, settings.clock()),
               graphs(merge));
@@ -517,6 +540,7 @@ final class ShardOptimizer {
     } catch (StorageException e) {
       error = e.failure().describe();
       paused = true;
+      retryIfDiskFull(e);
       scheduled = false;
       settleVacuum();
       return null;
@@ -564,7 +588,7 @@ final class ShardOptimizer {
     writing.lock();
     try {
       error = why;
-      lacksMemory = false;
+      lacksRoom = false;
       paused = true;
     } finally {
       writing.unlock();

@@ -43,6 +43,11 @@ public interface Disk {
    */
   MemorySegment scratch(Path file, long bytes, Arena arena);
 
+  /** Returns the budget of the node that stores a path. Reads no file. */
+  default DiskBudget budget(Path path) {
+    return DiskBudget.find(path).orElse(DiskBudget.UNLIMITED);
+  }
+
   boolean exists(Path file);
 
   /** Reads a small file in full. */

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Queries the free space of a directory's file system, with one system call per query. */
-public final class FileSystemSpaceProbe {
+final class FileSystemSpaceProbe implements DiskBudget.Volume {
   private final Path folder;
   private final FileStore store;
 
@@ -16,7 +16,7 @@ public final class FileSystemSpaceProbe {
   }
 
   /** Creates a free space probe for the file system of an existing directory. */
-  public static FileSystemSpaceProbe of(Path folder) {
+  static FileSystemSpaceProbe of(Path folder) {
     try {
       return new FileSystemSpaceProbe(folder, Files.getFileStore(folder));
     } catch (IOException e) {
@@ -24,7 +24,20 @@ public final class FileSystemSpaceProbe {
     }
   }
 
-  /** Returns the bytes available to this process. */
+  boolean isSameVolume(DiskBudget.Volume other) {
+    return other instanceof FileSystemSpaceProbe probe && store.equals(probe.store);
+  }
+
+  @Override
+  public long usedBytes() {
+    try {
+      return store.getTotalSpace() - store.getUnallocatedSpace();
+    } catch (IOException e) {
+      throw new StorageException(new StorageFailure.Lost(folder, e.toString()), e);
+    }
+  }
+
+  @Override
   public long usableBytes() {
     try {
       return store.getUsableSpace();
@@ -33,7 +46,7 @@ public final class FileSystemSpaceProbe {
     }
   }
 
-  /** Returns the size of the file system in bytes. */
+  @Override
   public long totalBytes() {
     try {
       return store.getTotalSpace();

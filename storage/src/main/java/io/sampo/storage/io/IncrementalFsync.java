@@ -47,11 +47,16 @@ public final class IncrementalFsync {
     }
   }
 
-  /** Creates a file and returns an unbuffered stream. Fails if the file exists. */
+  /**
+   * Creates a file and returns an unbuffered stream, which stops at the disk budget's floor for
+   * bulk writers. Fails if the file exists.
+   */
   public OutputStream write(Path file) {
+    var meter = DiskBudget.meterBulk(file);
     return new FilterOutputStream(ImmutableFileOperations.write(file)) {
       @Override
       public void write(byte[] bytes, int from, int length) throws IOException {
+        meter.accept(length);
         out.write(bytes, from, length);
         wrote(file, length);
       }

@@ -1,5 +1,6 @@
 package io.sampo.storage.io;
 
+import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +44,17 @@ public final class StorageException extends RuntimeException {
       }
     }
     return -1;
+  }
+
+  /** Returns the error for a client whose request has failed with an exception of any type. */
+  public static Rejection rejectionOf(Throwable cause) {
+    return cause instanceof StorageException storage
+        ? storage.failure().rejection()
+        : new Rejection.Internal(String.valueOf(cause.getMessage()));
+  }
+
+  public boolean isDiskFull() {
+    return failure instanceof StorageFailure.DiskFull;
   }
 
   public StorageFailure failure() {

@@ -1,5 +1,6 @@
 package io.sampo.storage.io;
 
+import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 
 public sealed interface StorageFailure {
@@ -10,6 +11,14 @@ public sealed interface StorageFailure {
 
   /** The file is missing, or an I/O operation on it failed. */
   record Lost(Path file, String detail) implements StorageFailure {}
+
+  /** Returns the error for a client whose request has met this failure. */
+  default Rejection rejection() {
+    return switch (this) {
+      case DiskFull _ -> new Rejection.InsufficientStorage(describe());
+      case Corrupt _, Lost _ -> new Rejection.Internal(describe());
+    };
+  }
 
   /** Returns a one-line description for operators. */
   default String describe() {

@@ -1,5 +1,6 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -10,7 +11,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,12 +25,12 @@ final class DiskWalSegmentStore implements WalSegmentStore {
 
   private final Path folder;
   private final FileChannel lock;
-  private final FileStore store;
+  private final DiskBudget budget;
 
-  private DiskWalSegmentStore(Path folder, FileChannel lock, FileStore store) {
+  private DiskWalSegmentStore(Path folder, FileChannel lock, DiskBudget budget) {
     this.folder = folder;
     this.lock = lock;
-    this.store = store;
+    this.budget = budget;
   }
 
   /** Locks the directory, creating it if needed. */
@@ -48,7 +48,7 @@ final class DiskWalSegmentStore implements WalSegmentStore {
         throw new StorageException(
             new StorageFailure.Lost(lockFile, "another journal has this folder open"), e);
       }
-      return new DiskWalSegmentStore(folder, channel, Files.getFileStore(folder));
+      return new DiskWalSegmentStore(folder, channel, DiskBudget.of(folder));
     } catch (IOException e) {
       throw new StorageException(new StorageFailure.Lost(folder, String.valueOf(e)), e);
     }
@@ -131,8 +131,14 @@ final class DiskWalSegmentStore implements WalSegmentStore {
   }
 
   @Override
-  public long usableBytes() throws IOException {
-    return store.getUsableSpace();
+  public long usableBytes() {
+    return budget.room(DiskBudget.Use.LOG);
+  }
+
+  @Override
+  public boolean isShortOfSpace() {
+    // History must be gone before it makes the disk full.
+    return budget.room(DiskBudget.Use.BULK) < budget.floorBytes(DiskBudget.Use.REPLICATION);
   }
 
   @Override

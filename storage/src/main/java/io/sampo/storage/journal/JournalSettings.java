@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param groupBytes size at which a commit group stops accepting requests
  * @param maxWriteBytes maximum size of an atomic write
  * @param queueLength capacity of the request queue; further callers block
- * @param reserveBytes free disk space that events must not use
+ * @param reserveBytes disk space that events must not use, beyond the floor of the disk budget
  * @param historyBytes minimum size of deleted events to retain, if the disk has room
  * @param reclaimLag number of recent segments that are exempt from compaction
  * @param replayThreads maximum concurrent replays

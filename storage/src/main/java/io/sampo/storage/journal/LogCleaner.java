@@ -132,13 +132,19 @@ final class LogCleaner {
     copy(index, copying, changes);
   }
 
-  /** Returns true if the active WAL segment has no needed events, so rolling it frees its space. */
+  /**
+   * Returns true if rolling the active WAL segment frees its space: it has no needed events, or
+   * the disk is short of space and compaction would drop most of it. An idle replica's last change
+   * of state would otherwise keep the segment.
+   */
   private boolean isEarlyRollDue(LogIndex index) throws IOException {
     // Do not roll a segment that has only deletion records. They would just be copied to the next
     // segment.
     return log.hasAppendedEvents()
         && log.end().offset() >= settings.segmentBytes() / EARLY_ROLL_DIVISOR
-        && isDead(log.activeSegment(), index)
+        && (isDead(log.activeSegment(), index)
+            || (index.space().live(log.activeSegment()) <= MAX_LIVE_FRACTION * log.end().offset()
+                && files.isShortOfSpace()))
         && files.usableBytes() >= settings.reserveBytes();
   }
 
@@ -257,15 +263,17 @@ final class LogCleaner {
   }
 
   private int mostlyDeadSegment(LogIndex index) throws IOException {
-    if (files.usableBytes() < settings.reserveBytes()) {
+    long roomBytes = files.usableBytes() - settings.reserveBytes();
+    if (roomBytes < 0) {
       return 0;
     }
-    int youngest = log.activeSegment() - settings.reclaimLag();
+    int youngest = log.activeSegment() - (files.isShortOfSpace() ? 1 : settings.reclaimLag());
     for (Map.Entry<Integer, Long> closed :
         log.closedSegments().headMap(youngest, true).entrySet()) {
       int segment = closed.getKey();
       long live = index.space().live(segment);
-      if (!skipped.contains(segment) && live > 0 && live <= MAX_LIVE_FRACTION * closed.getValue()) {
+      double maxLiveBytes = Math.min(MAX_LIVE_FRACTION * closed.getValue(), roomBytes / 2.0);
+      if (!skipped.contains(segment) && live > 0 && live <= maxLiveBytes) {
         return segment;
       }
     }

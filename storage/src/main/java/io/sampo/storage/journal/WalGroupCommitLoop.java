@@ -242,7 +242,7 @@ final class WalGroupCommitLoop {
     nextDiskCheckNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
     long needed = settings.reserveBytes() + settings.groupBytes();
     boolean more = reclaimer.oldestEvictableSegment(indexes.current()) != 0;
-    while (more && files.usableBytes() < needed) {
+    while (more && (files.isShortOfSpace() || files.usableBytes() < needed)) {
       more = evictOldestHistory();
     }
   }

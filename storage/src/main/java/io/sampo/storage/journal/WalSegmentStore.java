@@ -47,8 +47,13 @@ interface WalSegmentStore extends AutoCloseable {
   /** Makes creations and deletions durable. */
   void forceFolder() throws IOException;
 
-  /** Returns the free space of the file system in bytes. */
+  /** Returns the bytes that the disk budget leaves to the WAL, which may be negative. */
   long usableBytes() throws IOException;
+
+  /** Returns true if other writers need the space of the events that are kept as history. */
+  default boolean isShortOfSpace() {
+    return false;
+  }
 
   Path path(int segment);
 

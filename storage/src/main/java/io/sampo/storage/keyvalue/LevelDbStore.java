@@ -1,6 +1,6 @@
 package io.sampo.storage.keyvalue;
 
-import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -36,14 +36,8 @@ import org.slf4j.LoggerFactory;
  * repeats all changes since the last synced one.
  */
 public final class LevelDbStore implements KeyValueStore {
-  /**
-   * Disk space that writes must leave free, as a safety margin in case other writers fill the disk
-   * at the same time.
-   */
-  private static final long RESERVE_BYTES = 64L << 20;
-
-  /** Limits the free space reserve to 1/20 of the disk's size. */
-  private static final int DISK_RESERVE_DIVISOR = 20;
+  /** LevelDB may write a table of this size at any time, so the disk budget frees that much. */
+  private static final long TABLE_BYTES = 4L << 20;
 
   /**
    * Opening the store requires only a quarter of the free disk space that writes require. A store
@@ -89,9 +83,10 @@ public final class LevelDbStore implements KeyValueStore {
    */
   public static LevelDbStore open(Path folder) {
     LocalDisk.INSTANCE.createFolder(folder);
-    var space = FileSystemSpaceProbe.of(folder);
-    var reserve = Math.min(RESERVE_BYTES, space.totalBytes() / DISK_RESERVE_DIVISOR);
-    return open(folder, LevelDb.nativeWorksIn(folder), space::usableBytes, reserve);
+    var budget = DiskBudget.of(folder);
+    var use = DiskBudget.Use.METADATA;
+    LongSupplier usableBytes = () -> budget.claim(use, TABLE_BYTES) + budget.floorBytes(use);
+    return open(folder, LevelDb.nativeWorksIn(folder), usableBytes, budget.floorBytes(use));
   }
 
   static LevelDbStore open(

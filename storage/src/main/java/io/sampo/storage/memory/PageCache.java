@@ -45,12 +45,26 @@ public final class PageCache {
    * The files of one segment.
    *
    * @param inlineBytes what it would use at {@link CacheLevel#INLINE}; 0 if it has no use for that
+   * @param writtenBytes the disk space that its inline copies take now
    */
-  public record Claim(CachedFiles files, List<MappedPart> parts, long inlineBytes) {}
+  public record Claim(
+      CachedFiles files, List<MappedPart> parts, long inlineBytes, long writtenBytes) {}
+
+  /** Bounds the disk space of all inline copies together. */
+  public interface InlineRoom {
+    /**
+     * Returns the bound.
+     *
+     * @param heldBytes what the copies take now
+     * @param grows true for the bound up to which new copies may begin
+     */
+    long bytes(long heldBytes, boolean grows);
+  }
 
   private record Entry(Client client, Claim claim, Demand demand) {}
 
   private final LongSupplier roomBytes;
+  private final InlineRoom inlineRoom;
   private final Executor executor;
   private final LongSupplier nanoTime;
 
@@ -60,6 +74,7 @@ public final class PageCache {
   private final AtomicInteger requests = new AtomicInteger();
   private volatile long intervalNanos = REVIEW_INTERVAL.toNanos();
   private volatile long requestedNanos;
+  private volatile boolean hasInlineCopies;
   private boolean isShort;
 
   /**
@@ -68,7 +83,8 @@ public final class PageCache {
    * @param roomBytes returns how much memory the files may take, including what they have
    * @param executor runs reviews, one at a time; they may read whole files
    */
-  public PageCache(LongSupplier roomBytes, Executor executor, LongSupplier nanoTime) {
+  public PageCache(LongSupplier roomBytes, InlineRoom inlineRoom, Executor executor, LongSupplier nanoTime) {
+    this.inlineRoom = inlineRoom;
     this.roomBytes = roomBytes;
     this.executor = executor;
     this.nanoTime = nanoTime;
@@ -78,16 +94,16 @@ public final class PageCache {
   /**
    * Returns a page cache whose reviews have a thread of their own, so that no merge delays them.
    */
-  public static PageCache of(LongSupplier roomBytes) {
+  public static PageCache of(LongSupplier roomBytes, InlineRoom inlineRoom) {
     return new PageCache(
-        roomBytes,
+        roomBytes, inlineRoom,
         task -> Thread.ofPlatform().daemon().name("sampo-cache").start(task),
         System::nanoTime);
   }
 
   /** Returns a page cache that has room for everything, and is reviewed only after changes. */
   public static PageCache unlimited(Executor executor) {
-    return new PageCache(() -> Long.MAX_VALUE / 2, executor, () -> 0);
+    return new PageCache(() -> Long.MAX_VALUE / 2, (_, _) -> Long.MAX_VALUE, executor, () -> 0);
   }
 
   /** Reviews a client whose files or settings have changed. The caller keeps it reachable. */
@@ -108,6 +124,13 @@ public final class PageCache {
   public void poll() {
     if (nanoTime.getAsLong() - requestedNanos >= intervalNanos) {
       requestReview();
+    }
+  }
+
+  /** Like {@link #poll} while there are inline copies, which must also give way without reads. */
+  public void pollInlineCopies() {
+    if (hasInlineCopies) {
+      poll();
     }
   }
 
@@ -153,16 +176,45 @@ public final class PageCache {
     synchronized (clients) {
       open = List.copyOf(clients);
     }
-    var entries = new ArrayList<Entry>();
+    var owners = new ArrayList<Client>();
+    var claims = new ArrayList<Claim>();
     for (var client : open) {
-      var claims = new ArrayList<Claim>();
       client.whileOpen(() -> claims.addAll(client.claims()));
-      for (var claim : claims) {
-        var demand = claim.files().demand(claim.parts(), claim.inlineBytes(), nowNanos);
-        entries.add(new Entry(client, claim, demand));
-      }
+      owners.addAll(Collections.nCopies(claims.size() - owners.size(), client));
+    }
+    fitInlineCopies(claims);
+    var entries = new ArrayList<Entry>();
+    for (int i = 0; i < claims.size(); i++) {
+      var claim = claims.get(i);
+      var demand = claim.files().demand(claim.parts(), claim.inlineBytes(), nowNanos);
+      entries.add(new Entry(owners.get(i), claim, demand));
     }
     return entries;
+  }
+
+  /** Withdraws the wishes for inline copies that exceed the disk's room. Existing ones go first. */
+  private void fitInlineCopies(List<Claim> claims) {
+    hasInlineCopies = false;
+    if (claims.stream().allMatch(claim -> claim.inlineBytes() == 0)) {
+      return;
+    }
+    long heldBytes = claims.stream().mapToLong(Claim::writtenBytes).sum();
+    long grantedBytes = 0;
+    for (boolean grows : new boolean[] {false, true}) {
+      long room = inlineRoom.bytes(heldBytes, grows);
+      for (int i = 0; i < claims.size(); i++) {
+        var claim = claims.get(i);
+        if (grows == (claim.files().level() == CacheLevel.INLINE)) {
+          continue;
+        }
+        if (grantedBytes + claim.inlineBytes() <= room) {
+          grantedBytes += claim.inlineBytes();
+        } else {
+          claims.set(i, new Claim(claim.files(), claim.parts(), 0, claim.writtenBytes()));
+        }
+      }
+    }
+    hasInlineCopies = heldBytes > 0;
   }
 
   private void limit(List<Entry> entries, long nowNanos) {

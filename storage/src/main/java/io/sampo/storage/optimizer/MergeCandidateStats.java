@@ -20,6 +20,9 @@ public record MergeCandidateStats(
     long unindexedBytes,
     boolean outdated,
     Updates updates) {
+
+  /** The default graph's links and the id index. */
+  private static final long INDEX_BYTES_PER_ROW = 160;
   /**
    * The payload updates of a segment.
    *
@@ -42,6 +45,11 @@ public record MergeCandidateStats(
   /** Returns the size that would remain after a vacuum. */
   long liveBytes() {
     return bytes - deadBytes;
+  }
+
+  /** Estimates the disk space that a merge needs for this segment, with new indexes. */
+  long rewrittenBytes() {
+    return liveBytes() + liveBytes() / 4 + INDEX_BYTES_PER_ROW * liveRows();
   }
 
   int liveRows() {

@@ -20,6 +20,9 @@ public final class MergePolicy {
    */
   private static final long MIN_RECLAIMED_BYTES = 4L << 20;
 
+  /** Minimum reclaimable bytes for a vacuum on a full disk. */
+  private static final long MIN_URGENT_BYTES = 64 << 10;
+
   private static final int MUCH_LARGER = 2;
 
   /**
@@ -60,6 +63,32 @@ public final class MergePolicy {
       left.removeIf(segment -> rewrite.segments().contains(segment.number()));
     }
     return all;
+  }
+
+  /** Estimates the disk space that a merge needs until its sources are deleted. */
+  public static long neededBytes(MergeTask merge, List<MergeCandidateStats> segments) {
+    return segments.stream()
+        .filter(segment -> merge.segments().contains(segment.number()))
+        .mapToLong(segment ->
+            merge.why() == MergeTask.Reason.PAYLOADS
+                ? segment.updates().originalBytes()
+                    + segment.updates().bytes()
+                    + ROW_BYTES * segment.rows()
+                : segment.rewrittenBytes())
+        .sum();
+  }
+
+  /**
+   * Plans the vacuum that frees the most on a full disk, among those that fit. It ignores the
+   * thresholds, which assume that space is cheaper than a rewrite.
+   */
+  public static Optional<MergeTask> reclaim(List<MergeCandidateStats> segments, long roomBytes) {
+    return segments.stream()
+        .filter(segment -> segment.deadBytes() >= MIN_URGENT_BYTES)
+        .filter(segment -> segment.deadBytes() * MAX_WRITE_AMPLIFICATION >= segment.liveBytes())
+        .filter(segment -> segment.rewrittenBytes() <= roomBytes)
+        .max(Comparator.comparingLong(MergeCandidateStats::deadBytes))
+        .map(segment -> new MergeTask(MergeTask.Reason.VACUUM, List.of(segment.number())));
   }
 
   private static Optional<MergeTask> vacuum(

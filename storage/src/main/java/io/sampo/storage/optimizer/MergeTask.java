@@ -8,6 +8,11 @@ public record MergeTask(Reason why, List<Integer> segments) {
     segments = List.copyOf(segments);
   }
 
+  /** Returns true if the merge is meant to free disk space. */
+  public boolean reclaims() {
+    return why == Reason.VACUUM || why == Reason.PAYLOADS;
+  }
+
   public enum Reason {
     /** Too many rows or bytes are deleted. */
     VACUUM,

@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -24,6 +25,9 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
 
   /** Largest scratch table in anonymous memory. Larger ones are backed by a file. */
   private static final long MAX_ANONYMOUS_BYTES = 4L << 20;
+
+  /** A smaller file is written on any disk, so that a vacuum of a nearly empty segment can end. */
+  private static final long MAX_UNMETERED_BYTES = 64 << 10;
 
   /** Writes a file and makes it durable, so that any later manifest can list it. */
   AppendFile write(String name, Consumer<IndexFileSectionWriter> content) {
@@ -50,12 +54,16 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
   private AppendFile write(
       String name, Consumer<IndexFileSectionWriter> content, Consumer<AppendFile> whenSealed) {
     var path = place.file(name);
+    var meter = place.disk().budget(path).meter(DiskBudget.Use.REWRITE, path);
     try (var arena = Arena.ofConfined();
         var file = AppendFile.create(place.disk(), path, CHUNK_BYTES)) {
       content.accept(
           new IndexFileSectionWriter(
               bytes -> {
                 checkCancelled();
+                if (file.lengthBytes() + bytes.remaining() > MAX_UNMETERED_BYTES) {
+                  meter.accept(bytes.remaining());
+                }
                 file.append(bytes);
               },
               bytes -> scratch(bytes, arena)));

@@ -64,6 +64,7 @@ public final class EngineHarness implements AutoCloseable {
   private final Queue<Runnable> background = new ArrayDeque<>();
   private final Queue<Runnable> reviews = new ArrayDeque<>();
   private long pageCacheBytes = Long.MAX_VALUE / 2;
+  private long inlineRoomBytes = Long.MAX_VALUE;
   private final EngineSettings settings;
   private Executor searches = HERE;
   private SegmentedShard engine;
@@ -103,7 +104,7 @@ public final class EngineHarness implements AutoCloseable {
             () -> false,
             memory,
             new PageCache(
-                () -> pageCacheBytes, reviews::add, () -> Duration.between(NOW, now).toNanos()),
+                () -> pageCacheBytes, (_, _) -> inlineRoomBytes, reviews::add, () -> Duration.between(NOW, now).toNanos()),
             UUID::randomUUID);
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();
@@ -230,6 +231,14 @@ public final class EngineHarness implements AutoCloseable {
     pageCacheBytes = bytes;
     now = now.plusSeconds(2);
     settings.cache().poll();
+    runBackground();
+  }
+
+  /** Sets the disk space for inline copies, which the shard finds without any read. */
+  public void limitInlineCopies(long bytes) {
+    inlineRoomBytes = bytes;
+    now = now.plusSeconds(2);
+    engine.retryIndexes();
     runBackground();
   }
 

@@ -44,7 +44,7 @@ class FailedFsyncTest {
             () -> EngineHarness.NOW,
             () -> false,
             MemoryBudget.unlimited(),
-            new PageCache(() -> 1L << 30, never, () -> 0),
+            new PageCache(() -> 1L << 30, (_, _) -> 0, never, () -> 0),
             UUID::randomUUID);
     var shard =
         SegmentedShard.open(

@@ -1,6 +1,7 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.DiskFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -14,9 +15,19 @@ import java.util.function.Consumer;
 
 /** A wrapper of the local disk with a space limit and a hook before each fsync. */
 public final class ScriptedDisk implements Disk {
+  private DiskBudget budget = DiskBudget.UNLIMITED;
   private long roomBytes = Long.MAX_VALUE;
   private Consumer<Path> beforeForce = _ -> {};
   private Consumer<Path> onCreate = _ -> {};
+
+  public void budget(DiskBudget budget) {
+    this.budget = budget;
+  }
+
+  @Override
+  public DiskBudget budget(Path path) {
+    return budget;
+  }
 
   /** Sets how many more bytes can be written. */
   public void room(long bytes) {

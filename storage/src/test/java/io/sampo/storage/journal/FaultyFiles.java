@@ -34,6 +34,7 @@ final class FaultyFiles implements WalSegmentStore {
   final Set<Integer> read = ConcurrentHashMap.newKeySet();
 
   volatile long usable = Long.MAX_VALUE;
+  volatile boolean isShortOfSpace;
 
   /** Simulated capacity of the disk, which holds only the segments. */
   volatile long capacity = Long.MAX_VALUE;
@@ -100,6 +101,11 @@ final class FaultyFiles implements WalSegmentStore {
       taken += disk.size(segment);
     }
     return Math.min(Math.min(usable, disk.usableBytes()), capacity - taken);
+  }
+
+  @Override
+  public boolean isShortOfSpace() {
+    return isShortOfSpace;
   }
 
   @Override

@@ -499,6 +499,24 @@ class HistoryTest {
   }
 
   @Test
+  void aShortDiskFreesTheActiveSegmentAlthoughAnIdleReplicaHasAnEventInIt() throws Exception {
+    var files = new FaultyFiles(folder);
+    try (var journal = open(files, settings(1000))) {
+      writePadded(journal, "idle", 1, 1, 100);
+      writePadded(journal, "a", 1, 10, EVENT_BYTES);
+      var first = JournalFixture.segments(folder).getFirst();
+      files.isShortOfSpace = true;
+
+      get(journal.deleteTo("a", 10));
+      while (JournalFixture.segments(folder).contains(first)) {
+        Thread.sleep(10); // the class's timeout bounds this poll
+      }
+
+      assertThat(JournalFixture.numbers(journal, "idle")).containsExactly(1L);
+    }
+  }
+
+  @Test
   void aWriteThatMeetsAFullDiskTakesTheSpaceOfHistory() {
     var files = new FaultyFiles(folder);
     try (var journal = open(files, settings(1000))) {

@@ -98,6 +98,21 @@ class InlineCopyTest {
   }
 
   @Test
+  void aCopyGivesWayToOtherWritersAndReturnsWithTheRoom() {
+    try (var rig = indexed(VectorDistribution.ORDINARY, Distance.COSINE, null)) {
+      searchOften(rig);
+      assertThat(copy(rig).index()).isNotNull();
+
+      rig.engine().limitInlineCopies(copy(rig).bytes() - 1);
+      assertThat(copy(rig).index()).isNull();
+
+      rig.engine().limitInlineCopies(copy(rig).bytes());
+      searchOften(rig);
+      assertThat(copy(rig).index()).isNotNull();
+    }
+  }
+
+  @Test
   void scansDoNotMakeAGraphBusy() {
     try (var rig = indexed(VectorDistribution.ORDINARY, Distance.COSINE, null)) {
       var wide = new SearchParams((long) POINTS, false, false, null, null, null);

@@ -34,6 +34,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
@@ -347,7 +348,7 @@ final class SnapshotService implements SnapshotsApi {
       var start = in.readNBytes(QdrantStorageReader.PROBE_BYTES);
       in.unread(start);
       if (QdrantStorageReader.isSnapshot(start)) {
-        try (var out = ImmutableFileOperations.write(file)) {
+        try (var out = new IncrementalFsync(LocalDisk.INSTANCE).write(file)) {
           in.transferTo(out);
         }
         restoreFile(file, scope, recovery);

@@ -4,7 +4,7 @@ import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.settings.NodeConfig;
-import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.DiskBudget;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.ToLongFunction;
@@ -20,14 +20,8 @@ public record SnapshotSettings(
     Optional<BucketSettings> bucket,
     HttpConnector connector,
     ToLongFunction<Path> archiveRoom) {
-  /** Archives leave this much of their disk free, or a twentieth of a smaller one. */
-  private static final long ARCHIVE_RESERVE_BYTES = 1L << 30;
-
   public static final ToLongFunction<Path> FREE_SPACE =
-      folder -> {
-        var space = FileSystemSpaceProbe.of(folder);
-        return space.usableBytes() - Math.min(ARCHIVE_RESERVE_BYTES, space.totalBytes() / 20);
-      };
+      folder -> DiskBudget.of(folder).room(DiskBudget.Use.ARCHIVE);
 
   /** Returns the folder for snapshots and temporary files. */
   public Path folder() {

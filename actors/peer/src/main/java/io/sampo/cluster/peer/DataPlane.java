@@ -41,7 +41,6 @@ import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileSystemSpaceProbe;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.PageCache;
@@ -61,14 +60,6 @@ import org.apache.pekko.actor.typed.Props;
 
 /** Wires together a node's replicas: their storage engines, their actors and replication. */
 final class DataPlane {
-  /**
-   * The disk space reserved for flushes and the WAL. On a small disk, the reserve is capped at 5%
-   * of the disk's size.
-   */
-  private static final long DISK_RESERVE_BYTES = 32L << 20;
-
-  private static final int DISK_RESERVE_DIVISOR = 20;
-
   /** A shard is flushed after this many logged bytes, which bounds WAL replay at restart. */
   private static final long FLUSH_AFTER_BYTES = 128L << 20;
 
@@ -169,7 +160,7 @@ final class DataPlane {
         Scrubber.start(settings.get(StorageKeys.SCRUB_BYTES_PER_SECOND), settings.nanoTime());
     var moving = new ReshardingMergeThrottle(settings.nanoTime());
     moves = moving.watching(executors.moves());
-    var space = diskSpace();
+    FreeDiskSpaceProvider space = settings.diskBudget()::claim;
     var idle =
         new IdleTimeIndexingExecutor(
             executors.background(), executors.spare(), settings.nanoTime());
@@ -243,7 +234,7 @@ final class DataPlane {
             settings.clock(),
             moving::pausesMerges,
             settings.memory(),
-            PageCache.of(settings::pageCacheBytes),
+            PageCache.of(settings::pageCacheBytes, settings.diskBudget()::copyRoom),
             settings.uuids()),
         copies,
         scrubber,
@@ -273,12 +264,6 @@ final class DataPlane {
         id -> plane.isAwake() || !sets.hasOthers(id),
         id -> sets.of(id).settings().expiry().map(expiry -> ExpiryCutoff.of(expiry, now())),
         recall::wrap);
-  }
-
-  private FreeDiskSpaceProvider diskSpace() {
-    var free = FileSystemSpaceProbe.of(settings.storagePath());
-    long reserve = Math.min(DISK_RESERVE_BYTES, free.totalBytes() / DISK_RESERVE_DIVISOR);
-    return () -> free.usableBytes() - reserve;
   }
 
   /**

@@ -157,7 +157,7 @@ public final class LocalNode {
 
     /** Returns the node's disk budget. Keep it: the lookup may read the disk. */
     DiskBudget diskBudget() {
-      return DiskBudget.of(storagePath());
+      return DiskBudget.open(storagePath());
     }
 
     long pageCacheBytes() {
@@ -312,6 +312,7 @@ public final class LocalNode {
             new CatalogQuotaStore(catalog, commands),
             settings.usage(),
             settings.nanoTime());
+    diskBudget.limitCopies(quotas::safeDiskPercent);
     return new QuotaAndIssueServices(
         quotas,
         new PeerQuotaChecker(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
@@ -427,6 +428,7 @@ public final class LocalNode {
    */
   public static CompletionStage<LocalNode> start(ActorSystem<?> system, Settings settings) {
     DISK.createFolder(settings.storagePath());
+    var _ = settings.diskBudget(); // the stores find it by their folders
     var executors =
         NodeExecutors.start(
             settings.get(StorageKeys.SEARCH_THREADS),

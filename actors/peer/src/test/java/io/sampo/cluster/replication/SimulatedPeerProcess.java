@@ -142,7 +142,7 @@ final class SimulatedPeerProcess {
             new ReplicaSettings(
                 FLUSH,
                 Long.MAX_VALUE,
-                () -> peer.isFull() ? 0 : Long.MAX_VALUE,
+                (_, _) -> peer.isFull() ? 0 : Long.MAX_VALUE,
                 (_, _) -> {},
                 peer.disk(),
                 new StampRecorder(new ReplicaSetReplicator(sets, client)),
@@ -167,7 +167,7 @@ final class SimulatedPeerProcess {
             catalog,
             folders,
             peer.id(),
-            () -> Long.MAX_VALUE,
+            (_, _) -> Long.MAX_VALUE,
             adopt -> replicas.adopt(adopt, come.get(adopt.frozen())));
     desired =
         new ReplicaAssignmentPublisher(

@@ -1,9 +1,7 @@
 package io.sampo.storage.qdrant.source;
 
-import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -19,8 +17,6 @@ import org.apache.commons.compress.archivers.tar.TarUtils;
 public final class TarOpener {
   private static final int CHUNK_BYTES = 1 << 16;
 
-  /** Decompression leaves 1/20 of the disk free for live data. */
-  private static final int RESERVED_SHARE = 20;
 
   private TarOpener() {}
 
@@ -53,8 +49,7 @@ public final class TarOpener {
    */
   private static Path decompress(SourceFile compressed, Path scratch) {
     var target = scratch.resolve("archive.tar");
-    var space = FileSystemSpaceProbe.of(scratch);
-    long roomBytes = space.usableBytes() - space.totalBytes() / RESERVED_SHARE;
+    var meter = DiskBudget.of(scratch).meter(DiskBudget.Use.BULK, target);
     var chunk = new byte[CHUNK_BYTES];
     var zeros = new byte[CHUNK_BYTES];
     try (var in = new GZIPInputStream(compressed.stream(), CHUNK_BYTES);
@@ -62,10 +57,7 @@ public final class TarOpener {
       long size = 0;
       for (int length; (length = in.readNBytes(chunk, 0, CHUNK_BYTES)) > 0; size += length) {
         if (!Arrays.equals(chunk, 0, length, zeros, 0, length)) {
-          roomBytes -= length;
-          if (roomBytes < 0) {
-            throw new StorageException(new StorageFailure.DiskFull(target, space.usableBytes()));
-          }
+          meter.accept(length);
           out.write(ByteBuffer.wrap(chunk, 0, length), size);
         }
       }

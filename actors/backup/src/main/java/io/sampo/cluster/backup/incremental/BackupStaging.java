@@ -11,7 +11,7 @@ import io.sampo.storage.engine.ImageSource;
 import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
@@ -34,8 +34,6 @@ record BackupStaging(
   private static final Disk DISK = LocalDisk.INSTANCE;
   private static final int CHUNK_BYTES = 256 << 10;
 
-  /** Divisor of the disk size: a restore leaves 1/20 of the disk free for live data. */
-  private static final int RESERVED_SHARE = 20;
 
   /** The age at which staged shards are deleted, because the restoring peer must have failed. */
   private static final Duration STAGING_TIMEOUT = Duration.ofDays(1);
@@ -89,8 +87,7 @@ record BackupStaging(
   }
 
   private void requireSpace(Path folder, long bytes) {
-    var space = FileSystemSpaceProbe.of(folder);
-    if (bytes > space.usableBytes() - space.totalBytes() / RESERVED_SHARE) {
+    if (!DiskBudget.of(folder).hasRoom(DiskBudget.Use.BULK, bytes)) {
       throw new RejectedException(
           new Rejection.InsufficientStorage("the backup does not fit on peer " + peers.self()));
     }

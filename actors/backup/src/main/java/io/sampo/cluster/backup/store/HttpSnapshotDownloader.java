@@ -2,7 +2,7 @@ package io.sampo.cluster.backup.store;
 
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.http.LenientUrlParser;
-import io.sampo.storage.io.FileSystemSpaceProbe;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.io.IOException;
@@ -26,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * @param timeout the connect and read timeout
  */
 public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) {
-  /** A download must leave 1/20 of the disk free for live data; this constant is the divisor. */
-  private static final int RESERVED_SHARE = 20;
 
   private static final Pattern HEADER_VALUE = Pattern.compile("[^\\x00-\\x08\\x0A-\\x1F\\x7F]*");
 
@@ -111,8 +109,7 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
    * @param end called before the stream is closed
    */
   public InputStream guarded(URI from, InputStream in, Path onto, Runnable end) {
-    var space = FileSystemSpaceProbe.of(onto);
-    long reserved = space.totalBytes() / RESERVED_SHARE;
+    var budget = DiskBudget.of(onto);
     return new InputStream() {
       @Override
       public int read() {
@@ -122,7 +119,7 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
 
       @Override
       public int read(byte[] into, int at, int length) {
-        if (space.usableBytes() - length < reserved) {
+        if (!budget.hasRoom(DiskBudget.Use.BULK, length)) {
           throw new RejectedException(
               new Rejection.InsufficientStorage(
                   "the snapshot at " + LenientUrlParser.redacted(from) + " does not fit"));

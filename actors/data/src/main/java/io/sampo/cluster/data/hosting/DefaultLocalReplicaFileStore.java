@@ -6,6 +6,7 @@ import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public record DefaultLocalReplicaFileStore(
 
   @Override
   public long freeBytes() {
-    return space.availableBytes();
+    return space.claim(DiskBudget.Use.BULK, 0);
   }
 
   private Optional<CollectionEntry> entry(ReplicaId replica) {

@@ -97,6 +97,13 @@ public final class NodeQuotaEnforcer {
     return Objects.requireNonNullElse(config.releaseMarginPercent(), DEFAULT_MARGIN_PERCENT);
   }
 
+  /** Returns the disk usage below which the quota never rejects writes, or 100 without one. */
+  public int safeDiskPercent() {
+    var config = config();
+    var limit = config.maxDiskUsagePercent();
+    return config.enabled() && limit != null ? limit - Math.max(1, margin(config)) : 100;
+  }
+
   /** Replaces the quota configuration on all nodes. */
   public CompletionStage<Boolean> change(QuotaConfig config) {
     try {

@@ -19,6 +19,7 @@ import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.WalCatchUp;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -206,6 +207,6 @@ public final class ReplicationServer {
     return Result.of(
         cause instanceof RejectedException rejected
             ? rejected.rejection()
-            : new Rejection.Internal(String.valueOf(cause.getMessage())));
+            : StorageException.rejectionOf(cause));
   }
 }

@@ -23,6 +23,7 @@ import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
@@ -231,6 +232,6 @@ public final class ShardServer {
       return new ShardResponse.Moved();
     }
     LOG.error("A shard request from another peer failed", cause);
-    return new ShardResponse.Rejected(new Rejection.Internal(String.valueOf(cause.getMessage())));
+    return new ShardResponse.Rejected(StorageException.rejectionOf(cause));
   }
 }
