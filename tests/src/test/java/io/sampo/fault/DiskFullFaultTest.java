@@ -3,106 +3,177 @@ package io.sampo.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.peers.Clusters;
-import io.sampo.peers.CollectionLedger;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests a full disk on one peer. Uses an in-memory file system, which only root can mount. */
-@Timeout(240)
+/** Tests full disks. Uses in-memory file systems, which only root can mount. */
+@Timeout(400)
 @Tag("long")
 class DiskFullFaultTest {
   private static final String SIZE = "96m";
-  private static final Duration BACK_LIMIT = Duration.ofSeconds(60);
-  private static final Duration WRITE_LIMIT = Duration.ofSeconds(5);
+  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final String POINTS = "/collections/c/points";
+  private static final String INDEX = "{\"field_name\": \"n\", \"field_schema\": \"integer\"}";
+  private static final String EDIT_BY_FILTER =
+      "{\"payload\": {\"n\": 1}, \"filter\": {\"must\": [{\"has_id\": [0]}]}}";
 
-  private static final Duration FULL_LIMIT = Duration.ofSeconds(30);
-
-  /**
-   * Timeout for the cluster to resume. A peer whose log makes no progress counts as lost after
-   * eight seconds.
-   */
-  private static final Duration GO_ON_LIMIT = Duration.ofSeconds(20);
+  /** Points per upsert, of 20 KB each. */
+  private static final int BATCH = 20;
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
-  @Test
-  void aFollowerWithAFullDiskHarmsNobodyAndIsBackWithTheSpace() throws Exception {
-    fullDisk(false);
+  private final Random random = new Random(1);
+  private final List<SmallDisk> disks = new ArrayList<>();
+
+  /** The peers have exited by now, because each test closes its cluster. */
+  @AfterEach
+  void unmount() {
+    disks.forEach(SmallDisk::close);
   }
 
-  @Test
-  void aLeaderWithAFullDiskIsReplacedAndIsBackWithTheSpace() throws Exception {
-    fullDisk(true);
-  }
-
-  /** The first peer leads unless there was an election. Each restart of a leader causes another. */
-  private static void makeLeader(LocalCluster cluster, Peer wanted) {
-    for (int restarts = 0; restarts < 10 && cluster.leader() != wanted; restarts++) {
-      var leader = cluster.leader();
-      leader.kill();
-      leader.launch();
-      cluster.awaitHealth();
+  private void start(LocalCluster cluster) throws Exception {
+    for (var peer : cluster.peers()) {
+      disks.add(SmallDisk.of(peer, SIZE));
     }
-    assertThat(cluster.leader()).isSameAs(wanted);
+    cluster.start();
+    assertThat(create(cluster.peer(0), "c", cluster.peers().size())).isEqualTo(200);
   }
 
-  private void fullDisk(boolean ofTheLeader) throws Exception {
-    var cluster = clusters.direct(3);
-    var small = cluster.peer(ofTheLeader ? 0 : 2);
-    try (var disk = SmallDisk.of(small, SIZE);
-        cluster) {
-      cluster.start();
-      if (ofTheLeader) {
-        makeLeader(cluster, small);
-      }
-      var other = cluster.peer(1);
-      var ledger = new CollectionLedger();
-      disk.fill();
-
-      var number = new AtomicInteger();
-      cluster.awaitTrue(
-          "a full log",
-          FULL_LIMIT,
-          () -> {
-            put(other, number.getAndIncrement());
-            return !small.process().isAlive()
-                || small.view().map(view -> !view.thread().equals("working")).orElse(false);
-          });
-      cluster.awaitTrue(
-          "a change without the full peer",
-          GO_ON_LIMIT,
-          () -> {
-            var name = cluster.newName();
-            var response = other.create(name, WRITE_LIMIT);
-            ledger.created(name, response);
-            return response.isOk();
-          });
-
-      disk.empty();
-      if (!small.process().isAlive()) {
-        System.out.println("the peer with the full disk had ended by itself");
-        small.launch();
-      }
-      cluster.awaitAgreement(BACK_LIMIT);
-      cluster.awaitHealth();
-      assertThat(ledger.settle(cluster.awaitSameCollections())).isEmpty();
-    } catch (SmallDisk.MountFailedException e) {
-      throw new AssertionError("this test needs the right to mount a tmpfs", e);
-    }
+  private static int status(Peer peer, String method, String path, String body) {
+    var outcome = peer.send(method, path, Optional.of(body), LIMIT);
+    assertThat(outcome).isInstanceOf(RequestOutcome.Responded.class);
+    return ((RequestOutcome.Responded) outcome).status();
   }
 
-  private static void put(Peer peer, int number) {
-    peer.send(
+  private static int create(Peer peer, String name, int replicas) {
+    return status(
+        peer,
         "PUT",
-        "/cluster/metadata/keys/k" + number,
-        Optional.of("\"" + "x".repeat(32 * 1024) + "\""),
-        WRITE_LIMIT);
+        "/collections/" + name,
+        """
+        {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 1, "replication_factor": %d}\
+        """
+            .formatted(replicas));
+  }
+
+  private int upsert(Peer peer, int batch) {
+    var text = new byte[10_000];
+    var points =
+        IntStream.range(batch * BATCH, (batch + 1) * BATCH)
+            .mapToObj(id -> {
+              random.nextBytes(text);
+              return "{\"id\": %d, \"vector\": [1, 2], \"payload\": {\"text\": \"%s\"}}"
+                  .formatted(id, HexFormat.of().formatHex(text));
+            })
+            .collect(Collectors.joining(",", "{\"points\": [", "]}"));
+    return status(peer, "PUT", POINTS + "?wait=true", points);
+  }
+
+  private static int edit(Peer peer) {
+    return status(peer, "POST", POINTS + "/payload?wait=true", EDIT_BY_FILTER);
+  }
+
+  private static int delete(Peer peer, String selector) {
+    return status(peer, "POST", POINTS + "/delete?wait=true", selector);
+  }
+
+  private static long count(Peer peer) {
+    return peer.call("POST", POINTS + "/count", "{}", LIMIT).findPath("count").asLong(-1);
+  }
+
+  private static List<String> states(Peer peer) {
+    return peer.call("GET", "/collections/c/cluster", "", LIMIT).findValuesAsText("state");
+  }
+
+  /** Upserts until one is rejected, and returns the number of those that were not. */
+  private int fillByUpserts(LocalCluster cluster) {
+    for (int batch = 0; ; batch++) {
+      int status = upsert(cluster.peer(batch % cluster.peers().size()), batch);
+      if (status != 200) {
+        assertThat(status).isEqualTo(507);
+        return batch;
+      }
+    }
+  }
+
+  @Test
+  void aNodeThatAnotherProcessHasFilledRestartsAndFreesDeletedPoints() throws Exception {
+    try (var cluster = clusters.direct(1)) {
+      start(cluster);
+      var node = cluster.peer(0);
+      int batches = fillByUpserts(cluster);
+      node.kill();
+      disks.getFirst().fill();
+      node.start(LIMIT);
+      cluster.awaitTrue("a ready node", LIMIT, node::isReady);
+      assertThat(count(node)).isEqualTo((long) batches * BATCH);
+
+      disks.getFirst().fill();
+      assertThat(upsert(node, 0)).isEqualTo(507);
+      assertThat(status(node, "PUT", "/collections/c/index?wait=true", INDEX)).isEqualTo(507);
+      assertThat(create(node, "other", 1)).isEqualTo(507);
+      assertThat(delete(node, "{\"filter\": {}}")).isEqualTo(200);
+
+      cluster.awaitTrue("an upsert", LIMIT, () -> upsert(node, 0) == 200);
+      assertThat(count(node)).isEqualTo(BATCH);
+      assertThat(node.logs("\tat ")).as("a stack trace").isFalse();
+    }
+  }
+
+  @Test
+  void writesGoPastAFullPeerAndMarkNoReplicaDeadWhenAllAreFull() throws Exception {
+    try (var cluster = clusters.direct(3)) {
+      start(cluster);
+      assertThat(upsert(cluster.peer(0), 0)).isEqualTo(200);
+      assertThat(edit(cluster.peer(0))).isEqualTo(200);
+
+      disks.forEach(SmallDisk::fill);
+      for (var peer : cluster.peers()) {
+        assertThat(List.of(upsert(peer, 1), edit(peer))).containsOnly(507);
+        assertThat(delete(peer, "{\"points\": [%d]}".formatted(1 + peer.number()))).isEqualTo(200);
+      }
+      for (var peer : cluster.peers()) {
+        assertThat(count(peer)).isEqualTo(BATCH - 3);
+        assertThat(states(peer)).containsExactly("Active", "Active", "Active");
+      }
+      disks.forEach(SmallDisk::empty);
+      cluster.awaitTrue("an upsert", LIMIT, () -> upsert(cluster.peer(0), 0) == 200);
+
+      // Each peer is full in turn, so the leaders of Raft and of the shard are too.
+      for (var full : cluster.peers()) {
+        var disk = SmallDisk.of(full).orElseThrow();
+        disk.fill();
+        for (var peer : cluster.peers()) {
+          cluster.awaitTrue("an edit by filter", LIMIT, () -> edit(peer) == 200);
+          assertThat(upsert(peer, 1)).isEqualTo(200);
+        }
+        cluster.awaitTrue(
+            "a new collection", LIMIT, () -> create(full, "beside" + full.number(), 1) == 200);
+        disk.empty();
+        cluster.awaitTrue(
+            "the recovery of its replica",
+            LIMIT,
+            () -> states(full).stream().allMatch("Active"::equals));
+        assertThat(count(full)).isEqualTo(2 * BATCH);
+      }
+
+      int batches = fillByUpserts(cluster);
+      assertThat(states(cluster.peer(0))).containsExactly("Active", "Active", "Active");
+      assertThat(count(cluster.peer(1))).isEqualTo((long) batches * BATCH);
+    }
   }
 }

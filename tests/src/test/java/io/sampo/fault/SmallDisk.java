@@ -14,7 +14,7 @@ import java.util.Optional;
  * fsync on it costs nothing.
  */
 record SmallDisk(Path storage) implements AutoCloseable {
-  private static final int BLOCK_BYTES = 64 * 1024;
+  private static final int BLOCK_BYTES = 4096;
 
   /** Thrown if the file system cannot be mounted. */
   static final class MountFailedException extends Exception {
@@ -55,16 +55,16 @@ record SmallDisk(Path storage) implements AutoCloseable {
     return storage.resolve("ballast");
   }
 
-  /** Fills almost all free space. */
+  /** Takes all free space. */
   void fill() {
     var block = new byte[BLOCK_BYTES];
     try (var out =
         Files.newOutputStream(ballast(), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      while (Files.getFileStore(storage).getUsableSpace() > block.length) {
+      while (true) {
         out.write(block);
       }
     } catch (IOException e) {
-      if (space() > BLOCK_BYTES) {
+      if (!String.valueOf(e.getMessage()).contains("No space left") && space() > 0) {
         throw new UncheckedIOException(e);
       }
     }

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 final class FlushScheduler {
   private static final Logger LOG = LoggerFactory.getLogger(FlushScheduler.class);
 
+  /** A smaller WAL is not worth an early flush. */
+  private static final long MIN_EARLY_FLUSH_BYTES = 1 << 20;
+
   sealed interface Outcome {
     /**
      * The flush succeeded. The replica's state and all operations up to sequence number {@code
@@ -77,6 +80,14 @@ final class FlushScheduler {
   boolean logged(long bytes) {
     bytesSinceFlush += bytes;
     return bytesSinceFlush > settings.flushAfterBytes();
+  }
+
+  /**
+   * Returns true if the unflushed WAL takes much of the disk space that is left. An early flush
+   * frees it, so that a disk is full by its data, and the replicas of a shard fill together.
+   */
+  boolean crowdsDisk(long roomBytes) {
+    return bytesSinceFlush > Math.max(MIN_EARLY_FLUSH_BYTES, roomBytes / 4);
   }
 
   /**

@@ -270,7 +270,7 @@ public final class ReplicaCommandHandler {
     persisting = null;
     replica.logged(group.lastState());
     group.logged(worker);
-    if (flushes.logged(group.bytes())) {
+    if (flushes.logged(group.bytes()) || flushes.crowdsDisk(updates.roomBytes())) {
       shell.tell(new Command.FlushDue());
     }
     updates.wakeIfPending();

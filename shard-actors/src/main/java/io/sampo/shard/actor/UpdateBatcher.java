@@ -42,6 +42,7 @@ final class UpdateBatcher {
   private final Consumer<Resolution> onResolution;
   private final UpdateChunkQueue chunks = new UpdateChunkQueue();
   private List<PendingUpdate> resolving = List.of();
+  private long roomBytes = Long.MAX_VALUE;
 
   /**
    * Creates a batcher.
@@ -173,7 +174,8 @@ final class UpdateBatcher {
       if (!isUsed) {
         continue;
       }
-      if (space.claim(use, bytes) >= bytes) {
+      roomBytes = space.claim(use, bytes);
+      if (roomBytes >= bytes) {
         return admitted; // the later ranks have lower floors
       }
       reject(admitted.stream().filter(update -> update.diskUse() == use).toList());
@@ -183,6 +185,11 @@ final class UpdateBatcher {
       wakeIfPending();
     }
     return admitted;
+  }
+
+  /** Returns the disk space that was left for the last batch. */
+  long roomBytes() {
+    return roomBytes;
   }
 
   private void reject(List<PendingUpdate> updates) {

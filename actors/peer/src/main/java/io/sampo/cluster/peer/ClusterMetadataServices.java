@@ -220,6 +220,7 @@ final class ClusterMetadataServices implements MetadataServices {
                 controlCalls,
                 self,
                 setup.version(),
+                settings.diskBudget(),
                 settings.clock(),
                 settings.nanoTime()));
     this.monitor =
@@ -246,6 +247,7 @@ final class ClusterMetadataServices implements MetadataServices {
             demand,
             command -> commands.execute(command, PROPOSAL_TIMEOUT),
             () -> status.replicaLoads(PROPOSAL_TIMEOUT),
+            status::disks,
             executors.management());
     this.move =
         new MoveAnnouncer(

@@ -18,6 +18,7 @@ import io.sampo.cluster.data.admission.StrictModeStep;
 import io.sampo.cluster.data.admission.VisibilityStep;
 import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.CollectionInfoCollector;
+import io.sampo.cluster.data.collection.DiskSpaceCheck;
 import io.sampo.cluster.data.collection.ReshardingAdmission;
 import io.sampo.cluster.data.collection.ReshardingRequestHandler;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
@@ -120,6 +121,7 @@ record CollectionAndPointApis(
                 others::encodeFilter,
                 upkeep.quotas(),
                 capacity,
+                new DiskSpaceCheck(peers, self, settings.diskBudget()),
                 new ReshardingRequestHandler(
                     catalog,
                     commands,

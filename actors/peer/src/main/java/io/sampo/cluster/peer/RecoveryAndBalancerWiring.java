@@ -5,6 +5,7 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.membership.DiskSpaceReport;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.collection.ReshardingAdmission;
@@ -21,6 +22,7 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +44,7 @@ final class RecoveryAndBalancerWiring {
   private final RecoveryDemand demand;
   private final Balancer balancer;
 
-  /** {@code uses} fetches replica sizes and search load from all peers. */
+  /** {@code uses} fetches replica sizes and search load, and refreshes {@code disks}. */
   RecoveryAndBalancerWiring(
       PeerId self,
       LocalNode.Settings settings,
@@ -53,6 +55,7 @@ final class RecoveryAndBalancerWiring {
       RecoveryDemand demand,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      Supplier<Map<PeerId, DiskSpaceReport>> disks,
       Executor executor) {
     this.self = self;
     this.settings = settings;
@@ -74,6 +77,7 @@ final class RecoveryAndBalancerWiring {
                 peers::isRemoved,
                 new CommandBatcher(propose)::submit,
                 uses,
+                disks,
                 splitter(),
                 settings.scheduler(),
                 executor));

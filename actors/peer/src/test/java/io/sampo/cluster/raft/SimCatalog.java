@@ -25,6 +25,7 @@ import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +87,7 @@ final class SimCatalog {
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
+ Map::of,
                 new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
                 new ClockedScheduler(nanoTime),
                 Runnable::run));

@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -138,6 +139,7 @@ final class SimMemberProcess {
             () -> hasLeft,
             this::execute,
             () -> CompletableFuture.completedStage(List.of()),
+ Map::of,
             new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
             process,
             Runnable::run));

@@ -116,7 +116,8 @@ public final class MembershipMessages {
       String lastUpdate,
       Map<String, List<ReplicaReport>> replicas,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long activity) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long activity,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskSpaceReport disk) {
     /** Returns true if the responder knows that the requester has been removed. */
     public boolean showsRemovalOf(MemberId asker) {
       return !knowsAsker && newestLife >= asker.incarnation();

@@ -17,6 +17,7 @@ import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ShardInfo;
@@ -47,6 +48,8 @@ public final class PeerStatusService {
   private final Dependencies dependencies;
   private volatile Loads loads = new Loads(-1, Map.of(), List.of());
 
+  private volatile Map<PeerId, DiskSpaceReport> disks = Map.of();
+
   /** The replica loads that were reported at a catalog index and an activity of each peer. */
   private record Loads(long index, Map<Long, Long> activity, List<ReplicaLoadReport> reports) {}
 
@@ -56,6 +59,7 @@ public final class PeerStatusService {
       PeerClient client,
       PeerId self,
       String version,
+      DiskBudget disk,
       InstantSource clock,
       LongSupplier nanoTime) {}
 
@@ -134,6 +138,7 @@ public final class PeerStatusService {
               status.ifPresent(report ->
                   activity.put(
                       peer, Objects.requireNonNullElse(report.activity(), UNKNOWN_ACTIVITY))));
+          disks = disksOf(statuses);
           var last = loads;
           return last.index() == index
                   && last.activity().equals(activity)
@@ -141,6 +146,20 @@ public final class PeerStatusService {
               ? CompletableFuture.completedStage(last.reports())
               : fetchLoads(index, activity, limit);
         });
+  }
+
+  /** Returns the disks that the last {@link #replicaLoads} found. Peers of 0.4.0 report none. */
+  public Map<PeerId, DiskSpaceReport> disks() {
+    return disks;
+  }
+
+  private static Map<PeerId, DiskSpaceReport> disksOf(Map<Long, Optional<StatusReport>> statuses) {
+    var found = new HashMap<PeerId, DiskSpaceReport>();
+    statuses.forEach((peer, status) ->
+        status
+            .map(StatusReport::disk)
+            .ifPresent(disk -> found.put(new PeerId(peer), disk.rounded())));
+    return Map.copyOf(found);
   }
 
   private CompletionStage<List<ReplicaLoadReport>> fetchLoads(
@@ -228,7 +247,8 @@ public final class PeerStatusService {
             ? reports(replicas, request.loadsOnly())
             : Map.of(),
         peers.wasRemoved(asker) && dependencies.group().view().mayVote(asker::equals),
-        replicas.activity());
+        replicas.activity(),
+ new DiskSpaceReport(dependencies.disk().freeBytes(), dependencies.disk().totalBytes()));
   }
 
   private Map<String, List<ReplicaReport>> reports(ReplicaRegistry replicas, boolean loadsOnly) {

@@ -181,7 +181,7 @@ class PeerStatusServiceTest {
                             "",
                             Map.of(),
                             false,
-                            activity.get())));
+                            activity.get(), null)));
               });
       asker.knowsItself();
       asker.knows(ASKED, other.address());

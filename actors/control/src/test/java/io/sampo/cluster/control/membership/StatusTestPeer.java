@@ -25,6 +25,7 @@ import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerHealth;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -78,6 +79,7 @@ final class StatusTestPeer implements AutoCloseable {
                     Runnable::run),
                 self.peer(),
                 VERSION,
+                DiskBudget.UNLIMITED,
                 InstantSource.fixed(NOW),
                 () -> 0));
     status.serve(replicas, Runnable::run);

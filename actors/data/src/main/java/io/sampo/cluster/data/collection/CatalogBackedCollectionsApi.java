@@ -96,6 +96,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       Function<Filter, String> filters,
       NodeQuotaEnforcer quotas,
       ShardCreationMemoryCheck capacity,
+      DiskSpaceCheck disks,
       ReshardingRequestHandler reshardings,
       InstantSource clock,
       Scheduler scheduler) {}
@@ -121,6 +122,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
             dependencies.peers(),
             shards,
             dependencies.capacity(),
+            dependencies.disks(),
             dependencies.ids(),
             dependencies.scheduler());
   }
@@ -273,10 +275,11 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         ReplicaPlacement.assign(
             wanted,
             replicas,
-            ReplicaPlacement.pool(replicas, known, dependencies.peers().placementCandidates()),
+            ReplicaPlacement.pool(replicas, known, dependencies.disks().candidates(replicas)),
             BalancerState.zones(dependencies.catalog().state()),
             uuid.getLeastSignificantBits());
     dependencies.capacity().check(config.params(), placement.values());
+    dependencies.disks().check(placement.values());
     var initial = known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING;
     return new CatalogCommand.CreateCollection(collection, uuid, config, placement, initial);
   }
@@ -419,7 +422,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   /** Creates a payload index from a validated definition, bypassing strict mode. */
   public CompletionStage<UpdateResult> putFieldIndex(
       String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
-    dependencies.quotas().check(Optional.empty());
+    checkRoom(collection);
     return changeSchema(
         collection,
         new CatalogCommand.CreateIndex(collection, field, schema),
@@ -440,7 +443,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<UpdateResult> createVectorName(
       String collection, String name, NewVector vector, WriteOptions options) {
-    dependencies.quotas().check(Optional.empty());
+    checkRoom(collection);
     return changeSchema(
         collection,
         new CatalogCommand.CreateVector(collection, name, vector),
@@ -456,6 +459,12 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         new CatalogCommand.DropVector(collection, name),
         new UpdateOperation.DeleteVectorName(name),
         options);
+  }
+
+  /** Throws if a quota or a full disk rules out a new index or vector. */
+  private void checkRoom(String collection) {
+    dependencies.quotas().check(Optional.empty());
+    dependencies.catalog().state().resolve(collection).ifPresent(dependencies.disks()::check);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.sampo.cluster.data.routing.SchemaProgress;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -89,13 +90,19 @@ public record SchemaWaiter(
             poll.done().complete(result);
           } else if (failed == MAX_FAILURES || !peers.allows(PeerUse.WORK, poll.peer())) {
             poll.done().complete(0L);
-          } else if (scheduler.nanoTime() - poll.endNanos() >= 0) {
+          } else if (scheduler.nanoTime() - poll.endNanos() >= 0 || isStuck(poll, pause)) {
             poll.done().complete(SchemaProgress.OUTDATED);
           } else {
             var next = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(2)) : pause;
             scheduler.pause(pause).thenRun(() -> poll(poll, next, failed));
           }
         });
+  }
+
+  /** A full peer may have no room for the change, so it gets only the first, quick polls. */
+  private boolean isStuck(Poll poll, Duration pause) {
+    return pause.compareTo(MAX_PAUSE) >= 0
+        && peers.health(poll.peer()).disk() == PeerHealth.Disk.FULL;
   }
 
   private CompletionStage<List<Long>> all(

@@ -38,6 +38,7 @@ record ShardKeyManager(
     ClusterMembershipView peers,
     ShardReadinessWaiter shards,
     ShardCreationMemoryCheck capacity,
+    DiskSpaceCheck disks,
     Supplier<UUID> ids,
     Scheduler scheduler) {
   private static final Logger LOG = LoggerFactory.getLogger(ShardKeyManager.class);
@@ -60,10 +61,11 @@ record ShardKeyManager(
               entry,
               wanted,
               peers.staying(),
-              peers.placementCandidates(),
+              disks.candidates(Objects.requireNonNullElse(wanted.replicationFactor(), entry.config().params().replicationFactor())),
               BalancerState.zones(catalog.state()),
               ids.get().getLeastSignificantBits());
       capacity.check(entry.config().params(), command.placement());
+      disks.check(command.placement());
     } catch (RejectedException e) {
       return CompletableFuture.failedStage(e);
     }

@@ -6,6 +6,7 @@ import io.sampo.cluster.data.routing.WriteRetryRules.LeaderState;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
@@ -15,6 +16,7 @@ import io.sampo.shard.replication.LeaderWrite;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import java.time.Duration;
 import java.time.Instant;
@@ -277,6 +279,11 @@ final class LeaderWriteRouter {
   }
 
   private CompletionStage<UpdateResult> lead(ReplicaHandle local) {
+    if (wouldClaimInVain()) {
+      return reject(
+          new Rejection.InsufficientStorage(
+              "the disk of peer %s is full".formatted(dependencies.sets().self())));
+    }
     var condition = new StartCondition();
     return localWrite
         .run(local, condition, seenEpoch, previous)
@@ -286,6 +293,18 @@ final class LeaderWriteRouter {
             mayHaveRun = true;
           }
         });
+  }
+
+  /**
+   * Returns true if this peer would claim an epoch for a write that its full disk then rejects.
+   * With all peers full, each such write would otherwise elect every replica in turn.
+   */
+  private boolean wouldClaimInVain() {
+    return dependencies.peers().health(dependencies.sets().self()).disk() == PeerHealth.Disk.FULL
+        && write instanceof ShardWriteRequest.Points points
+        && !(points.part() instanceof UpdateRequest.Delete)
+        && dependencies.sets().hasOthers(id)
+        && localWrite.order(dependencies.sets().of(id)) != LeaderWrite.Order.NONE;
   }
 
   /**
@@ -386,9 +405,15 @@ final class LeaderWriteRouter {
   }
 
   private Action decide(Failure failure, WriteLeaderCandidateQueue leaders) {
+    // The error of a peer that is down would hide that the disk is full.
+    boolean hasNext =
+        failure == Failure.DISK_FULL
+            ? leaders.waiting().stream().skip(1)
+                .anyMatch(peer -> dependencies.peers().allows(PeerUse.LEAD, peer))
+            : leaders.hasNext();
     return WriteRetryRules.decide(
         failure,
-        leaders.hasNext(),
+        hasNext,
         ordering(dependencies.sets().of(id)),
         stateOf(leaders.first()),
         failedElsewhere.isPresent());

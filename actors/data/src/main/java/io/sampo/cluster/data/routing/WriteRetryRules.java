@@ -10,6 +10,8 @@ import io.sampo.storage.model.Rejection;
 /// | failure | more candidates | condition | action |
 /// |---|---|---|---|
 /// | `PERMANENT` | | | `FAIL` |
+/// | `DISK_FULL` | yes | | `SKIP` |
+/// | `DISK_FULL` | no | | `FAIL` |
 /// | `REMOTE_LATE` | yes | weak ordering | `DEFER` |
 /// | `REMOTE_LATE` | | | `REPEAT` |
 /// | `LOCAL_NOT_READY`, `LOCAL_NOT_SERVING`, `REMOTE_NOT_SERVING` | yes | | `DEFER` |
@@ -25,6 +27,8 @@ final class WriteRetryRules {
   enum Failure {
     /** The error does not depend on the leader, so retrying on another replica would not help. */
     PERMANENT,
+    /** The candidate, or a replica that its write needed, has no disk space for the write. */
+    DISK_FULL,
     /** The local replica cannot act as the leader yet, for example because it is starting. */
     LOCAL_NOT_READY,
     /** The local replica cannot be opened. */
@@ -40,16 +44,27 @@ final class WriteRetryRules {
 
     /** Classifies an error of the local replica. */
     static Failure ofLocal(Throwable error) {
+      if (isDiskFull(error)) {
+        return DISK_FULL;
+      }
       return ReplicaNotServingException.matches(error) ? LOCAL_NOT_SERVING : PERMANENT;
     }
 
     /** Classifies the error of a forwarded write. */
     static Failure ofRemote(Throwable error) {
+      if (isDiskFull(error)) {
+        return DISK_FULL;
+      }
       if (error instanceof PointsMovedException
           || (error instanceof RejectedException rejected && isPermanent(rejected.rejection()))) {
         return PERMANENT;
       }
       return ReplicaNotServingException.matches(error) ? REMOTE_NOT_SERVING : REMOTE_FAILED;
+    }
+
+    private static boolean isDiskFull(Throwable error) {
+      return error instanceof RejectedException rejected
+          && rejected.rejection() instanceof Rejection.InsufficientStorage;
     }
 
     private static boolean isPermanent(Rejection error) {
@@ -109,6 +124,7 @@ final class WriteRetryRules {
       boolean failedElsewhere) {
     return switch (failure) {
       case PERMANENT -> Action.FAIL;
+      case DISK_FULL -> hasNext ? Action.SKIP : Action.FAIL;
       case LOCAL_NOT_READY ->
           hasNext ? Action.DEFER : lastIsLocal(leader, failedElsewhere, Action.RESTART);
       case LOCAL_DAMAGED ->

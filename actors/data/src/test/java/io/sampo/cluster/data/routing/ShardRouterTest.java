@@ -608,6 +608,31 @@ class ShardRouterTest {
   }
 
   @Test
+  void aWriteGoesPastAFullLeaderAndFailsWithItsErrorOnlyIfNoOtherIsUp() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    var full = new RejectedException(new Rejection.InsufficientStorage("full"));
+    leader =
+        peer ->
+            peer.equals(OTHER)
+                ? CompletableFuture.failedFuture(full)
+                : CompletableFuture.completedFuture(WRITTEN);
+    peers.hear(OTHER);
+    assertThat(router.write(NOTHING, WriteOptions.WAIT))
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withCause(full);
+    assertThat(handedTo).containsExactly(OTHER);
+
+    var third = new PeerId(3);
+    peers.hear(third);
+
+    assertThat(router.write(NOTHING, WriteOptions.WAIT))
+        .succeedsWithin(PATIENCE)
+        .isEqualTo(WRITTEN);
+    assertThat(handedTo).containsExactly(OTHER, OTHER, third);
+  }
+
+  @Test
   void aWriteIsForwardedToTheLeader() {
     catalog.publish(state(2, DEAD, ACTIVE, DEAD));
 

@@ -20,6 +20,8 @@ class WriteRetryRulesTest {
   @ParameterizedTest
   @CsvSource({
     "PERMANENT, '', '', '', '', FAIL",
+    "DISK_FULL, true, '', '', '', SKIP",
+    "DISK_FULL, false, '', '', '', FAIL",
     "REMOTE_LATE, true, WEAK, '', '', DEFER",
     "REMOTE_LATE, true, MEDIUM STRONG, '', '', REPEAT",
     "REMOTE_LATE, false, '', '', '', REPEAT",
@@ -69,6 +71,7 @@ class WriteRetryRulesTest {
     assertThat(Failure.ofRemote(new PointsMovedException())).isEqualTo(Failure.PERMANENT);
     assertThat(remote(new Rejection.BadInput("x"))).isEqualTo(Failure.PERMANENT);
     assertThat(remote(new Rejection.Overloaded("x"))).isEqualTo(Failure.PERMANENT);
+    assertThat(remote(new Rejection.InsufficientStorage("x"))).isEqualTo(Failure.DISK_FULL);
     assertThat(remote(new Rejection.Precondition("x"))).isEqualTo(Failure.REMOTE_NOT_SERVING);
     assertThat(remote(new Rejection.ShardUnavailable("x"))).isEqualTo(Failure.REMOTE_NOT_SERVING);
     assertThat(remote(new Rejection.Internal("x"))).isEqualTo(Failure.REMOTE_FAILED);

@@ -9,6 +9,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.DiskSpaceReport;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.placement.balance.core.BalancePlanner;
@@ -89,6 +90,7 @@ public final class Balancer {
    * @param propose submits a command to the coordinator; completes once the local catalog has
    *     applied it
    * @param uses fetches replica sizes and search load from all peers
+   * @param disks returns the disks that the last fetch has found
    * @param executor runs tasks that may block on other peers
    */
   public record Dependencies(
@@ -101,6 +103,7 @@ public final class Balancer {
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
+      Supplier<Map<PeerId, DiskSpaceReport>> disks,
       ShardSplitter splitter,
       Scheduler scheduler,
       Executor executor) {}
@@ -109,7 +112,7 @@ public final class Balancer {
     this.dependencies = dependencies;
     this.uptime = new PeerUptimeTracker(dependencies.scheduler()::nanoTime);
     this.last = dependencies.metadata().catalog().state();
-    this.loads = new ShardLoadMonitor(dependencies.uses(), dependencies.scheduler()::nanoTime);
+    this.loads = new ShardLoadMonitor(dependencies.uses(), dependencies.disks(), dependencies.scheduler()::nanoTime);
     dependencies.metadata().catalog().listen(this::follow);
   }
 
@@ -201,7 +204,17 @@ public final class Balancer {
     boolean spreads = auto(now) == BalanceMode.ON;
     if (spreads) {
       measure(now);
+    } else if (now.mayNeedRepair()) {
+      // A repair needs the sizes of the shards and disks to choose its targets.
+      var measured = loads.measureIfDue();
+      if (measured.isPresent()) {
+        return measured.get().handle((_, _) -> survey()).thenCompose(fresh -> act(fresh, false));
+      }
     }
+    return act(now, spreads);
+  }
+
+  private CompletionStage<Void> act(BalancerClusterSnapshot now, boolean spreads) {
     var orders = factorCommands(now);
     List<BalanceStep> plan;
     synchronized (agenda) {

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.placement.balance.core.ClusterLayout;
+import io.sampo.cluster.placement.balance.core.DiskCapacity;
 import io.sampo.cluster.placement.balance.core.ReplicaHealth;
 import io.sampo.cluster.placement.balance.core.ReplicaPlacementCandidate;
 import io.sampo.cluster.placement.balance.core.ShardPlacement;
@@ -56,7 +57,11 @@ record BalancerClusterSnapshot(
     for (var entry : catalog.collections().values()) {
       entry.shardIds().forEach(shard -> shards.add(placed(entry, shard, strict)));
     }
-    return new ClusterLayout(sites, shards);
+    var capacities = new HashMap<>(weights.capacities());
+    for (var peer : full) {
+      capacities.put(peer, capacities.getOrDefault(peer, DiskCapacity.UNKNOWN).closed());
+    }
+    return new ClusterLayout(sites, shards, capacities);
   }
 
   /**
@@ -90,7 +95,7 @@ record BalancerClusterSnapshot(
   private ReplicaPlacementCandidate placementPeer(PeerId peer) {
     var traits = balancerState.traits(peer);
     boolean leaves = balancerState.draining().contains(peer);
-    boolean mayTake = !leaves && !traits.listener() && !full.contains(peer);
+    boolean mayTake = !leaves && !traits.listener();
     return new ReplicaPlacementCandidate(
         peer,
         traits.zone(),

@@ -1,10 +1,12 @@
 package io.sampo.cluster.placement.balance;
 
+import io.sampo.cluster.control.membership.DiskSpaceReport;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -28,6 +30,7 @@ final class ShardLoadMonitor {
   private record Replica(ReplicaId shard, PeerId peer) {}
 
   private final Supplier<CompletionStage<List<ReplicaLoadReport>>> fetch;
+  private final Supplier<Map<PeerId, DiskSpaceReport>> disks;
   private final LongSupplier nanoTime;
   private ShardLoadStats stats = ShardLoadStats.UNKNOWN;
   private Set<Replica> small = Set.of();
@@ -35,7 +38,8 @@ final class ShardLoadMonitor {
   private long receivedNanos;
 
   ShardLoadMonitor(
-      Supplier<CompletionStage<List<ReplicaLoadReport>>> fetch, LongSupplier nanoTime) {
+      Supplier<CompletionStage<List<ReplicaLoadReport>>> fetch, Supplier<Map<PeerId, DiskSpaceReport>> disks, LongSupplier nanoTime) {
+    this.disks = disks;
     this.fetch = fetch;
     this.nanoTime = nanoTime;
     requestedNanos = nanoTime.getAsLong() - MIN_INTERVAL.toNanos();
@@ -83,12 +87,12 @@ final class ShardLoadMonitor {
 
   private synchronized ShardLoadStats updateIfChanged(List<ReplicaLoadReport> reports) {
     receivedNanos = nanoTime.getAsLong();
-    return reports.equals(stats.replicas()) ? stats : update(reports);
+    return reports.equals(stats.replicas()) && disks.get().equals(stats.disks()) ? stats : update(reports);
   }
 
   private synchronized ShardLoadStats update(List<ReplicaLoadReport> reports) {
     receivedNanos = nanoTime.getAsLong();
-    stats = stats.next(reports, receivedNanos);
+    stats = stats.next(reports, disks.get(), receivedNanos);
     small =
         reports.stream()
             .filter(report -> report.bytes() <= MAX_SMALL_BYTES)

@@ -1,7 +1,11 @@
 package io.sampo.cluster.placement.balance;
 
+import io.sampo.cluster.control.membership.DiskSpaceReport;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
+import io.sampo.cluster.placement.balance.core.DiskCapacity;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -14,13 +18,18 @@ import java.util.stream.Collectors;
  * @param replicas the latest report of each replica
  * @param bytes the size of one replica, by shard
  * @param traffic a moving average of searched bytes per second over all replicas, by shard
+ * @param disks the free space of the peers at the time of the reports
  */
 record ShardLoadStats(
     long atNanos,
     List<ReplicaLoadReport> replicas,
     Map<ReplicaId, Long> bytes,
-    Map<ReplicaId, Double> traffic) {
-  static final ShardLoadStats UNKNOWN = new ShardLoadStats(0, List.of(), Map.of(), Map.of());
+    Map<ReplicaId, Double> traffic,
+    Map<PeerId, DiskSpaceReport> disks) {
+  static final ShardLoadStats UNKNOWN = new ShardLoadStats(0, List.of(), Map.of(), Map.of(), Map.of());
+
+  /** The disk space of a replica per byte of its vectors and payloads, with indexes and ids. */
+  private static final double DISK_BYTES_PER_BYTE = 1.5;
 
   /**
    * The period over which search load is averaged. It is long, so that a short burst of searches
@@ -32,7 +41,7 @@ record ShardLoadStats(
    * Returns the statistics updated with new load reports. The search load of a new or reopened
    * replica is measured from this report on.
    */
-  ShardLoadStats next(List<ReplicaLoadReport> told, long nowNanos) {
+  ShardLoadStats next(List<ReplicaLoadReport> told, Map<PeerId, DiskSpaceReport> toldDisks, long nowNanos) {
     double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
     double kept = Math.exp(-seconds / AVERAGED_OVER.toSeconds());
     var before = replicas.stream().collect(Collectors.groupingBy(ReplicaLoadReport::shard));
@@ -48,6 +57,26 @@ record ShardLoadStats(
       rates.merge(replica.shard(), (1 - kept) * searched / seconds, Double::sum);
     }
     rates.replaceAll((shard, rate) -> rate + kept * traffic.getOrDefault(shard, 0.0));
-    return new ShardLoadStats(nowNanos, told, sizes, rates);
+    return new ShardLoadStats(nowNanos, told, sizes, rates, toldDisks);
+  }
+
+  /** Returns what the replicas of each peer with a known disk may grow to. */
+  Map<PeerId, DiskCapacity> capacities() {
+    var held = new HashMap<PeerId, Long>();
+    replicas.forEach(replica -> held.merge(replica.peer(), replica.bytes(), Long::sum));
+    var capacities = new HashMap<PeerId, DiskCapacity>();
+    disks.forEach((peer, disk) -> {
+      long heldBytes = held.getOrDefault(peer, 0L);
+      capacities.put(
+          peer,
+          new DiskCapacity(
+              heldBytes + roomAbove(DiskBudget.lowMarkBytes(disk.totalBytes()), disk),
+              heldBytes + roomAbove(DiskBudget.okMarkBytes(disk.totalBytes()), disk)));
+    });
+    return capacities;
+  }
+
+  private static long roomAbove(long markBytes, DiskSpaceReport disk) {
+    return (long) Math.floor((disk.freeBytes() - markBytes) / DISK_BYTES_PER_BYTE);
   }
 }

@@ -16,6 +16,7 @@ import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.membership.DiskSpaceReport;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -76,6 +77,7 @@ class BalancerTest {
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final Set<PeerId> here = new HashSet<>();
   private final Set<PeerId> full = new HashSet<>();
+  private final Map<PeerId, DiskSpaceReport> disks = new HashMap<>();
   private final List<CatalogCommand> done = new ArrayList<>();
 
   private long index;
@@ -153,6 +155,7 @@ class BalancerTest {
             () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
+ () -> Map.copyOf(disks),
             new ShardSplitter(
                 maxShardBytes, (_, split) -> CompletableFuture.completedStage(splits.add(split))),
             new ClockedScheduler(() -> nanos),
@@ -336,6 +339,41 @@ class BalancerTest {
     assertThat(LongStream.rangeClosed(1, 4).map(this::held)).containsOnly(2L);
     balancer.change(null).toCompletableFuture().join();
     assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  @Test
+  void replicasLeaveAPeerThatIsLowOnSpaceOnlyInModeOn() {
+    collection(2);
+    here.removeAll(List.of(new PeerId(4)));
+    traffic.putAll(Map.of(0, 0L, 1, 0L));
+    shardBytes = 1 << 20;
+    disks.put(new PeerId(2), new DiskSpaceReport(5L << 30, 100L << 30));
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 100);
+    assertThat(balancer.report().toCompletableFuture().join().steps())
+        .hasSize(2)
+        .allMatch(step -> !step.automatic() && step.toString().contains("low on disk space"));
+    assertThat(replicas()).containsOnly(Set.of(1L, 2L));
+
+    balancer.change(BalanceMode.ON).toCompletableFuture().join();
+    look(balancer, 100);
+
+    assertThat(replicas()).containsOnly(Set.of(1L, 3L));
+  }
+
+  @Test
+  void aLostReplicaIsRebuiltOnlyWhereItLeavesRoom() {
+    collection(2);
+    traffic.putAll(Map.of(0, 0L, 1, 0L));
+    shardBytes = 1L << 30;
+    disks.put(new PeerId(3), new DiskSpaceReport(11L << 30, 100L << 30));
+    var balancer = balancer(BalanceMode.OFF);
+    look(balancer, 10);
+
+    here.remove(new PeerId(2));
+    look(balancer, 640);
+
+    assertThat(replicas()).containsOnly(Set.of(1L, 4L));
   }
 
   private List<ReplicaLoadReport> uses() {

@@ -15,19 +15,21 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans replica changes in three phases.
+ * Plans replica changes in four phases.
  *
  * <ol>
  *   <li>Repair: brings each shard to its target replica count on peers that are staying, then drops
  *       replicas that are lost, surplus or on a draining peer.
+ *   <li>Space: moves replicas, the largest first, off peers that are low on disk space.
  *   <li>Zones: spreads each shard's replicas as evenly as possible over the zones.
  *   <li>Load: moves replicas from busy to idle peers, by count, bytes and traffic, if the gain is
  *       large enough.
  * </ol>
  *
  * <p>A replica is dropped only if the target number of healthy replicas remains, or as many as are
- * possible. Planning terminates, because each zone step improves the zone spread and each load step
- * lowers a sum of squares without worsening that spread.
+ * possible. No step makes its target low on space, so nothing moves if all peers are. Planning
+ * terminates, because each space step takes a replica from a low peer, each zone step improves the
+ * zone spread, each load step lowers a sum of squares, and no move worsens that spread.
  */
 public final class BalancePlanner {
   /**
@@ -51,7 +53,7 @@ public final class BalancePlanner {
   /**
    * Returns the steps in order; each assumes that the earlier ones succeeded.
    *
-   * @param spreads true to also balance zones and load; false to only repair
+   * @param spreads true to also balance disk space, zones and load; false to only repair
    * @param maxSteps the maximum number of steps
    */
   public static List<BalanceStep> plan(ClusterLayout layout, boolean spreads, int maxSteps) {
@@ -75,10 +77,34 @@ public final class BalancePlanner {
   }
 
   private void spread() {
+    relieveDisks();
     for (var shard : simulated.shards()) {
       repeat(() -> isSettled(shard) ? overZones(shard) : Optional.empty());
     }
     repeat(this::nextLoadBalancingMove);
+  }
+
+  private void relieveDisks() {
+    if (simulated.sites().stream().anyMatch(site -> simulated.isLowOnSpace(site.peer()))) {
+      simulated.shards().stream()
+          .filter(this::isSettled)
+          .sorted(Comparator.comparingLong(shard -> -shard.placed.bytes()))
+          .forEachOrdered(shard -> repeat(() -> offLowPeer(shard)));
+    }
+  }
+
+  private Optional<BalanceStep> offLowPeer(Shard shard) {
+    return shard.replicas.entrySet().stream()
+        .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE)
+        .map(Map.Entry::getKey)
+        .filter(simulated::isLowOnSpace)
+        .<BalanceStep>flatMap(from ->
+            simulated
+                .target(shard, to -> mayMove(shard, simulated.site(from), simulated.site(to)))
+                .map(to ->
+                    new Move(shard.id(), from, to, "peer %s is low on disk space".formatted(from)))
+                .stream())
+        .findFirst();
   }
 
   private void repeat(Supplier<Optional<BalanceStep>> next) {
@@ -110,7 +136,7 @@ public final class BalancePlanner {
     if (staying.size() == wanted && shard.replicas.size() == wanted) {
       return Optional.empty(); // the common case, which needs no search through all peers
     }
-    var target = simulated.target(shard);
+    var target = simulated.target(shard, peer -> simulated.hasRoom(peer, shard));
     if (staying.size() < wanted && target.isPresent()) {
       return simulated.hasNewcomer()
           ? Optional.empty()
@@ -220,7 +246,7 @@ public final class BalancePlanner {
   }
 
   private Optional<BalanceStep> overZones(Shard shard) {
-    var target = simulated.target(shard);
+    var target = simulated.target(shard, peer -> simulated.hasSpareRoom(peer, shard));
     if (target.isEmpty()) {
       return Optional.empty();
     }
@@ -282,6 +308,7 @@ public final class BalancePlanner {
   private boolean mayMove(
       Shard shard, ReplicaPlacementCandidate from, ReplicaPlacementCandidate to) {
     return !shard.replicas.containsKey(to.peer())
+        && simulated.hasSpareRoom(to.peer(), shard)
         && (from.zone().equals(to.zone())
             || simulated.inZone(shard, to.zone()) < simulated.inZone(shard, from.zone()));
   }

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -47,6 +48,8 @@ final class SimulatedReplicaPlacement {
   private final List<Shard> inOrder = new ArrayList<>();
   private final Map<PeerId, Double> weights = new HashMap<>();
   private final Map<PeerId, Double> trafficByPeer = new HashMap<>();
+  private final Map<PeerId, DiskCapacity> capacities;
+  private final Map<PeerId, Long> heldBytes = new HashMap<>();
   private final Map<PeerId, Integer> counts = new HashMap<>();
   private final Map<PeerId, Integer> sources = new HashMap<>();
   private final Map<Share, Integer> shares = new HashMap<>();
@@ -84,6 +87,7 @@ final class SimulatedReplicaPlacement {
   }
 
   SimulatedReplicaPlacement(ClusterLayout layout) {
+    capacities = layout.capacities();
     layout.sites().forEach(site -> sites.put(site.peer(), site));
     double usualBytes = Math.max(SMALL_BYTES, mean(layout, ShardPlacement::bytes));
     double usualTraffic = Math.max(MIN_TYPICAL_TRAFFIC, mean(layout, ShardPlacement::traffic));
@@ -174,12 +178,38 @@ final class SimulatedReplicaPlacement {
     return shard.replicas.keySet().stream().filter(peer -> site(peer).zone().equals(zone)).count();
   }
 
+  private DiskCapacity capacity(PeerId peer) {
+    return capacities.getOrDefault(peer, DiskCapacity.UNKNOWN);
+  }
+
+  boolean isLowOnSpace(PeerId peer) {
+    return heldBytes.getOrDefault(peer, 0L) > capacity(peer).maxBytes();
+  }
+
+  /** Returns true if a peer can take a replica that a shard lacks without getting low on space. */
+  boolean hasRoom(PeerId peer, Shard shard) {
+    return fits(peer, shard.placed.bytes());
+  }
+
   /**
-   * Selects the peer for a new replica. Prefers the zone with the fewest replicas of the shard, and
-   * then the least loaded peer.
+   * Like {@link #hasRoom}, for a move that could be left out. It needs room for twice the replica,
+   * because one that is larger than its estimate would otherwise be moved back.
    */
-  Optional<PeerId> target(Shard shard) {
+  boolean hasSpareRoom(PeerId peer, Shard shard) {
+    return fits(peer, 2 * shard.placed.bytes());
+  }
+
+  private boolean fits(PeerId peer, long bytes) {
+    return heldBytes.getOrDefault(peer, 0L) + bytes <= capacity(peer).fillBytes();
+  }
+
+  /**
+   * Selects the peer for a new replica among the {@code allowed} ones. Prefers the zone with the
+   * fewest replicas of the shard, and then the least loaded peer.
+   */
+  Optional<PeerId> target(Shard shard, Predicate<PeerId> allowed) {
     return sites.values().stream()
+        .filter(site -> allowed.test(site.peer()))
         .filter(site -> site.acceptsReplicas() && !shard.replicas.containsKey(site.peer()))
         .min(
             Comparator.<ReplicaPlacementCandidate>comparingLong(site -> inZone(shard, site.zone()))
@@ -200,11 +230,14 @@ final class SimulatedReplicaPlacement {
 
   /**
    * Returns true if some peer will become eligible to host the shard once it has been reachable
-   * long enough.
+   * long enough, or has room.
    */
   boolean hasLaterTarget(Shard shard) {
     return sites.values().stream()
-        .anyMatch(site -> site.acceptsReplicasLater() && !shard.replicas.containsKey(site.peer()));
+        .filter(site -> !shard.replicas.containsKey(site.peer()))
+        .anyMatch(site ->
+            site.acceptsReplicasLater()
+                || (site.acceptsReplicas() && !hasRoom(site.peer(), shard)));
   }
 
   /**
@@ -257,6 +290,7 @@ final class SimulatedReplicaPlacement {
 
   private void count(Shard shard, PeerId peer, int replicas) {
     counts.merge(peer, replicas, Integer::sum);
+    heldBytes.merge(peer, replicas * shard.placed.bytes(), Long::sum);
     weights.merge(peer, replicas * shard.weight, Double::sum);
     trafficByPeer.merge(peer, replicas * shard.heat, Double::sum);
     shares.merge(new Share(peer, shard.id().collection()), replicas, Integer::sum);

@@ -14,6 +14,7 @@ import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.IntSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -93,6 +94,65 @@ class BalancePlannerTest {
       var counts = counts(end);
       assertThat(counts.getMax() - counts.getMin()).as("%s, seed %d", counts, seed).isLessThan(2);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = SEEDS)
+  void noStepMakesItsTargetLowOnSpaceAndPlanningComesToRest(int seeds) {
+    for (int seed = 0; seed < seeds; seed++) {
+      var random = new Random(seed);
+      var layout =
+          GeneratedLayout.withDisks(
+              random,
+              seed % 2 == 0
+                  ? GeneratedLayout.healthy(random, 1 + seed % 3)
+                  : GeneratedLayout.troubled(random, 1 + seed % 3));
+      // A move can make room for a step of an earlier phase, which the next plan then has.
+      for (int round = 0; !plan(layout, true).isEmpty(); round++) {
+        assertThat(round).as("seed %d", seed).isLessThan(10);
+        for (var step : plan(layout, true)) {
+          var next = GeneratedLayout.after(layout, step);
+          for (var disk : layout.capacities().entrySet()) {
+            long before = GeneratedLayout.heldBytes(layout, disk.getKey());
+            assertThat(GeneratedLayout.heldBytes(next, disk.getKey()))
+                .as("%s, seed %d", step, seed)
+                .isLessThanOrEqualTo(Math.max(before, disk.getValue().fillBytes()));
+          }
+          layout = next;
+        }
+      }
+    }
+  }
+
+  @Test
+  void onlyAsManyReplicasAsNeededLeaveALowPeerAndNoneIfAllAreLow() {
+    var shards = List.of(sized(0, ONE, 10), sized(1, ONE, 30), sized(2, TWO, 5), sized(3, TWO, 5));
+    var low = new DiskCapacity(20, 15);
+    var oneLow = new ClusterLayout(sites(2), shards, Map.of(ONE, low));
+    var allLow = new ClusterLayout(sites(2), shards, Map.of(ONE, low, TWO, new DiskCapacity(9, 4)));
+
+    assertThat(plan(oneLow, true))
+        .startsWith(new BalanceStep.Move(shards.get(1).shard(), ONE, TWO, "peer 1 is low on disk space"))
+        .filteredOn(step -> step.why().contains("disk"))
+        .hasSize(1);
+    assertThat(plan(oneLow, false)).isEmpty();
+    assertThat(plan(allLow, true)).isEmpty();
+  }
+
+  @Test
+  void aDrainWaitsForRoomInsteadOfGivingUpACopy() {
+    var sites = new ArrayList<>(sites(3));
+    sites.set(0, new ReplicaPlacementCandidate(ONE, "", true, false, false, true));
+    var shards = layout(sites, 2, ReplicaHealth.COMPLETE, ReplicaHealth.COMPLETE).shards();
+
+    assertThat(plan(new ClusterLayout(sites, shards), false)).isNotEmpty();
+    assertThat(plan(new ClusterLayout(sites, shards, Map.of(THREE, DiskCapacity.UNKNOWN.closed())), false))
+        .isEmpty();
+  }
+
+  private static ShardPlacement sized(int shard, PeerId peer, long bytes) {
+    var id = new ReplicaId(SHARD.collection(), new ShardId(shard));
+    return new ShardPlacement(id, 1, true, replicas(peer), bytes, 0, false);
   }
 
   private static ClusterLayout end(ClusterLayout begin) {

@@ -6,6 +6,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.SortedMap;
@@ -45,6 +46,30 @@ final class GeneratedLayout {
               new PeerId(peer), zone(random, zones), true, true, false, false));
     }
     return new ClusterLayout(sites, shards(random, sites, false));
+  }
+
+  /** Gives the shards random sizes, and the peers disks that their replicas fill or overfill. */
+  static ClusterLayout withDisks(Random random, ClusterLayout layout) {
+    var shards =
+        layout.shards().stream()
+            .map(it ->
+                new ShardPlacement(
+                    it.shard(), it.wanted(), it.exact(), it.replicas(), random.nextLong(1L << 30), 0, it.busy()))
+            .toList();
+    var sized = new ClusterLayout(layout.sites(), shards);
+    var capacities = new HashMap<PeerId, DiskCapacity>();
+    for (var site : layout.sites()) {
+      long maxBytes = heldBytes(sized, site.peer()) + random.nextLong(-4L << 30, 8L << 30);
+      capacities.put(site.peer(), new DiskCapacity(maxBytes, maxBytes - (32 << 20)));
+    }
+    return new ClusterLayout(layout.sites(), shards, capacities);
+  }
+
+  static long heldBytes(ClusterLayout layout, PeerId peer) {
+    return layout.shards().stream()
+        .filter(shard -> shard.replicas().containsKey(peer))
+        .mapToLong(ShardPlacement::bytes)
+        .sum();
   }
 
   private static String zone(Random random, int zones) {
@@ -111,7 +136,7 @@ final class GeneratedLayout {
         }
         yield new ClusterLayout(
             layout.sites().stream().filter(site -> !site.peer().equals(peer)).toList(),
-            layout.shards());
+            layout.shards(), layout.capacities());
       }
     };
   }
@@ -149,7 +174,7 @@ final class GeneratedLayout {
                     ? new ShardPlacement(
                         id, it.wanted(), it.exact(), replicas, it.bytes(), it.traffic(), it.busy())
                     : it)
-            .toList());
+            .toList(), layout.capacities());
   }
 
   /** Counts the shard's in-sync replicas on online peers. */
