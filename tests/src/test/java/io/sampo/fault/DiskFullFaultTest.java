@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class DiskFullFaultTest {
   private static final String SIZE = "96m";
+  private static final long MOSTLY_FREE_BYTES = 80 << 20;
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String POINTS = "/collections/c/points";
   private static final String INDEX = "{\"field_name\": \"n\", \"field_schema\": \"integer\"}";
@@ -138,8 +139,16 @@ class DiskFullFaultTest {
   void writesGoPastAFullPeerAndMarkNoReplicaDeadWhenAllAreFull() throws Exception {
     try (var cluster = clusters.direct(3)) {
       start(cluster);
+      int batches = fillByUpserts(cluster);
+      assertThat(states(cluster.peer(0))).containsExactly("Active", "Active", "Active");
+      assertThat(count(cluster.peer(1))).isEqualTo((long) batches * BATCH);
+      assertThat(delete(cluster.peer(2), "{\"filter\": {}}")).isEqualTo(200);
+      cluster.awaitTrue(
+          "the space of the deleted points",
+          LIMIT,
+          () -> disks.stream().allMatch(disk -> disk.space() > MOSTLY_FREE_BYTES));
       assertThat(upsert(cluster.peer(0), 0)).isEqualTo(200);
-      assertThat(edit(cluster.peer(0))).isEqualTo(200);
+      cluster.awaitTrue("an edit by filter", LIMIT, () -> edit(cluster.peer(0)) == 200);
 
       disks.forEach(SmallDisk::fill);
       for (var peer : cluster.peers()) {
@@ -170,10 +179,6 @@ class DiskFullFaultTest {
             () -> states(full).stream().allMatch("Active"::equals));
         assertThat(count(full)).isEqualTo(2 * BATCH);
       }
-
-      int batches = fillByUpserts(cluster);
-      assertThat(states(cluster.peer(0))).containsExactly("Active", "Active", "Active");
-      assertThat(count(cluster.peer(1))).isEqualTo((long) batches * BATCH);
     }
   }
 }

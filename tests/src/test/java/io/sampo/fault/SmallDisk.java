@@ -70,7 +70,7 @@ record SmallDisk(Path storage) implements AutoCloseable {
     }
   }
 
-  private long space() {
+  long space() {
     try {
       return Files.getFileStore(storage).getUsableSpace();
     } catch (IOException e) {

@@ -36,7 +36,10 @@ import org.slf4j.LoggerFactory;
  * repeats all changes since the last synced one.
  */
 public final class LevelDbStore implements KeyValueStore {
-  /** LevelDB may write a table of this size at any time, so the disk budget frees that much. */
+  /**
+   * LevelDB may write a table of up to this size at any time, so the disk budget frees ballast for
+   * it. A small disk frees less, to keep some for later.
+   */
   private static final long TABLE_BYTES = 4L << 20;
 
   /**
@@ -85,8 +88,19 @@ public final class LevelDbStore implements KeyValueStore {
     LocalDisk.INSTANCE.createFolder(folder);
     var budget = DiskBudget.of(folder);
     var use = DiskBudget.Use.METADATA;
-    LongSupplier usableBytes = () -> budget.claim(use, TABLE_BYTES) + budget.floorBytes(use);
+    var _ = budget.claim(use, logBytes(folder.resolve(NATIVE))); // opening turns logs into tables
+    long tableBytes = Math.min(TABLE_BYTES, budget.floorBytes(DiskBudget.Use.LOG));
+    LongSupplier usableBytes = () -> budget.claim(use, tableBytes) + budget.floorBytes(use);
     return open(folder, LevelDb.nativeWorksIn(folder), usableBytes, budget.floorBytes(use));
+  }
+
+  private static long logBytes(Path data) {
+    return !LocalDisk.INSTANCE.exists(data)
+        ? 0
+        : LocalDisk.INSTANCE.list(data).stream()
+            .filter(name -> name.endsWith(".log"))
+            .mapToLong(name -> ImmutableFileOperations.size(data.resolve(name)))
+            .sum();
   }
 
   static LevelDbStore open(
