@@ -46,7 +46,7 @@ final class ShardCacheClient implements PageCache.Client {
                 view.segment().cache(),
                 SegmentPageCachePolicy.parts(view.segment(), view.indexing()),
                 InlineCopier.wantedBytes(view),
- InlineCopier.writtenBytes(view)))
+                InlineCopier.writtenBytes(view)))
         .toList();
   }
 

@@ -120,7 +120,11 @@ final class ShardOptimizer {
     /** The reason why the merge was cancelled, or {@code null}. */
     private volatile @Nullable String cancelled;
 
-    RunningMerge(DiskBudget.Use use, SegmentMerger merge, MergeProgress tracker, List<@Nullable GraphSettings> graphs) {
+    RunningMerge(
+        DiskBudget.Use use,
+        SegmentMerger merge,
+        MergeProgress tracker,
+        List<@Nullable GraphSettings> graphs) {
       this.use = use;
       this.merge = merge;
       this.tracker = tracker;
@@ -264,7 +268,10 @@ final class ShardOptimizer {
     }
   }
 
-  /** Returns true if a merge that was denied memory or disk space should be tried again. Thread-safe. */
+  /**
+   * Returns true if a merge that was denied memory or disk space should be tried again.
+   * Thread-safe.
+   */
   boolean isRetryDue() {
     return lacksRoom && running == null && retryDelay.hasElapsed();
   }

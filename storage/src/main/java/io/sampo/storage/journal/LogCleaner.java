@@ -133,9 +133,9 @@ final class LogCleaner {
   }
 
   /**
-   * Returns true if rolling the active WAL segment frees its space: it has no needed events, or
-   * the disk is short of space and compaction would drop most of it. An idle replica's last change
-   * of state would otherwise keep the segment.
+   * Returns true if rolling the active WAL segment frees its space: it has no needed events, or the
+   * disk is short of space and compaction would drop most of it. An idle replica's last change of
+   * state would otherwise keep the segment.
    */
   private boolean isEarlyRollDue(LogIndex index) throws IOException {
     // Do not roll a segment that has only deletion records. They would just be copied to the next

@@ -83,7 +83,8 @@ public final class PageCache {
    * @param roomBytes returns how much memory the files may take, including what they have
    * @param executor runs reviews, one at a time; they may read whole files
    */
-  public PageCache(LongSupplier roomBytes, InlineRoom inlineRoom, Executor executor, LongSupplier nanoTime) {
+  public PageCache(
+      LongSupplier roomBytes, InlineRoom inlineRoom, Executor executor, LongSupplier nanoTime) {
     this.inlineRoom = inlineRoom;
     this.roomBytes = roomBytes;
     this.executor = executor;
@@ -96,7 +97,8 @@ public final class PageCache {
    */
   public static PageCache of(LongSupplier roomBytes, InlineRoom inlineRoom) {
     return new PageCache(
-        roomBytes, inlineRoom,
+        roomBytes,
+        inlineRoom,
         task -> Thread.ofPlatform().daemon().name("sampo-cache").start(task),
         System::nanoTime);
   }

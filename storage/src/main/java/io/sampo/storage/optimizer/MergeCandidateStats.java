@@ -23,6 +23,7 @@ public record MergeCandidateStats(
 
   /** The default graph's links and the id index. */
   private static final long INDEX_BYTES_PER_ROW = 160;
+
   /**
    * The payload updates of a segment.
    *

@@ -104,7 +104,10 @@ public final class EngineHarness implements AutoCloseable {
             () -> false,
             memory,
             new PageCache(
-                () -> pageCacheBytes, (_, _) -> inlineRoomBytes, reviews::add, () -> Duration.between(NOW, now).toNanos()),
+                () -> pageCacheBytes,
+                (_, _) -> inlineRoomBytes,
+                reviews::add,
+                () -> Duration.between(NOW, now).toNanos()),
             UUID::randomUUID);
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();

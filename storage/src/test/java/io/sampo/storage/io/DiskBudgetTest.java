@@ -172,12 +172,13 @@ class DiskBudgetTest implements DiskBudget.Volume {
     var budget = budget();
     var meter = budget.meter(Use.BULK, folder.resolve("file"));
 
-    assertThatThrownBy(() -> {
-          while (usableBytes() > 0) {
-            meter.accept(5000);
-            used += 5000;
-          }
-        })
+    assertThatThrownBy(
+            () -> {
+              while (usableBytes() > 0) {
+                meter.accept(5000);
+                used += 5000;
+              }
+            })
         .isInstanceOfSatisfying(StorageException.class, e -> assertThat(e.isDiskFull()).isTrue());
 
     assertThat(usableBytes() - budget.floorBytes(Use.BULK)).isBetween(0L, 5000L);

@@ -87,7 +87,7 @@ final class SimCatalog {
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
- Map::of,
+                Map::of,
                 new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
                 new ClockedScheduler(nanoTime),
                 Runnable::run));

@@ -139,7 +139,7 @@ final class SimMemberProcess {
             () -> hasLeft,
             this::execute,
             () -> CompletableFuture.completedStage(List.of()),
- Map::of,
+            Map::of,
             new ShardSplitter(0, (_, _) -> CompletableFuture.completedStage(false)),
             process,
             Runnable::run));

@@ -17,7 +17,6 @@ import org.apache.commons.compress.archivers.tar.TarUtils;
 public final class TarOpener {
   private static final int CHUNK_BYTES = 1 << 16;
 
-
   private TarOpener() {}
 
   /** Returns the name of the first entry, or empty if these bytes are not an archive's start. */

@@ -34,7 +34,6 @@ record BackupStaging(
   private static final Disk DISK = LocalDisk.INSTANCE;
   private static final int CHUNK_BYTES = 256 << 10;
 
-
   /** The age at which staged shards are deleted, because the restoring peer must have failed. */
   private static final Duration STAGING_TIMEOUT = Duration.ofDays(1);
 

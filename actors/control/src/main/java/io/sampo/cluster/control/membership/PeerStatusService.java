@@ -248,7 +248,7 @@ public final class PeerStatusService {
             : Map.of(),
         peers.wasRemoved(asker) && dependencies.group().view().mayVote(asker::equals),
         replicas.activity(),
- new DiskSpaceReport(dependencies.disk().freeBytes(), dependencies.disk().totalBytes()));
+        new DiskSpaceReport(dependencies.disk().freeBytes(), dependencies.disk().totalBytes()));
   }
 
   private Map<String, List<ReplicaReport>> reports(ReplicaRegistry replicas, boolean loadsOnly) {

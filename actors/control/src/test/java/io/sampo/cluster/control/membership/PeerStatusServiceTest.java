@@ -181,7 +181,8 @@ class PeerStatusServiceTest {
                             "",
                             Map.of(),
                             false,
-                            activity.get(), null)));
+                            activity.get(),
+                            null)));
               });
       asker.knowsItself();
       asker.knows(ASKED, other.address());

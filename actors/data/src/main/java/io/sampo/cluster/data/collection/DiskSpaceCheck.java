@@ -23,7 +23,8 @@ public record DiskSpaceCheck(ClusterMembershipView peers, PeerId self, DiskBudge
   /** Returns the peers for new shards. Those that are low on space count only if others lack. */
   List<PeerId> candidates(int replicas) {
     var all = peers.placementCandidates();
-    var roomy = all.stream().filter(peer -> peers.fitness(PeerUse.TAKE, peer) == Fitness.FIT).toList();
+    var roomy =
+        all.stream().filter(peer -> peers.fitness(PeerUse.TAKE, peer) == Fitness.FIT).toList();
     return roomy.size() >= replicas ? roomy : all;
   }
 

@@ -61,7 +61,9 @@ record ShardKeyManager(
               entry,
               wanted,
               peers.staying(),
-              disks.candidates(Objects.requireNonNullElse(wanted.replicationFactor(), entry.config().params().replicationFactor())),
+              disks.candidates(
+                  Objects.requireNonNullElse(
+                      wanted.replicationFactor(), entry.config().params().replicationFactor())),
               BalancerState.zones(catalog.state()),
               ids.get().getLeastSignificantBits());
       capacity.check(entry.config().params(), command.placement());

@@ -408,7 +408,8 @@ final class LeaderWriteRouter {
     // The error of a peer that is down would hide that the disk is full.
     boolean hasNext =
         failure == Failure.DISK_FULL
-            ? leaders.waiting().stream().skip(1)
+            ? leaders.waiting().stream()
+                .skip(1)
                 .anyMatch(peer -> dependencies.peers().allows(PeerUse.LEAD, peer))
             : leaders.hasNext();
     return WriteRetryRules.decide(

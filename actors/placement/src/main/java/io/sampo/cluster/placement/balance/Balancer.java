@@ -112,7 +112,9 @@ public final class Balancer {
     this.dependencies = dependencies;
     this.uptime = new PeerUptimeTracker(dependencies.scheduler()::nanoTime);
     this.last = dependencies.metadata().catalog().state();
-    this.loads = new ShardLoadMonitor(dependencies.uses(), dependencies.disks(), dependencies.scheduler()::nanoTime);
+    this.loads =
+        new ShardLoadMonitor(
+            dependencies.uses(), dependencies.disks(), dependencies.scheduler()::nanoTime);
     dependencies.metadata().catalog().listen(this::follow);
   }
 

@@ -38,7 +38,9 @@ final class ShardLoadMonitor {
   private long receivedNanos;
 
   ShardLoadMonitor(
-      Supplier<CompletionStage<List<ReplicaLoadReport>>> fetch, Supplier<Map<PeerId, DiskSpaceReport>> disks, LongSupplier nanoTime) {
+      Supplier<CompletionStage<List<ReplicaLoadReport>>> fetch,
+      Supplier<Map<PeerId, DiskSpaceReport>> disks,
+      LongSupplier nanoTime) {
     this.disks = disks;
     this.fetch = fetch;
     this.nanoTime = nanoTime;
@@ -87,7 +89,9 @@ final class ShardLoadMonitor {
 
   private synchronized ShardLoadStats updateIfChanged(List<ReplicaLoadReport> reports) {
     receivedNanos = nanoTime.getAsLong();
-    return reports.equals(stats.replicas()) && disks.get().equals(stats.disks()) ? stats : update(reports);
+    return reports.equals(stats.replicas()) && disks.get().equals(stats.disks())
+        ? stats
+        : update(reports);
   }
 
   private synchronized ShardLoadStats update(List<ReplicaLoadReport> reports) {

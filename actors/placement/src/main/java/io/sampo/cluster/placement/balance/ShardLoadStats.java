@@ -26,7 +26,8 @@ record ShardLoadStats(
     Map<ReplicaId, Long> bytes,
     Map<ReplicaId, Double> traffic,
     Map<PeerId, DiskSpaceReport> disks) {
-  static final ShardLoadStats UNKNOWN = new ShardLoadStats(0, List.of(), Map.of(), Map.of(), Map.of());
+  static final ShardLoadStats UNKNOWN =
+      new ShardLoadStats(0, List.of(), Map.of(), Map.of(), Map.of());
 
   /** The disk space of a replica per byte of its vectors and payloads, with indexes and ids. */
   private static final double DISK_BYTES_PER_BYTE = 1.5;
@@ -41,7 +42,8 @@ record ShardLoadStats(
    * Returns the statistics updated with new load reports. The search load of a new or reopened
    * replica is measured from this report on.
    */
-  ShardLoadStats next(List<ReplicaLoadReport> told, Map<PeerId, DiskSpaceReport> toldDisks, long nowNanos) {
+  ShardLoadStats next(
+      List<ReplicaLoadReport> told, Map<PeerId, DiskSpaceReport> toldDisks, long nowNanos) {
     double seconds = Math.max(1, nowNanos - atNanos) / 1e9;
     double kept = Math.exp(-seconds / AVERAGED_OVER.toSeconds());
     var before = replicas.stream().collect(Collectors.groupingBy(ReplicaLoadReport::shard));

@@ -155,7 +155,7 @@ class BalancerTest {
             () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
- () -> Map.copyOf(disks),
+            () -> Map.copyOf(disks),
             new ShardSplitter(
                 maxShardBytes, (_, split) -> CompletableFuture.completedStage(splits.add(split))),
             new ClockedScheduler(() -> nanos),

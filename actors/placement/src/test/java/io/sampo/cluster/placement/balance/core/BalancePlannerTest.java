@@ -132,7 +132,8 @@ class BalancePlannerTest {
     var allLow = new ClusterLayout(sites(2), shards, Map.of(ONE, low, TWO, new DiskCapacity(9, 4)));
 
     assertThat(plan(oneLow, true))
-        .startsWith(new BalanceStep.Move(shards.get(1).shard(), ONE, TWO, "peer 1 is low on disk space"))
+        .startsWith(
+            new BalanceStep.Move(shards.get(1).shard(), ONE, TWO, "peer 1 is low on disk space"))
         .filteredOn(step -> step.why().contains("disk"))
         .hasSize(1);
     assertThat(plan(oneLow, false)).isEmpty();
@@ -146,7 +147,10 @@ class BalancePlannerTest {
     var shards = layout(sites, 2, ReplicaHealth.COMPLETE, ReplicaHealth.COMPLETE).shards();
 
     assertThat(plan(new ClusterLayout(sites, shards), false)).isNotEmpty();
-    assertThat(plan(new ClusterLayout(sites, shards, Map.of(THREE, DiskCapacity.UNKNOWN.closed())), false))
+    assertThat(
+            plan(
+                new ClusterLayout(sites, shards, Map.of(THREE, DiskCapacity.UNKNOWN.closed())),
+                false))
         .isEmpty();
   }
 

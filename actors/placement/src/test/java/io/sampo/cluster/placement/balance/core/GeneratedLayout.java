@@ -54,7 +54,13 @@ final class GeneratedLayout {
         layout.shards().stream()
             .map(it ->
                 new ShardPlacement(
-                    it.shard(), it.wanted(), it.exact(), it.replicas(), random.nextLong(1L << 30), 0, it.busy()))
+                    it.shard(),
+                    it.wanted(),
+                    it.exact(),
+                    it.replicas(),
+                    random.nextLong(1L << 30),
+                    0,
+                    it.busy()))
             .toList();
     var sized = new ClusterLayout(layout.sites(), shards);
     var capacities = new HashMap<PeerId, DiskCapacity>();
@@ -136,7 +142,8 @@ final class GeneratedLayout {
         }
         yield new ClusterLayout(
             layout.sites().stream().filter(site -> !site.peer().equals(peer)).toList(),
-            layout.shards(), layout.capacities());
+            layout.shards(),
+            layout.capacities());
       }
     };
   }
@@ -174,7 +181,8 @@ final class GeneratedLayout {
                     ? new ShardPlacement(
                         id, it.wanted(), it.exact(), replicas, it.bytes(), it.traffic(), it.busy())
                     : it)
-            .toList(), layout.capacities());
+            .toList(),
+        layout.capacities());
   }
 
   /** Counts the shard's in-sync replicas on online peers. */
