@@ -94,6 +94,28 @@ tests:
 
   - interval: 1m
     input_series:
+      - series: sampo_peer_fault{job="sampo", instance="a", peer_id="7", cause="DISK_FULL"}
+        values: _x60 1x120
+      - series: sampo_peer_fault{job="sampo", instance="a", peer_id="8", cause="CERTIFICATE_EXPIRING"}
+        values: _x60 1x120
+    alert_rule_test:
+      - {alertname: SampoPeerFault, eval_time: 64m}
+      - alertname: SampoPeerFault
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {severity: critical, peer_id: "7", cause: DISK_FULL}
+            exp_annotations:
+              summary: Peer 7 has the fault DISK_FULL. Run 'sampo status' for the remedy.
+      - {alertname: SampoPeerAtRisk, eval_time: 69m}
+      - alertname: SampoPeerAtRisk
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: {severity: warning, peer_id: "8", cause: CERTIFICATE_EXPIRING}
+            exp_annotations:
+              summary: Peer 8 has the warning CERTIFICATE_EXPIRING. Run 'sampo status' for the remedy.
+
+  - interval: 1m
+    input_series:
       - series: sampo_peers_with_clock_skew{job="sampo", instance="a"}
         values: 0x59 1x120
     alert_rule_test:

@@ -51,6 +51,24 @@ groups:
         annotations:
           summary: "Peer {{ $labels.peer_id }} is unreachable from at least one other peer."
 
+      - alert: SampoPeerFault
+        expr: |
+          max by (namespace, peer_id, cause)
+            (sampo_peer_fault{job="sampo", cause!~"CERTIFICATE_EXPIRING|CLOCK_SKEW|DISK_LOW"}) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Peer {{ $labels.peer_id }} has the fault {{ $labels.cause }}. Run 'sampo status' for the remedy."
+
+      - alert: SampoPeerAtRisk
+        expr: |
+          max by (namespace, peer_id, cause)
+            (sampo_peer_fault{job="sampo", cause=~"CERTIFICATE_EXPIRING|CLOCK_SKEW|DISK_LOW"}) == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Peer {{ $labels.peer_id }} has the warning {{ $labels.cause }}. Run 'sampo status' for the remedy."
+
       - alert: SampoClockSkew
         expr: sampo_peers_with_clock_skew{job="sampo"} > 0
         for: 10m

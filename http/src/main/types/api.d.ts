@@ -25,6 +25,7 @@ declare namespace Api {
     version?: string | null;
     zone?: string | null;
     up: boolean;
+    ready?: boolean;
     draining: boolean;
     listener: boolean;
     voter: boolean;
@@ -308,6 +309,10 @@ declare namespace Api {
   }
 
   interface Issue {
+    cause?: string;
+    severity?: "warning" | "error";
+    peer_id?: number;
+    links?: { from: number; to: number }[];
     description: string;
     solution: {
       refactor?: string;

@@ -1,23 +1,27 @@
 import { can } from "../api/access.js";
 import { path, request } from "../api/client.js";
+import { isCutOff } from "../health/problems.js";
 import { ask, attempt } from "../ui/dialog.js";
 import { div, h, p, span } from "../ui/dom.js";
 import { bytes, count, duration, plural, rounded } from "../ui/format.js";
 import { refresh } from "../ui/resource.js";
-import { badge, bar, button } from "../ui/widgets.js";
-import { peerName, replicasOf } from "./model.js";
+import { badge, bar, button, captioned } from "../ui/widgets.js";
+import { peerName, replicasOf, withPeerNames } from "./model.js";
 
 /**
  * @param {Api.Overview} overview
  * @param {Api.Peer} peer
+ * @param {Api.Issue[]} issues
  */
-export function peerCard(overview, peer) {
+export function peerCard(overview, peer, issues) {
   const { peer_id: id, resources } = peer;
   const name = peerName(overview, id);
   const replicas = plural(
     overview.collections.flatMap(replicasOf).filter((each) => each.peer_id === id).length,
     "replica",
   );
+  const faults = issues.filter((issue) => issue.peer_id === id);
+  const tone = peer.ready === false || faults.length > 0 ? "warn" : "good";
   const facts = [
     replicas,
     resources && `${count(resources.requests_per_sec)} req/s`,
@@ -29,10 +33,11 @@ export function peerCard(overview, peer) {
     { key: id, class: "card peer", "aria-label": `Peer ${name}` },
     div(
       "row spread",
-      h("h2", { class: `dot ${peer.up ? "good" : "bad"}` }, name),
+      h("h2", { class: `dot ${peer.up ? tone : "bad"}` }, name),
       div(
         "row",
-        !peer.up && badge("bad", "Down"),
+        !peer.up && badge("bad", isCutOff(issues, id) ? "Unreachable" : "Down"),
+        peer.ready === false && badge("warn", "Not ready"),
         peer.up && peer.slow && badge("warn", "Slow"),
         overview.distributed && [
           id === overview.leader && badge("busy", "Leader"),
@@ -52,6 +57,9 @@ export function peerCard(overview, peer) {
       ]
         .filter(Boolean)
         .join(" · "),
+    ),
+    faults.map(({ description, solution }) =>
+      captioned(withPeerNames(overview, description), solution.refactor),
     ),
     resources
       ? gauges(resources)

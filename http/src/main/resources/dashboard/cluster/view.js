@@ -2,7 +2,7 @@ import { routeTo } from "../app/router.js";
 import { archiveProblems, useArchives } from "../backups/changes.js";
 import { useSchedules } from "../backups/schedules.js";
 import { welcome } from "../collections/empty.js";
-import { clusterProblems } from "../health/problems.js";
+import { clusterProblems, useIssues } from "../health/problems.js";
 import { div, h } from "../ui/dom.js";
 import { bytes, count, plural, sum } from "../ui/format.js";
 import { badge, link, pageHeader, stat } from "../ui/widgets.js";
@@ -18,8 +18,9 @@ import { Standby, standbyProblems, useStandby } from "./standby.js";
 /** @param {ViewProps} props */
 export function ClusterView({ overview }) {
   const standby = useStandby().data;
+  const issues = useIssues().data?.issues ?? [];
   const problems = [
-    ...clusterProblems(overview, useSchedules().data),
+    ...clusterProblems(overview, issues, useSchedules().data),
     ...standbyProblems(standby),
     ...archiveProblems(useArchives().data),
   ];
@@ -35,7 +36,7 @@ export function ClusterView({ overview }) {
     standby?.role === "standby" && h(Standby, { standby }),
     div(
       "peers",
-      peersByZone(overview).map((peer) => peerCard(overview, peer)),
+      peersByZone(overview).map((peer) => peerCard(overview, peer, issues)),
     ),
     overview.collections.length > 0 && h(ShardMap, { overview }),
     div(
@@ -62,10 +63,11 @@ function totals(overview) {
   const replicas = collections.flatMap(replicasOf);
   const active = replicas.filter((replica) => replicaCondition(overview, replica).tone === "good");
   const closed = replicas.filter((replica) => replica.closed).length;
+  const ready = peers.filter((peer) => peer.up && peer.ready !== false);
   const zones = new Set(peers.flatMap((peer) => peer.zone || []));
   return div(
     "stats",
-    stat("Peers up", `${peers.filter((peer) => peer.up).length} / ${peers.length}`, [
+    stat("Peers up", `${ready.length} / ${peers.length}`, [
       overview.distributed && `${voters(overview)} · `,
       zones.size ? plural(zones.size, "zone") : "no zones are set",
     ]),

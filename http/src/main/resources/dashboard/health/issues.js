@@ -8,11 +8,10 @@ import { standbyProblems, useStandby } from "../cluster/standby.js";
 import { Code } from "../ui/code.js";
 import { ask } from "../ui/dialog.js";
 import { div, h, li, p, ul } from "../ui/dom.js";
-import { loaded, useGet } from "../ui/resource.js";
+import { loaded } from "../ui/resource.js";
 import { usePages } from "../ui/table.js";
 import { button, captioned, card } from "../ui/widgets.js";
-import { clusterProblems } from "./problems.js";
-/** @import { Resource } from "../ui/resource.js" */
+import { clusterProblems, useIssues } from "./problems.js";
 /** @import { Problem } from "./problems.js" */
 
 /**
@@ -20,12 +19,12 @@ import { clusterProblems } from "./problems.js";
  * @param {{overview: Api.Overview}} props
  */
 export function Issues({ overview }) {
-  /** @type {Resource<{issues: Api.Issue[]}>} */
-  const resource = useGet("/issues", 5000);
-  const reported = resource.data?.issues.map((issue) => asProblem(overview, issue)) ?? [];
+  const resource = useIssues();
+  const issues = resource.data?.issues ?? [];
+  const reported = issues.filter(({ cause }) => !cause).map((issue) => asProblem(overview, issue));
   const schedules = useSchedules().data;
   const found = [
-    ...clusterProblems(overview, schedules),
+    ...clusterProblems(overview, issues, schedules),
     ...standbyProblems(useStandby().data),
     ...archiveProblems(useArchives().data),
   ];

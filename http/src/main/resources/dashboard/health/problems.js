@@ -1,17 +1,31 @@
-import { failedReplicas, peerName, voters } from "../cluster/model.js";
+import { failedReplicas, peerName, voters, withPeerNames } from "../cluster/model.js";
 import { count, duration, names } from "../ui/format.js";
+import { useGet } from "../ui/resource.js";
+/** @import { Resource } from "../ui/resource.js" */
 
 /** @typedef {{tone: Tone, title: string, advice: string, action?: Child}} Problem */
 
 /** The threshold of the SampoDiskLow alert. */
 const DISK_WARNING = 0.8;
 
+/** @returns {Resource<{issues: Api.Issue[]}>} */
+export const useIssues = () => useGet("/issues", 5000);
+
 /**
- * Lists what the overview and the backup schedules show to be wrong, the worst first.
+ * Returns true if a peer is silent for a reason that does not mean that it has stopped.
+ * @param {Api.Issue[]} issues
+ * @param {number} id
+ */
+export const isCutOff = (issues, id) =>
+  issues.some(({ links = [] }) => links.some(({ from, to }) => from === id || to === id));
+
+/**
+ * Lists the faults of peers, and what the overview and the backup schedules show to be wrong.
  * @param {Api.Overview} overview
+ * @param {Api.Issue[]} issues
  * @param {Api.ScheduleStatus[]} schedules
  */
-export function clusterProblems(overview, schedules = []) {
+export function clusterProblems(overview, issues, schedules = []) {
   /** @type {Problem[]} */
   const problems = [];
   /**
@@ -36,10 +50,21 @@ export function clusterProblems(overview, schedules = []) {
       "Start the peers that hold them, or restore a backup. A collection's page shows its errors.",
     );
   }
+  for (const { cause, severity, description, solution } of issues) {
+    if (cause)
+      report(
+        severity === "warning" ? "warn" : "bad",
+        withPeerNames(overview, description),
+        solution.refactor ?? "",
+      );
+  }
   for (const { peer_id, up, slow, resources } of peers) {
+    const faults = issues.filter((issue) => issue.peer_id === peer_id);
+    const isExplained =
+      isCutOff(issues, peer_id) || faults.some(({ severity }) => severity === "error");
     const name = peerName(overview, peer_id);
     const used = resources ? resources.disk_used_bytes / resources.disk_total_bytes : 0;
-    if (!up)
+    if (!up && !isExplained)
       report(
         "warn",
         `Peer ${name} is down`,
@@ -51,7 +76,7 @@ export function clusterProblems(overview, schedules = []) {
         `Peer ${name} serves reads slowly`,
         "Reads prefer other replicas. Check its load, disk and network.",
       );
-    if (used > DISK_WARNING)
+    if (used > DISK_WARNING && !faults.some(({ cause }) => cause?.startsWith("DISK_")))
       report(
         "warn",
         `The disk of ${name} is ${count(100 * used)}% full`,

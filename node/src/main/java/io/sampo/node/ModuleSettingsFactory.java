@@ -213,20 +213,23 @@ final class ModuleSettingsFactory {
         settings.clientKeys(),
         new ValueExistsLookup(node.internalPoints()),
         node::awaitMetadata,
-        tls.isPresent() ? Optional.of(engines(tls.get(), rest)) : Optional.empty(),
+        tls.isPresent() ? Optional.of(engines(tls.get(), rest, node)) : Optional.empty(),
         audit,
         settings.get(ServiceKeys.HARDWARE_REPORTING));
   }
 
-  private static Supplier<SSLEngine> engines(TlsConfig.Clients tls, boolean rest)
+  private static Supplier<SSLEngine> engines(TlsConfig.Clients tls, boolean rest, LocalNode node)
       throws StartFailure {
     try {
-      return new ApiTlsEngineFactory(
-          tls.certificate(),
-          tls.key(),
-          rest ? tls.clients() : Optional.empty(),
-          tls.reload(),
-          System::nanoTime);
+      var engines =
+          new ApiTlsEngineFactory(
+              tls.certificate(),
+              tls.key(),
+              rest ? tls.clients() : Optional.empty(),
+              tls.reload(),
+              System::nanoTime);
+      node.watchCertificates(engines::certificates);
+      return engines;
     } catch (IOException | GeneralSecurityException e) {
       throw new StartFailure(
           "The certificate of " + TlsConfig.CLIENT_TLS + " cannot be used: " + e, e);

@@ -14,6 +14,9 @@ import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.api.upkeep.Cause;
+import io.sampo.cluster.api.upkeep.Finding;
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.RecallReport;
@@ -169,6 +172,11 @@ final class FullScrape {
         Optional.of(cluster()),
         Set.of(SELF),
         0,
+        List.of(
+            new Issue.PeerFault(
+                new Finding(Cause.DISK_FULL, SELF, List.of(), "full", "Enlarge it"),
+                Instant.EPOCH,
+                Instant.EPOCH)),
         0,
         List.of(new ReplicaLagTracker.Lag("c", new ShardId(0), new PeerId(2), 1)),
         List.of(new NodeHealth.RunningTransfer("c", transfer, progress)),

@@ -26,6 +26,13 @@ final class HealthMetrics {
         .gauge("sampo_replicas_damaged", "Local replicas that could not be opened.")
         .withoutTags()
         .update((double) health.damagedReplicas());
+    for (var fault : health.faults()) {
+      kamon
+          .gauge("sampo_peer_fault", "1 for each fault of a peer that `GET /issues` lists.")
+          .withTag("peer_id", fault.finding().peer().toString())
+          .withTag("cause", fault.finding().cause().name())
+          .update(1);
+    }
     health.cluster().ifPresent(cluster -> cluster(kamon, health, cluster));
   }
 

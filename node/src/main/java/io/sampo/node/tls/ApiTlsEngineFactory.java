@@ -1,10 +1,12 @@
 package io.sampo.node.tls;
 
 import io.sampo.node.network.ReloadingSslContext;
+import io.sampo.runtime.CertificateTerm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -36,6 +38,11 @@ public final class ApiTlsEngineFactory implements Supplier<SSLEngine> {
         new ReloadingSslContext(
             new ReloadingSslContext.Files(certificate, key, clients), reload, nanoTime);
     verifiesClients = clients.isPresent();
+  }
+
+  /** Returns when the certificates of new connections expire. May read their files. */
+  public List<CertificateTerm> certificates() {
+    return context.certificates();
   }
 
   /** Returns an engine for one connection. */

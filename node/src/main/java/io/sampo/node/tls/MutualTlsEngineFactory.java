@@ -2,10 +2,12 @@ package io.sampo.node.tls;
 
 import io.sampo.cluster.wire.PeerTlsEngineFactory;
 import io.sampo.node.network.ReloadingSslContext;
+import io.sampo.runtime.CertificateTerm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import javax.net.ssl.SSLEngine;
@@ -34,6 +36,11 @@ public final class MutualTlsEngineFactory implements PeerTlsEngineFactory {
                 files.certificate(), files.key(), Optional.of(files.authority())),
             reload,
             nanoTime);
+  }
+
+  @Override
+  public List<CertificateTerm> certificates() {
+    return context.certificates();
   }
 
   @Override

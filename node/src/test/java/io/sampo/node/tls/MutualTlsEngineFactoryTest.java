@@ -94,6 +94,19 @@ class MutualTlsEngineFactoryTest {
   }
 
   @Test
+  void reportsTheExpiryOfTheCertificatesInUse() throws Exception {
+    var issuer = TestCertificates.authority("issuer");
+    var tls = tls(issuer.issueUntil("peer", "20300101000000Z"));
+    issuer.issueUntil("peer", "20310101000000Z").write(folder);
+    assertThat(tls.certificates())
+        .extracting(term -> term.notAfter().toString())
+        .containsExactly("2030-01-01T00:00:00Z", "2099-12-31T23:59:59Z");
+
+    nanos.addAndGet(HOUR.toNanos());
+    assertThat(tls.certificates().getFirst().notAfter()).isEqualTo("2031-01-01T00:00:00Z");
+  }
+
+  @Test
   void oldKeyFilesServeAsWell() throws Exception {
     for (var algorithm : new String[] {"RSA", "EC"}) {
       var issued = AUTHORITY.issue("old", algorithm);

@@ -1,7 +1,6 @@
 package io.sampo.shard.model;
 
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * How well a peer works, as this peer sees it. The contact is observed, and the other parts are
@@ -95,32 +94,5 @@ public record PeerHealth(Contact contact, Report report, Duration age) {
 
   public Mode mode() {
     return report.mode();
-  }
-
-  /** Returns the most basic fault, as the rest of a sentence that begins with the peer. */
-  public Optional<String> reason() {
-    return Optional.ofNullable(
-            switch (contact) {
-              case HEARD -> null;
-              case ONE_WAY -> "cannot be reached, although its heartbeats arrive";
-              case SILENT -> "sends no heartbeats";
-              case REJECTED -> "is rejected by the other peers";
-            })
-        .or(() ->
-            Optional.ofNullable(
-                switch (disk()) {
-                  case OK, LOW -> null;
-                  case FULL -> "has a full disk";
-                  case STALLED -> "has a disk that hangs";
-                  case FAILED -> "cannot write to its disk";
-                }))
-        .or(() ->
-            Optional.ofNullable(
-                switch (metadata()) {
-                  case CURRENT -> null;
-                  case NO_LEADER -> "has no Raft leader";
-                  case FAILED -> "cannot apply metadata changes";
-                  case BEHIND -> "is behind the cluster's metadata";
-                }));
   }
 }

@@ -16,7 +16,7 @@ enum StatusAdvice {
       return startStopped(scene);
     }
   },
-  RESTART_OR_DRAIN("Restart it\\. If it is gone for good, run 'sampo (drain (\\d+))'") {
+  RESTART_OR_DRAIN("If it is gone for good, run 'sampo (drain (\\d+))'") {
     @Override
     boolean follow(Scene scene, Machine asked, MatchResult advice) {
       var machine = scene.deployment().withId(Long.parseLong(advice.group(2)));

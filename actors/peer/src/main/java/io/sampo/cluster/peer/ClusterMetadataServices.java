@@ -45,6 +45,7 @@ import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.monitoring.findings.Member;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.placement.operator.DistributedClusterApi;
 import io.sampo.cluster.placement.operator.PeerRemover;
@@ -117,6 +118,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final LocalHealth health;
   private final HealthMonitor monitor;
   private final HeartbeatMembershipView peers;
+  private final MemberReporter reporter;
   private final PeerDirectory directory;
 
   /** Its messages are small and urgent, so they are decoded on the thread that receives them. */
@@ -177,6 +179,7 @@ final class ClusterMetadataServices implements MetadataServices {
             () -> removed,
             settings.clock(),
             settings.scheduler());
+    this.reporter = new MemberReporter(peers);
     this.directory =
         new PeerDirectory(
             self,
@@ -600,6 +603,11 @@ final class ClusterMetadataServices implements MetadataServices {
         metadata.catalog().state().index(),
         control.announced(),
         report);
+  }
+
+  @Override
+  public List<Member> members(PeerId self) {
+    return reporter.report();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.RequestHistory;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
@@ -57,6 +58,7 @@ import io.sampo.cluster.monitoring.diagnostics.AuditSearch;
 import io.sampo.cluster.monitoring.diagnostics.MemoryReporter;
 import io.sampo.cluster.monitoring.diagnostics.NodeDiagnostics;
 import io.sampo.cluster.monitoring.diagnostics.NodeHealthProbe;
+import io.sampo.cluster.monitoring.findings.FindingMonitor;
 import io.sampo.cluster.monitoring.overview.ClusterEventLog;
 import io.sampo.cluster.monitoring.overview.ClusterOverviewService;
 import io.sampo.cluster.monitoring.overview.PeerResources;
@@ -68,6 +70,7 @@ import io.sampo.cluster.standby.StandbyService;
 import io.sampo.cluster.standby.remote.Remote;
 import io.sampo.cluster.wire.NetworkSettings;
 import io.sampo.cluster.wire.PeerClient;
+import io.sampo.runtime.CertificateTerm;
 import io.sampo.runtime.ClockHistory;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Scheduler;
@@ -209,6 +212,7 @@ public final class LocalNode {
   private final CompletableFuture<Void> loaded = new CompletableFuture<>();
   private final CompletableFuture<Void> serving = new CompletableFuture<>();
   private final CollectionLoadTimes openings;
+  private final FindingMonitor findings;
   private final QuotaAndIssueServices upkeep;
   private final InferenceApi inference;
   private final CollectionAndPointApis apis;
@@ -254,6 +258,7 @@ public final class LocalNode {
     data =
         new DataPlane(
             system, settings, self, executors, plane, foundation.archivers(), clock, DISK);
+    findings = newFindings();
     upkeep = newUpkeep();
     inference = newInference();
     apis =
@@ -300,6 +305,25 @@ public final class LocalNode {
     standby = newStandby();
   }
 
+  private FindingMonitor newFindings() {
+    var monitor =
+        new FindingMonitor(
+            new FindingMonitor.Dependencies(
+                calls,
+                () -> plane.members(self),
+                plane.health()::diskError,
+                plane.peers()::clockSkews,
+                settings.get(ClusterKeys.SILENCE_LIMIT),
+                settings.clock(),
+                settings.scheduler(),
+                executors.gathers()));
+    settings
+        .cluster()
+        .flatMap(setup -> setup.network().security())
+        .ifPresent(tls -> monitor.watch(tls::certificates));
+    return monitor;
+  }
+
   /** Creates the services that enforce resource quotas and collect reports for the issues API. */
   private QuotaAndIssueServices newUpkeep() {
     var quotas =
@@ -319,7 +343,7 @@ public final class LocalNode {
         new IssueRegistry(
             catalog::state,
             data.registry()::find,
-            plane.peers()::clockSkews,
+            findings::findings,
             data.recall()::reports,
             data.repairs(),
             settings.clock(),
@@ -394,6 +418,7 @@ public final class LocalNode {
             data.registry(),
             cluster,
             plane.peers(),
+            findings::findings,
             lag,
             snapshots.backups().schedules(),
             snapshots.archives(),
@@ -454,6 +479,7 @@ public final class LocalNode {
   /** Starts serving other peers, then the control plane with the supervisors of the jobs. */
   private LocalNode startAsPeer() {
     plane.serve(data, apis.updates(), localFeed, upkeep.issues());
+    findings.start();
     plane.start(
         new CollectionSupervisor.Dependencies(
             catalog, newJobs(), settings.nanoTime(), CollectionSupervisor.IDLE_TIMEOUT));
@@ -612,6 +638,11 @@ public final class LocalNode {
     return telemetry;
   }
 
+  /** Has the node warn before these certificates expire. The source may read files. */
+  public void watchCertificates(Supplier<List<CertificateTerm>> source) {
+    findings.watch(source);
+  }
+
   public NodeHealthProbe health() {
     return health;
   }
@@ -690,6 +721,7 @@ public final class LocalNode {
 
   /** Flushes and closes all shards. Call it before terminating the actor system. */
   public CompletionStage<Void> stop() {
+    findings.stop();
     standby.stop();
     return backups
         .stop()

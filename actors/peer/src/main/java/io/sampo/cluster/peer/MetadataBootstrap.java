@@ -140,7 +140,6 @@ final class MetadataBootstrap {
   private MetadataServices clustered(
       DistributedModeSettings setup, PeerNetwork network, NodeExecutors executors) {
     var liveness = new PeerLivenessTracker(settings.get(ClusterKeys.SILENCE_LIMIT));
-    liveness.onBeat(new ClockSkewLogger(liveness.clocks(), settings.clock(), settings.nanoTime()));
     var contacts = contacts(network, setup.version());
     var started = starter.start(Optional.of(contacts));
     var membership = started.membership();

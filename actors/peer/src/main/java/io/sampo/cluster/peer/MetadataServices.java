@@ -13,6 +13,7 @@ import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.write.InternalWriteService;
+import io.sampo.cluster.monitoring.findings.Member;
 import io.sampo.cluster.monitoring.overview.PeerLivenessSnapshot;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerClient;
@@ -22,6 +23,7 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.RemoteFileDownloader;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -124,6 +126,11 @@ interface MetadataServices {
 
   /** Returns this node's own health, which a peer reports in its heartbeats. */
   LocalHealth health();
+
+  /** Returns all members, including this node, with what it knows of their faults. */
+  default List<Member> members(PeerId self) {
+    return List.of(new Member(self, null, true, health().get(), Duration.ZERO, null));
+  }
 
   /**
    * Transfers Raft leadership and the Pekko cluster singletons to other peers before shutdown, so

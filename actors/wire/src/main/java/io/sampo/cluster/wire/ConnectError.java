@@ -82,8 +82,12 @@ public record ConnectError(Kind kind, String reason) {
         error instanceof ConnectException
             && !(error instanceof ConnectTimeoutException)
             && !String.valueOf(error.getMessage()).contains("timed out");
-    return new ConnectError(
-        refused ? Kind.REFUSED : Kind.UNREACHABLE, at + ": " + error.getMessage());
+    if (refused) {
+      return new ConnectError(Kind.REFUSED, at + ": Connection refused");
+    }
+    var reason =
+        error instanceof ConnectTimeoutException ? "Connect timed out" : error.getMessage();
+    return new ConnectError(Kind.UNREACHABLE, at + ": " + reason);
   }
 
   /**

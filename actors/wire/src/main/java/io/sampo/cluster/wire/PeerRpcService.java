@@ -43,7 +43,10 @@ public enum PeerRpcService {
    */
   SURVEY(21, Lane.SMALL),
   /** Names a shard whose recovery requests need. Its call needs {@link PeerCall#since}. */
-  RECOVERY_DEMAND(22, Lane.SMALL);
+  RECOVERY_DEMAND(22, Lane.SMALL),
+
+  /** What peers know of each other's faults. Its call needs {@link PeerCall#since}. */
+  OBSERVATIONS(24, Lane.SMALL);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -98,6 +101,7 @@ public enum PeerRpcService {
           BACKUP,
           STANDBY,
           SURVEY,
+          OBSERVATIONS,
           RECOVERY_DEMAND ->
           false;
     };

@@ -1,5 +1,7 @@
 package io.sampo.cluster.wire;
 
+import io.sampo.runtime.CertificateTerm;
+import java.util.List;
 import javax.net.ssl.SSLEngine;
 
 /** Creates the TLS engines for peer connections, which admit only trusted peers. Thread-safe. */
@@ -9,4 +11,7 @@ public interface PeerTlsEngineFactory {
 
   /** Returns an engine for an outgoing connection. */
   SSLEngine connecting(String host, int port);
+
+  /** Returns when the certificates of new connections expire. May read their files. */
+  List<CertificateTerm> certificates();
 }

@@ -112,23 +112,7 @@ public final class QuotaAndIssueJsonCodec {
                   "Collection `%s` was slow to answer: a filter uses `%s`, which has no index for it"
                       .formatted(collection, field))
               .object("solution", all -> all.object("immediate", it -> index(issue, it)));
-      case Issue.ClockSkew(var peer, var ahead, _) ->
-          members
-              .field("id", "CLOCK_SKEW/" + peer)
-              .field(
-                  "description",
-                  "The clock of peer %s is %s s %s this peer's"
-                      .formatted(
-                          peer,
-                          ahead.abs().toSeconds(),
-                          ahead.isNegative() ? "behind" : "ahead of"))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "Synchronize the clocks, for example with NTP. Until then writes get"
-                              + " their timestamps from the median clock of the cluster"));
+      case Issue.PeerFault fault -> peerFault(fault, members);
       case Issue.DivergedReplicas(var collection, var shard, var peer, var from, _) ->
           members
               .field("id", "DIFFERING_REPLICAS/%s.%d.%s".formatted(collection, shard, peer))
@@ -195,6 +179,26 @@ public final class QuotaAndIssueJsonCodec {
     members
         .field("timestamp", issue.seen().toString())
         .optional("related_collection", issue.relatedCollection());
+  }
+
+  private static void peerFault(Issue.PeerFault issue, JsonObjectWriter members)
+      throws IOException {
+    var finding = issue.finding();
+    members
+        .field("id", finding.id())
+        .field("description", finding.description())
+        .object("solution", all -> all.field("refactor", finding.remedy()))
+        .field("cause", finding.cause().name())
+        .field("severity", finding.cause().severity())
+        .field("peer_id", finding.peer().value())
+        .field("since", issue.since().toString());
+    var out = members.out();
+    out.writeArrayFieldStart("links");
+    for (var link : finding.links()) {
+      JsonObjectWriter.object(
+          out, one -> one.field("from", link.from().value()).field("to", link.to().value()));
+    }
+    out.writeEndArray();
   }
 
   private static void damagedVectors(Issue.DamagedVectors issue, JsonObjectWriter members)

@@ -45,7 +45,7 @@ record ClusterStatusFormatter(ClusterReport report) {
     return "Cluster is %s: %s of %s up, %s"
         .formatted(
             report.health().label(),
-            report.peers().stream().filter(ClusterReport.Peer::up).count(),
+            report.peers().stream().filter(ClusterReport.Peer::ready).count(),
             TerminalTextFormatter.count(report.peers().size(), "peer"),
             collections);
   }
@@ -53,7 +53,7 @@ record ClusterStatusFormatter(ClusterReport report) {
   private List<String> peers() {
     var table = new Table("PEER", "URI", "STATE", "ROLE", "REPLICAS").alignRight("REPLICAS");
     for (var peer : report.peers()) {
-      var state = (peer.up() ? "up" : "down") + (peer.draining() ? ",draining" : "");
+      var state = peer.state() + (peer.draining() ? ",draining" : "");
       table.add(
           peer.id(),
           peer.uri(),
@@ -80,8 +80,11 @@ record ClusterStatusFormatter(ClusterReport report) {
   }
 
   private List<String> replicas(ClosedReplicas closed) {
-    var down =
-        report.peers().stream().filter(peer -> !peer.up()).map(ClusterReport.Peer::id).toList();
+    var notes =
+        report.peers().stream()
+            .filter(peer -> !peer.up())
+            .collect(
+                Collectors.toMap(ClusterReport.Peer::id, peer -> " (peer " + peer.state() + ")"));
     var table = new Table("COLLECTION", "SHARD", "KEY", "PEER", "STATE").alignRight("SHARD");
     for (var collection : report.collections()) {
       for (var replica : collection.layout().replicas()) {
@@ -91,7 +94,7 @@ record ClusterStatusFormatter(ClusterReport report) {
             replica.shardKey().isMissingNode() ? NONE : replica.shardKey(),
             replica.peerId(),
             replica.state()
-                + (down.contains(replica.peerId()) ? " (peer down)" : "")
+                + notes.getOrDefault(replica.peerId(), "")
                 + (closed.contains(collection.name(), replica) ? " (closed)" : ""));
       }
     }

@@ -158,6 +158,57 @@ class ClusterCommandsTest {
         .contains("Peer 7 has replicas, but is not a member", "/cluster/peer/7?force=true");
   }
 
+  private void fault(String cause, String severity, int peer, String links) {
+    server.replace(
+        "GET /issues",
+        "{'issues': [{'id': 'x', 'cause': '%s', 'severity': '%s', 'peer_id': %d, 'links': [%s], 'description': 'It is ill', 'solution': {'refactor': 'Cure it'}}]}"
+            .formatted(cause, severity, peer, links));
+  }
+
+  @Test
+  void statusNamesTheFaultOfAPeerThatStillServes() throws Exception {
+    cluster("123", "3:Active");
+    fault("DISK_STALLED", "error", 3, "");
+    server.results("GET /cluster/overview", "{'peers': [{'peer_id': 3, 'ready': false}]}");
+
+    run("status").assertExit(7);
+    assertThat(run("status").out())
+        .contains("2 of 3 peers up", "not ready", "! It is ill.", "  Cure it.")
+        .doesNotContain("down", "no active replica");
+    assertThat(run("status --json").out().replaceAll("\\s", ""))
+        .contains("\"cause\":\"DISK_STALLED\",\"peer_id\":3");
+  }
+
+  @Test
+  void statusDoesNotCallPeersDownThatRejectTheAskedOne() throws Exception {
+    cluster("1", "1:Active 2:Active");
+    fault("WRONG_API_KEY", "error", 1, "{'from': 1, 'to': 2}, {'from': 1, 'to': 3}");
+
+    assertThat(run("status").out()).contains("unreachable", "It is ill").doesNotContain("down");
+  }
+
+  @Test
+  void statusStaysHealthyWithAWarningButNotWithAPeerThatIsNotReady() throws Exception {
+    cluster("123", "1:Active 2:Active");
+    fault("CERTIFICATE_EXPIRING", "warning", 2, "");
+    run("status").assertExit(0);
+
+    server.results("GET /cluster/overview", "{'peers': [{'peer_id': 2, 'ready': false}]}");
+    assertThat(run("status").out()).contains("degraded: 2 of 3 peers up", "is not ready");
+  }
+
+  @Test
+  void statusShowsTheRaftErrorThatAnEarlierReleaseReports() throws Exception {
+    cluster("123", "3:Active");
+    server.replace(
+        "GET /cluster/telemetry",
+        "{'cluster': {'peers': {'1': {'responsive': true}, '2': {'responsive': true}, '3': {'responsive': true, 'details': {'consensus_thread_status': {'err': 'No space left'}}}}}}");
+
+    assertThat(run("status").out())
+        .contains("degraded: 2 of 3 peers up", "No space left")
+        .doesNotContain("down", "no active replica");
+  }
+
   @Test
   void statusDoesNotCountReplicasOfAPeerThatIsDown() throws Exception {
     cluster("12", "1:Active 3:Active");

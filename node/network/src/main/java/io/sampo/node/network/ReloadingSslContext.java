@@ -1,9 +1,13 @@
 package io.sampo.node.network;
 
+import io.sampo.runtime.CertificateTerm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -21,11 +25,17 @@ public final class ReloadingSslContext {
   private final LongSupplier nanoTime;
   private SSLContext context;
   private SSLSocketFactory socketFactory;
+  private List<CertificateTerm> certificates;
   private long readNanos;
 
   /** Builds a context from the current files. */
   public interface Loader {
     SSLContext load() throws IOException, GeneralSecurityException;
+
+    /** Returns when the certificates in the current files expire. */
+    default List<CertificateTerm> certificates() throws IOException, GeneralSecurityException {
+      return List.of();
+    }
 
     default String describe() {
       return "the TLS files";
@@ -43,6 +53,33 @@ public final class ReloadingSslContext {
     @Override
     public String describe() {
       return certificate + " and its key";
+    }
+
+    /**
+     * Lists the chain and one CA: the newest that has issued the chain, or else the newest of all.
+     * A bundle may keep expired CAs that nothing depends on.
+     */
+    @Override
+    public List<CertificateTerm> certificates() throws IOException, GeneralSecurityException {
+      var chain = PemFileReader.certificates(certificate);
+      var terms = new ArrayList<CertificateTerm>();
+      chain.forEach(one -> terms.add(term(one, certificate)));
+      if (authority.isPresent()) {
+        var issuer = chain.getLast().getIssuerX500Principal();
+        PemFileReader.certificates(authority.get()).stream()
+            .max(
+                Comparator.comparing(
+                        (X509Certificate one) -> one.getSubjectX500Principal().equals(issuer))
+                    .thenComparing(X509Certificate::getNotAfter))
+            .ifPresent(one -> terms.add(term(one, authority.get())));
+      }
+      return List.copyOf(terms);
+    }
+
+    private static CertificateTerm term(X509Certificate certificate, Path file) {
+      return new CertificateTerm(
+          "%s in %s".formatted(certificate.getSubjectX500Principal().getName(), file),
+          certificate.getNotAfter().toInstant());
     }
 
     @Override
@@ -68,6 +105,7 @@ public final class ReloadingSslContext {
     this.loader = loader;
     this.reload = reload;
     this.nanoTime = nanoTime;
+    this.certificates = loader.certificates();
     this.context = loader.load();
     this.socketFactory = context.getSocketFactory();
     this.readNanos = nanoTime.getAsLong();
@@ -79,7 +117,9 @@ public final class ReloadingSslContext {
     if (reload.isPresent() && now - readNanos >= reload.get().toNanos()) {
       readNanos = now;
       try {
+        var terms = loader.certificates();
         context = loader.load();
+        certificates = terms;
         socketFactory = context.getSocketFactory();
         LOG.debug("Reloaded {}", loader.describe());
       } catch (IOException | GeneralSecurityException e) {
@@ -88,6 +128,12 @@ public final class ReloadingSslContext {
       }
     }
     return context;
+  }
+
+  /** Returns when the certificates of a new connection expire, reloading them if that is due. */
+  public synchronized List<CertificateTerm> certificates() {
+    get();
+    return certificates;
   }
 
   /** Returns the same factory until a reload, because the JDK pools connections per factory. */

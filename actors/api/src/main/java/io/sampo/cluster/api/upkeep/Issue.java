@@ -5,7 +5,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.IgnoredSetting;
 import io.sampo.storage.shard.VectorRepair;
-import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +46,8 @@ public sealed interface Issue {
   record IneffectiveSetting(String collection, IgnoredSetting setting, Instant seen)
       implements Issue {}
 
-  /** A peer's clock is too far from this peer's; {@code ahead} is negative if it is behind. */
-  record ClockSkew(PeerId peer, Duration ahead, Instant seen) implements Issue {}
+  /** A fault of this or another peer, which this one has noticed at {@code since}. */
+  record PeerFault(Finding finding, Instant since, Instant seen) implements Issue {}
 
   /** The measured recall of a kind of search is below its target, or low without one. */
   record LowRecall(RecallReport report, Instant seen) implements Issue {}
@@ -63,7 +62,7 @@ public sealed interface Issue {
       case DamagedVectors vectors -> vectors.collection();
       case IneffectiveSetting setting -> setting.collection();
       case LowRecall low -> low.report().collection();
-      case ClockSkew _, TooManyCollections _ -> null;
+      case PeerFault _, TooManyCollections _ -> null;
     };
   }
 }

@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.upkeep;
 
 import io.sampo.cluster.api.upkeep.Issue;
-import io.sampo.cluster.api.upkeep.Issue.ClockSkew;
 import io.sampo.cluster.api.upkeep.Issue.DivergedReplicas;
 import io.sampo.cluster.api.upkeep.Issue.FailedIndex;
 import io.sampo.cluster.api.upkeep.Issue.IneffectiveSetting;
@@ -44,7 +43,7 @@ public final class IssueRegistry {
   private final Map<Pair, DivergedReplicas> differing = new ConcurrentHashMap<>();
   private final Supplier<CatalogState> catalog;
   private final Function<ReplicaId, Optional<ReplicaHandle>> replicas;
-  private final Supplier<Map<PeerId, Duration>> clockSkews;
+  private final Supplier<List<Issue.PeerFault>> faults;
   private final Supplier<List<RecallReport>> recall;
   private final RepairedVectors repairs;
   private final InstantSource clock;
@@ -64,20 +63,20 @@ public final class IssueRegistry {
    * Creates an empty registry.
    *
    * @param replicas looks up local replicas
-   * @param clockSkews returns the peers whose clocks are too far from this peer's
+   * @param faults returns the current faults of this and other peers
    * @param slow the latency above which a read's missing indexes are reported
    */
   public IssueRegistry(
       Supplier<CatalogState> catalog,
       Function<ReplicaId, Optional<ReplicaHandle>> replicas,
-      Supplier<Map<PeerId, Duration>> clockSkews,
+      Supplier<List<Issue.PeerFault>> faults,
       Supplier<List<RecallReport>> recall,
       RepairedVectors repairs,
       InstantSource clock,
       Duration slow) {
     this.replicas = replicas;
     this.catalog = catalog;
-    this.clockSkews = clockSkews;
+    this.faults = faults;
     this.recall = recall;
     this.repairs = repairs;
     this.clock = clock;
@@ -133,13 +132,13 @@ public final class IssueRegistry {
             entry(state, pair.replica())
                 .flatMap(entry -> entry.stateAt(pair.peer(), pair.replica().shard()))
                 .isEmpty());
-    var all = new ArrayList<Issue>(fields.values());
+    var all = new ArrayList<Issue>(faults.get());
+    all.addAll(fields.values());
     all.addAll(differing.values());
     all.addAll(repairs.list(state));
     recall.get().stream()
         .filter(RecallReport::low)
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
-    clockSkews.get().forEach((peer, ahead) -> all.add(new ClockSkew(peer, ahead, clock.instant())));
     for (var entry : state.collections().values()) {
       all.addAll(ofReplicas(entry));
       for (var ignored : IgnoredSetting.in(entry.config())) {

@@ -43,7 +43,7 @@ class IssueRegistryTest {
       new IssueRegistry(
           () -> state,
           _ -> Optional.empty(),
-          Map::of,
+          List::of,
           List::of,
           new RepairedVectors(() -> Instant.EPOCH),
           () -> Instant.EPOCH,

@@ -5,6 +5,7 @@ import io.sampo.cluster.api.backup.SchedulesApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
 import io.sampo.cluster.api.cluster.TransferInfo;
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * Collects the {@link NodeHealth} report. An unresponsive peer delays the report by about a second
@@ -42,6 +44,7 @@ public final class NodeHealthProbe {
       ReplicaRegistry replicas,
       ClusterApi cluster,
       ClusterMembershipView peers,
+      Supplier<List<Issue.PeerFault>> faults,
       ReplicaLagTracker lag,
       SchedulesApi schedules,
       ArchivesApi archives,
@@ -72,6 +75,7 @@ public final class NodeHealthProbe {
                     status,
                     Set.copyOf(dependencies.peers().allowing(PeerUse.CALL)),
                     dependencies.peers().clockSkews().size(),
+                    dependencies.faults().get(),
                     damagedReplicas(),
                     lags.join(),
                     transfers.join(),

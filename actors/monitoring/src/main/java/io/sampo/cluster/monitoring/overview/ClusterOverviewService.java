@@ -95,7 +95,9 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
     local =
         new LocalReplicaStatsCollector(
             dependencies.catalog(), dependencies.replicas(), dependencies.nanoTime());
-    dependencies.queries().serve(REPORT, _ -> CompletableFuture.completedStage(localReport()));
+    dependencies
+        .queries()
+        .serve(REPORT, _ -> isReady().thenApplyAsync(this::localReport, dependencies.executor()));
     dependencies
         .queries()
         .serve(
@@ -136,19 +138,29 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
             dependencies.executor());
   }
 
-  private PeerStatsReport localReport() {
+  private CompletionStage<Boolean> isReady() {
+    return dependencies.cluster().ready(Duration.ZERO);
+  }
+
+  private PeerStatsReport localReport(boolean isReady) {
     return new PeerStatsReport(
         dependencies.resources().get(),
         local.report(),
         dependencies.readLatencies().get(),
-        dependencies.unusedData().get().stream().map(PeerStatsReport.Unused::of).toList());
+        dependencies.unusedData().get().stream().map(PeerStatsReport.Unused::of).toList(),
+        isReady);
   }
 
   private CompletionStage<Survey> collectSurvey() {
-    return dependencies
-        .queries()
-        .askOthers(REPORT, new ReportRequest(), PEER_TIMEOUT)
-        .thenCombineAsync(transfers(), this::assemble, dependencies.executor());
+    return isReady()
+        .thenCompose(isReady ->
+            dependencies
+                .queries()
+                .askOthers(REPORT, new ReportRequest(), PEER_TIMEOUT)
+                .thenCombineAsync(
+                    transfers(),
+                    (remote, transfers) -> assemble(isReady, remote, transfers),
+                    dependencies.executor()));
   }
 
   private CompletionStage<Map<Long, TransferProgress>> transfers() {
@@ -164,9 +176,11 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
   }
 
   private Survey assemble(
-      PeerClient.Responses<PeerStatsReport> remote, Map<Long, TransferProgress> transfers) {
+      boolean isReady,
+      PeerClient.Responses<PeerStatsReport> remote,
+      Map<Long, TransferProgress> transfers) {
     var reports = new HashMap<>(remote.byPeer());
-    reports.put(dependencies.self(), localReport());
+    reports.put(dependencies.self(), localReport(isReady));
     return new Survey(
         dependencies.catalog().state(),
         Set.copyOf(dependencies.peers().allowing(PeerUse.CALL)),
@@ -206,6 +220,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
               member.map(ClusterStatus.Peer::version).orElse(null),
               traits.zone().isEmpty() ? null : traits.zone(),
               found.alive().contains(peer),
+              report == null ? null : report.ready(),
               member.map(ClusterStatus.Peer::voter).orElse(true),
               balancer.draining().contains(peer),
               traits.listener(),

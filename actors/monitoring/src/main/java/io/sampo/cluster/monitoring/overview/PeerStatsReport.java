@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replicas the open and the damaged replicas, by collection and shard
  * @param reads the latencies of this peer's reads from other peers
+ * @param ready {@code null} from a peer of 0.4.0
  */
 record PeerStatsReport(
     PeerResources resources,
     Map<UUID, Map<Integer, Replica>> replicas,
     List<PeerReadLatencyReport> reads,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Unused> unused) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Unused> unused,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean ready) {
   PeerStatsReport {
     unused = unused == null ? List.of() : unused; // a peer of 0.4.0 reports none
   }

@@ -50,7 +50,8 @@ class CollectionOverviewBuilderTest {
         new PeerResources(1, 0, unknown, unknown, unknown, 0, 0),
         Map.of(COLLECTION_ID, replicas),
         List.of(),
-        List.of());
+        List.of(),
+        true);
   }
 
   private static ShardStatusAndSize total(Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {

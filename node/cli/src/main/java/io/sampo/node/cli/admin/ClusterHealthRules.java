@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * no side effects.
  */
 final class ClusterHealthRules {
-  private static final String REGAIN_QUORUM =
+  static final String REGAIN_QUORUM =
       "Start a majority of the peers, and check the network between them";
 
   private static final Problem STANDALONE_MEMBER =
@@ -32,10 +32,11 @@ final class ClusterHealthRules {
 
   static boolean hasQuorum(List<ClusterReport.Peer> peers) {
     var voters = peers.stream().filter(ClusterReport.Peer::voter).toList();
-    return voters.stream().filter(ClusterReport.Peer::up).count() > voters.size() / 2;
+    return voters.stream().filter(ClusterReport.Peer::canCommit).count() > voters.size() / 2;
   }
 
-  static List<Problem> ofCluster(Membership cluster, List<ClusterReport.Peer> peers) {
+  static List<Problem> ofCluster(
+      Membership cluster, List<ClusterReport.Peer> peers, PeerFaults faults) {
     var problems = new ArrayList<Problem>();
     // Check the quorum and the leader's liveness too. A node keeps reporting a leader for a while
     // after that leader has gone down or lost its quorum.
@@ -47,20 +48,11 @@ final class ClusterHealthRules {
           new Problem(
               Health.UNAVAILABLE,
               "The cluster has no leader, so collections and peers cannot be changed",
-              REGAIN_QUORUM));
+              peers.stream().anyMatch(peer -> !peer.up()) || hasQuorum(peers)
+                  ? REGAIN_QUORUM
+                  : "Repair the faults of the voters, until a majority works"));
     }
-    for (var peer : peers) {
-      if (!peer.up()) {
-        problems.add(
-            new Problem(
-                Health.DEGRADED,
-                "Peer %s (%s) is down".formatted(peer.id(), peer.uri()),
-                hasLeader
-                    ? "Restart it. If it is gone for good, run 'sampo drain %s'"
-                        .formatted(peer.id())
-                    : REGAIN_QUORUM));
-      }
-    }
+    problems.addAll(faults.problems(hasLeader));
     return problems;
   }
 

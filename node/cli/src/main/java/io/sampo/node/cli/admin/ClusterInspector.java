@@ -36,6 +36,7 @@ public final class ClusterInspector {
   private final JsonNode plan;
   private final JsonNode issues;
   private final Set<String> issueIds;
+  private final PeerFaults faults;
   private final List<Problem> problems = new ArrayList<>();
 
   private ClusterInspector(RestClient client, Membership cluster)
@@ -59,6 +60,7 @@ public final class ClusterInspector {
     hosts.removeAll(peersWith(ClusterOverview.Peer::listener));
     issues = client.get("/issues").path("issues");
     issueIds = Set.copyOf(issues.findValuesAsText("id"));
+    faults = new PeerFaults(cluster, peerTelemetry, overview, issues);
   }
 
   /** Returns the peers that the overview lists with a property, even if they are down. */
@@ -110,7 +112,7 @@ public final class ClusterInspector {
         .forEach((id, uri) -> peers.add(peer(id, uri, draining.contains(id), collections)));
     peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
     problems.addAll(0, ClusterHealthRules.formerPeers(cluster, collections));
-    problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers));
+    problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers, faults));
     var standby = StandbyReport.read(client).map(report -> report.about(named));
     standby.ifPresent(report -> problems.addAll(report.problems()));
     var archives =
@@ -128,7 +130,10 @@ public final class ClusterInspector {
               named.isEmpty() || (data.collection() != null && named.contains(data.collection())))
           .forEach(data -> problems.add(ClusterHealthRules.unusedData(peer.peerId(), data)));
     }
-    issues.forEach(issue -> problems.add(recommendation(issue)));
+    issues
+        .valueStream()
+        .filter(issue -> !PeerFaults.isFault(issue))
+        .forEach(issue -> problems.add(recommendation(issue)));
     return new ClusterReport(
         Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
   }
@@ -144,7 +149,9 @@ public final class ClusterInspector {
     return new ClusterReport.Peer(
         id,
         uri,
-        isUp(id),
+        faults.isUp(id),
+        faults.isReady(id),
+        faults.causes(id),
         role.isTextual() ? role.asText().toLowerCase(Locale.ROOT) : null,
         !learners.contains(id),
         id == cluster.self(),
@@ -152,17 +159,11 @@ public final class ClusterInspector {
         replicas);
   }
 
-  private boolean isUp(long peer) {
-    var telemetry = peerTelemetry.path(Long.toString(peer));
-    return telemetry.path("responsive").asBoolean()
-        && telemetry.at("/details/consensus_thread_status/err").isMissingNode();
-  }
-
   private boolean isReachable(String collection, long self, Replica replica) {
     boolean local = replica.peerId() == self;
     return local
         ? !issueIds.contains("SHARD_SET_ASIDE/" + collection + "/" + replica.shardId())
-        : isUp(replica.peerId());
+        : faults.isUp(replica.peerId());
   }
 
   private CollectionReport collection(String name) throws AdminException, InterruptedException {

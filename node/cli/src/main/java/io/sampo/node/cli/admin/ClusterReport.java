@@ -2,7 +2,9 @@ package io.sampo.node.cli.admin;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.upkeep.Cause;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,9 @@ public record ClusterReport(
   /**
    * A member of the cluster.
    *
+   * @param up true if it responds to the peer that was asked
+   * @param ready true if it is up, and not known to fail its readiness check
+   * @param causes the codes of its faults
    * @param role its Raft role, or null if it is down
    * @param voter false for a learner
    * @param connected true for the peer that responded
@@ -31,11 +36,30 @@ public record ClusterReport(
       long id,
       String uri,
       boolean up,
+      boolean ready,
+      List<String> causes,
       @Nullable String role,
       boolean voter,
       boolean connected,
       boolean draining,
-      long replicas) {}
+      long replicas) {
+
+    /** Returns {@code up}, {@code not ready}, {@code unreachable} or {@code down}. */
+    public String state() {
+      if (up) {
+        return ready ? "up" : "not ready";
+      }
+      return causes.contains(Cause.PEER_DOWN.name()) ? "down" : "unreachable";
+    }
+
+    boolean canCommit() {
+      return up
+          && Stream.of(Cause.values())
+              .filter(Cause::stopsRaft)
+              .map(Cause::name)
+              .noneMatch(causes::contains);
+    }
+  }
 
   /**
    * The status of one collection.
@@ -54,6 +78,17 @@ public record ClusterReport(
    *
    * @param health the health level that the problem causes; {@code HEALTHY} if it is only a
    *     recommendation
+   * @param cause the code of a peer's fault; {@code null} for other problems, like {@code peerId}
    */
-  public record Problem(Health health, String description, String advice) {}
+  public record Problem(
+      Health health,
+      String description,
+      String advice,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String cause,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long peerId) {
+
+    Problem(Health health, String description, String advice) {
+      this(health, description, advice, null, null);
+    }
+  }
 }

@@ -58,6 +58,12 @@ public final class ScriptedServer implements AutoCloseable {
     }
   }
 
+  /** Sets the only result of a request, in place of those scripted so far. */
+  public synchronized void replace(String request, String result) {
+    scripts.remove(request);
+    results(request, result);
+  }
+
   public void error(String request, int status, String message) {
     raw(request, status, "{'status': {'error': '" + message + "'}}");
   }
