@@ -210,16 +210,20 @@ class ReshardingTest {
   void hidesAnAbortedReshardingWhoseRollbackWaitsForAPeer() throws Exception {
     TestNode.startAll(folder, 3, peers);
     peers.forEach(ReshardingTest::awaitVoter);
-    peers.getFirst().create(3, 1, null);
+    peers.getFirst().create(2, 1, null);
+    reshard(peers.getFirst(), 3, null);
+    peers.forEach(this::catchUp);
     var down = holder(0);
     peers.remove(down);
     down.close();
     var asked = peers.getFirst();
+    ask(asked, ReshardingControlRequest.Start.to(4, null));
+    ask(asked, new ReshardingControlRequest.Abort());
+    assertStagesReportTheAbort(asked);
     var start = new ReshardingControlRequest.Start(false, null, null, null, null);
     ask(asked, start);
-
     ask(asked, new ReshardingControlRequest.Abort());
-
+    assertStagesReportTheAbort(asked);
     var info = get(asked.node().cluster().collection("c"));
     assertThat(info.resharding()).isNull();
     assertThat(info.rollback()).isNotNull();
@@ -228,6 +232,13 @@ class ReshardingTest {
     assertThatThrownBy(
             () -> get(asked.node().collections().reshard("c", start, Duration.ofMillis(20))))
         .hasMessageContaining("still being rolled back");
+  }
+
+  private static void assertStagesReportTheAbort(TestNode asked) {
+    for (var step : ReshardingControlRequest.Step.values()) {
+      assertThatThrownBy(() -> ask(asked, new ReshardingControlRequest.Await(step, null)))
+          .hasMessageContaining("the last one was aborted");
+    }
   }
 
   private static void awaitVoter(TestNode peer) {

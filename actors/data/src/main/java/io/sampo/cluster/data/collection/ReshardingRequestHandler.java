@@ -45,6 +45,7 @@ public record ReshardingRequestHandler(
   private static final Duration CLEANUP_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration MAX_ROLLBACK_WAIT = Duration.ofSeconds(3);
+  private static final String ABORTED = ": the last one was aborted";
 
   CompletionStage<Boolean> apply(
       CollectionEntry entry, ReshardingControlRequest change, @Nullable Duration timeout) {
@@ -110,11 +111,21 @@ public record ReshardingRequestHandler(
     return entry.resharding() != null && entry.resharding().rollsBack();
   }
 
+  /** Returns true if the collection's last resharding has not produced its hash ring, and won't. */
+  private static boolean wasAborted(CollectionEntry entry) {
+    return entry.resharding() == null ? entry.lastResharding() > entry.ring() : rollsBack(entry);
+  }
+
+  private static RejectedException aborted(CollectionEntry entry) {
+    return rejected("resharding is not in progress for collection " + entry.name() + ABORTED);
+  }
+
   private static CompletionStage<Boolean> given(CollectionEntry entry, ShardId shard, ShardId to) {
     if (entry.resharding() == null || rollsBack(entry)) {
       throw new RejectedException(
           new Rejection.BadInput(
-              "can't start resharding transfer, because resharding is not in progress"));
+              "can't start resharding transfer, because resharding is not in progress"
+                  + (wasAborted(entry) ? ABORTED : "")));
     }
     for (var one : new ShardId[] {shard, to}) {
       if (!entry.shards().containsKey(one.value())) {
@@ -130,6 +141,9 @@ public record ReshardingRequestHandler(
       @Nullable ShardId shard,
       @Nullable Duration timeout) {
     var running = entry.resharding();
+    if (wasAborted(entry)) {
+      throw aborted(entry);
+    }
     if (running == null) {
       if (entry.ring() == 0) {
         throw new RejectedException(ReshardingRules.notInProgress(entry));
@@ -150,7 +164,7 @@ public record ReshardingRequestHandler(
         .exceptionallyCompose(_ -> reject(stageNotReachedMessage(entry, running, step)))
         .thenApply(_ -> {
           if (isAborted(entry.uuid(), running.number())) {
-            throw new RejectedException(ReshardingRules.notInProgress(entry));
+            throw aborted(entry);
           }
           return true;
         })
