@@ -44,8 +44,8 @@ public interface ShardTransferClusterClient {
   CompletionStage<Void> copyReceipts(Transfer transfer);
 
   /**
-   * With {@code prevent_unoptimized}, waits until the target has indexed its points, so that they
-   * do not slow down searches once it serves them. Also completes if that cannot be awaited.
+   * Waits until the target has indexed its points, so that searches do not scan them once it
+   * serves. Also completes if that cannot be awaited, and at once if the shard lacks replicas.
    */
   CompletionStage<Void> awaitIndexing(Transfer transfer);
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests that {@code prevent_unoptimized} hides no point that was visible before it was copied. The
- * optimizers are off, so a hidden point would stay hidden.
+ * optimizers are off, so a hidden point would stay hidden, unless a test switches them on.
  */
 @Timeout(90)
 class CopiedPointsVisibilityTest {
@@ -119,6 +119,27 @@ class CopiedPointsVisibilityTest {
     change(new ReplicaChangeRequest.Transfer(route, false, method));
 
     assertAllVisibleUntil(entry -> entry.transfers().isEmpty());
+  }
+
+  @Test
+  void aMoveOfPointsHandsOverAnIndexedTarget() {
+    var thread = new OptimizationThreads.Fixed(1);
+    update(new OptimizersConfig(null, null, null, null, null, null, null, thread, false));
+    var shard = entry().shardIds().getFirst();
+    var route =
+        new ReplicaChangeRequest.TransferRoute(shard, null, first.id(), peers.getLast().id());
+    change(new ReplicaChangeRequest.Transfer(route, false, TransferMethod.STREAM_RECORDS));
+    assertThat(indexedAfterTransfer()).isEqualTo(POINTS);
+
+    createKey(TENANT, ReplicaState.PARTIAL);
+    change(new ReplicaChangeRequest.CopyPoints(SHARED, TENANT, Filter.ALL));
+    assertThat(indexedAfterTransfer()).isEqualTo(2 * POINTS);
+  }
+
+  private long indexedAfterTransfer() {
+    var catalog = first.node().metadataPlane().metadata().catalog();
+    get(catalog.await(state -> state.require("c").transfers().isEmpty(), TestNode.PATIENCE));
+    return get(first.node().collections().info("c")).indexedVectorsCount();
   }
 
   private void assertAllVisibleUntil(Predicate<CollectionEntry> isOver) {

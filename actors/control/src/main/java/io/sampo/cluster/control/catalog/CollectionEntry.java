@@ -423,6 +423,16 @@ public record CollectionEntry(
     return with(config, indexes, changed, left);
   }
 
+  /** Returns true if the transfer adds a replica to a shard that has too few in sync. */
+  public boolean restoresRedundancy(long number) {
+    return transfers.stream()
+        .filter(transfer ->
+            transfer.number() == number && transfer.sync() && transfer.toShard() == null)
+        .anyMatch(transfer ->
+            holders(new ShardId(transfer.shard()), ReplicaState::isActive).count()
+                < config.params().replicationFactor());
+  }
+
   /** Returns the peers that are receiving the shard by full transfer, not by WAL delta. */
   public Set<PeerId> fullTransferTargets(ShardId shard) {
     return transfers.stream()

@@ -12,6 +12,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.transfer.model.TransferMethod;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -124,19 +125,25 @@ public final class ReplicaAssignmentPublisher {
   }
 
   /**
-   * Builds an assignment. Optimizers are disabled while a transfer fills the replica, because
-   * indexes built during the transfer would be rebuilt before any search used them.
+   * Builds an assignment. Optimizers are disabled while a transfer replaces the replica's files,
+   * which would discard their work. Streamed points are indexed as they arrive.
    */
   private LocalReplicaAssignment assignment(
       CollectionEntry entry, ShardId shard, CollectionConfig config, ReplicaState state) {
     return new LocalReplicaAssignment(
         entry.replica(shard),
         folders.of(entry, shard),
-        entry.fullTransferTargets(shard).contains(self)
-            ? config.withOptimizers(OptimizersConfig.OFF)
-            : config,
+        receivesFiles(entry, shard) ? config.withOptimizers(OptimizersConfig.OFF) : config,
         state,
         entry.replicas(shard).size() == 1);
+  }
+
+  private boolean receivesFiles(CollectionEntry entry, ShardId shard) {
+    return entry.transfers().stream()
+        .anyMatch(transfer ->
+            transfer.shard() == shard.value()
+                && transfer.to() == self.value()
+                && transfer.method() == TransferMethod.SNAPSHOT);
   }
 
   /** Returns the replicas that are on the local disk but not assigned to this peer. */

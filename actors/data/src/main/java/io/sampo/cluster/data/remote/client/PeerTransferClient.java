@@ -124,7 +124,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
     return catalog
         .state()
         .collection(target.collection())
-        .filter(entry -> entry.config().optimizers().hidesUnindexed())
+        .filter(entry -> !entry.restoresRedundancy(transfer.number()))
         .map(entry ->
             new IndexingWaiter(peers, catalog, scheduler)
                 .await(transfer.to(), entry, target.shard()))
