@@ -128,6 +128,33 @@ class QdrantRestoreTest {
     assertEquals("halves", "named");
   }
 
+  @Test
+  void theSnapshotOfOnePeerReplacesItsShareOfARenumberedKey() throws Exception {
+    var ring = new HashRing(List.of(new ShardId(5), new ShardId(8)));
+    var files = new TreeMap<String, byte[]>();
+    new SyntheticShard().files().forEach((path, content) -> files.put("5/" + path, content));
+    files.put("8/replica_state.json", SyntheticShard.json("{'is_local': false}"));
+    files.put("shard_key_mapping.json", SyntheticShard.json("{'k': [5, 8]}"));
+    files.put(
+        "config.json",
+        SyntheticShard.json(
+            "{'params': {'vectors': {'v': {'size': 1, 'distance': 'Dot'}}, 'sharding_method': 'custom'}}"));
+    restore("share", tar(files, ""));
+    var later = IntStream.range(0, 20).mapToObj(id -> "{'id': " + id + ", 'vector': {}}").toList();
+    result(
+        "PUT /collections/share/points?wait=true", "{'shard_key': 'k', 'points': " + later + "}");
+
+    restore("share", tar(files, ""));
+
+    assertThat(points("share"))
+        .map(point -> point.get("id").asInt())
+        .containsExactlyElementsOf(
+            IntStream.range(0, 20)
+                .filter(id -> ring.owner(PointId.num(id)).value() == 8)
+                .boxed()
+                .toList());
+  }
+
   /** Both shards hold all ids, as after resharding; Sampo numbers them 1 and 2. */
   @Test
   void keepsSettingsAndRoutesThePointsOfRenumberedShards() throws Exception {

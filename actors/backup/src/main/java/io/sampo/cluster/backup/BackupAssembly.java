@@ -18,8 +18,10 @@ import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
+import io.sampo.cluster.backup.snapshot.ListenerCatchUp;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
+import io.sampo.cluster.backup.snapshot.SnapshotSelector;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.feed.OperationFeed;
@@ -28,9 +30,11 @@ import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +63,7 @@ public final class BackupAssembly {
       LocalReplicaFileStore files,
       Optional<RemoteFileDownloader> others,
       ReplicaClient otherReplicas,
+      WalCatchUp catchUp,
       OperationFeed feed,
       StampedWriter stamped,
       MemoryBudget memory,
@@ -124,7 +129,7 @@ public final class BackupAssembly {
                 services.catalog(),
                 foundation.store(),
                 foundation.temporary(),
-                new SnapshotCreator(services.catalog(), services.replicas(), frozen),
+                newCreator(frozen),
                 pinner,
                 staged,
                 restores,
@@ -135,6 +140,26 @@ public final class BackupAssembly {
             backups,
             new CatalogRestoresApi(services.catalog(), services.commands(), services.members()),
             archives);
+  }
+
+  private SnapshotCreator newCreator(Path frozen) {
+    var listener =
+        new ListenerCatchUp(
+            services.self(),
+            services.catalog(),
+            services.members(),
+            dependencies.catchUp(),
+            dependencies.otherReplicas(),
+            services.scheduler());
+    var selector =
+        new SnapshotSelector(
+            services.self(),
+            foundation.settings().config().get(StorageKeys.IS_LISTENER),
+            services.catalog(),
+            services.replicas(),
+            listener,
+            services.scheduler());
+    return new SnapshotCreator(selector, listener, frozen);
   }
 
   private LocalBackups.Dependencies backupDependencies() {

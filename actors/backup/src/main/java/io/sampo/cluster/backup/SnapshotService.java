@@ -193,7 +193,8 @@ final class SnapshotService implements SnapshotsApi {
         () -> {
           var state = dependencies.catalog().state();
           var scope = SnapshotCollectionResolver.known(state, wanted);
-          return temporaryDownload(scope, file -> Optional.of(written(scope, file))).orElseThrow();
+          return temporaryDownload(scope, file -> Optional.of(written(scope, file).snapshot()))
+              .orElseThrow();
         });
   }
 
@@ -252,7 +253,8 @@ final class SnapshotService implements SnapshotsApi {
         });
   }
 
-  private SnapshotWriter.WrittenSnapshot written(SnapshotScope scope, Path file) {
+  private SnapshotCreator.Created<SnapshotWriter.WrittenSnapshot> written(
+      SnapshotScope scope, Path file) {
     return counted(scope, () -> dependencies.creator().write(scope, file));
   }
 
@@ -265,10 +267,12 @@ final class SnapshotService implements SnapshotsApi {
     if (dependencies.settings().config().get(StorageKeys.SNAPSHOTS_STORAGE)
         == StorageKeys.SnapshotStorage.LINKS) {
       var unpacked = counted(scope, () -> dependencies.creator().link(scope, file));
-      return named(shelf, scope, name -> shelf.add(unpacked, name));
+      return named(shelf, scope, name -> shelf.add(unpacked.snapshot(), name))
+          .omitting(unpacked.omitted());
     }
     var written = written(scope, file);
-    return named(shelf, scope, name -> shelf.add(file, name, written.sha256()));
+    return named(shelf, scope, name -> shelf.add(file, name, written.snapshot().sha256()))
+        .omitting(written.omitted());
   }
 
   private SnapshotEntry createNow(SnapshotScope wanted) {

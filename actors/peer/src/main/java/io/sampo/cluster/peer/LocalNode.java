@@ -399,6 +399,7 @@ public final class LocalNode {
             data.files(),
             plane.files(),
             plane.client(self, executors.gathers()),
+            data.replication().catchUp(),
             feed,
             apis.stamped(),
             settings.memory(),

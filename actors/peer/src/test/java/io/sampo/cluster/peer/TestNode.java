@@ -36,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
@@ -230,6 +231,39 @@ record TestNode(
       TestInstruments instruments,
       ResidencySettings residency,
       DiskLimits disk) {
+    return start(
+        folder,
+        id,
+        port,
+        bootstrap,
+        settings ->
+            settings
+                .with(ClusterKeys.TRANSFER_BYTES_PER_SECOND, bytesPerSecond)
+                .bucket(bucket)
+                .residency(residency)
+                .clock(clock)
+                .instruments(instruments),
+        disk);
+  }
+
+  /** Starts or restarts a peer whose node type is Listener. */
+  static TestNode startListener(Path folder, long id, int port, String bootstrap) {
+    return start(
+        folder,
+        id,
+        port,
+        Optional.of(bootstrap),
+        settings -> settings.with(StorageKeys.IS_LISTENER, true),
+        DiskLimits.DEFAULTS);
+  }
+
+  private static TestNode start(
+      Path folder,
+      long id,
+      int port,
+      Optional<String> bootstrap,
+      UnaryOperator<TestSettings> own,
+      DiskLimits disk) {
     var storage = folder.resolve("peer-" + id);
     boolean joins = bootstrap.isPresent() && !Files.exists(storage);
     var uri = "http://127.0.0.1:" + port;
@@ -251,16 +285,11 @@ record TestNode(
             TestPeer.settings(port),
             _ -> control.updateAndGet(_ -> SolePeerTest.controlSystem()));
     var settings =
-        new TestSettings(storage)
+        own.apply(new TestSettings(storage))
             .with(StorageKeys.ARCHIVE_INTERVAL, ARCHIVE_INTERVAL)
             .with(StorageKeys.SEARCH_TIMEOUT, PATIENCE)
             .with(ClusterKeys.BOOTSTRAP_TIMEOUT, PATIENCE)
-            .with(ClusterKeys.TRANSFER_BYTES_PER_SECOND, bytesPerSecond)
-            .bucket(bucket)
             .archiveRoom(disk.archiveRoom())
-            .residency(residency)
-            .clock(clock)
-            .instruments(instruments)
             .cluster(setup)
             .build(id);
     var node = get(LocalNode.start(system, settings));

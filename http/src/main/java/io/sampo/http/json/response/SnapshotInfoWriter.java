@@ -30,6 +30,16 @@ public final class SnapshotInfoWriter {
     if (snapshot.checksum() != null) {
       out.writeStringField("checksum", snapshot.checksum());
     }
+    if (!snapshot.omitted().isEmpty()) {
+      out.writeArrayFieldStart("omitted_shards");
+      for (var shard : snapshot.omitted()) {
+        out.writeStartObject();
+        out.writeStringField("collection", shard.collection());
+        out.writeNumberField("shard_id", shard.shard());
+        out.writeEndObject();
+      }
+      out.writeEndArray();
+    }
     out.writeEndObject();
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.api.backup;
 
 import java.time.LocalDateTime;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,23 @@ import org.jspecify.annotations.Nullable;
  * @param created creation time in the server's time zone, to the second
  * @param checksum SHA-256 of the file in hex; {@code null} if the snapshot is unpacked or was
  *     copied in without one
+ * @param omitted the shards that it should hold but lacks; known only when it is created
  */
 public record SnapshotEntry(
-    String name, LocalDateTime created, long sizeBytes, @Nullable String checksum) {}
+    String name,
+    LocalDateTime created,
+    long sizeBytes,
+    @Nullable String checksum,
+    List<OmittedShard> omitted) {
+  /** A shard of which the snapshot's peer had no whole copy. */
+  public record OmittedShard(String collection, int shard) {}
+
+  public SnapshotEntry(
+      String name, LocalDateTime created, long sizeBytes, @Nullable String checksum) {
+    this(name, created, sizeBytes, checksum, List.of());
+  }
+
+  public SnapshotEntry omitting(List<OmittedShard> shards) {
+    return new SnapshotEntry(name, created, sizeBytes, checksum, List.copyOf(shards));
+  }
+}

@@ -8,7 +8,6 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.qdrant.QdrantShard;
 import io.sampo.storage.qdrant.QdrantShardPointReader;
 import io.sampo.storage.snapshot.BadSnapshotException;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,25 +71,23 @@ final class QdrantShardKeyRestorer {
         sources.put(shard.getKey(), shard.getValue().open());
       }
       // Delete the points that the snapshot lacks. This runs before the upserts, when a new
-      // collection is still empty and has nothing to scan.
-      for (var shard : covered(targets)) {
+      // collection is still empty and has nothing to scan. The points of absent shards are left to
+      // the snapshots of other peers.
+      for (var shard : targets.equals(ids) ? present.keySet() : targets) {
         if (!target.keeps(shard)) {
           target.begin(shard);
-          writer.retain(entry, shard, id -> sources.values().stream().anyMatch(in -> has(in, id)));
+          writer.retain(
+              entry,
+              shard,
+              id ->
+                  !present.containsKey(ring.owner(id))
+                      || sources.values().stream().anyMatch(in -> has(in, id)));
         }
       }
       return upsert(sources, writer.upserts(entry, targets, target::keeps));
     } finally {
       sources.values().forEach(QdrantShardPointReader::close);
     }
-  }
-
-  /** Returns the target shards for which the snapshot contains every point that hashes to them. */
-  private Collection<ShardId> covered(List<ShardId> targets) {
-    if (present.size() == ids.size()) {
-      return targets;
-    }
-    return targets.equals(ids) ? present.keySet() : List.of();
   }
 
   private long upsert(

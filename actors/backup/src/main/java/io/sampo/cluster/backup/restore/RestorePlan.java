@@ -209,7 +209,10 @@ public record RestorePlan(String collection, Content content, int place, List<In
         .findFirst();
   }
 
-  /** Returns the shards of the collection that are restored, without those of missing keys. */
+  /**
+   * Returns the shards of the collection that are restored, without those of missing keys. The
+   * points of one shard of a {@linkplain #renumberedKey renumbered key} go to all of that key's.
+   */
   List<ShardId> targets(CollectionEntry entry) {
     var restored = Set.copyOf(shards);
     if (!entry.isKeyed()) {
@@ -218,13 +221,20 @@ public record RestorePlan(String collection, Content content, int place, List<In
     var targets = new ArrayList<ShardId>();
     for (var key : content.keys()) {
       var ids = entry.key(key.key()).map(ShardKeyEntry::shardIds).orElse(List.of());
-      for (int i = 0; i < Math.min(ids.size(), key.shards().size()); i++) {
-        if (restored.contains(key.shards().get(i))) {
-          targets.add(ids.get(i));
-        }
+      if (ids.equals(key.shardIds())) {
+        ids.stream().filter(id -> restored.contains(id.value())).forEach(targets::add);
+      } else if (key.shards().stream().anyMatch(restored::contains)) {
+        targets.addAll(ids);
       }
     }
     return targets;
+  }
+
+  /** Returns the shards of the collection that get the points of one shard of the source. */
+  List<ShardId> targets(CollectionEntry entry, int shard) {
+    return renumberedKey(entry, shard)
+        .map(key -> existing(entry, key).shardIds())
+        .orElseGet(() -> List.of(target(entry, content, shard)));
   }
 
   private static ShardKeyEntry existing(CollectionEntry entry, ShardKeyEntry key) {

@@ -12,6 +12,8 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.FieldSchema;
@@ -43,11 +45,15 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     var retained = run.source().retention().indexes();
     for (var shard : plan.targets(run.entry())) {
       var entry = run.entry();
+      if (run.source().retention().shards().contains(shard)) {
+        requireKeepable(dependencies, entry, shard);
+        continue;
+      }
       var setAside =
           retained == RestoreSource.Retention.Indexes.ALL
               ? List.<PeerId>of()
               : dependencies.incarnations().setAsideElsewhere(entry, shard);
-      if (isLost(entry, shard, setAside)) {
+      if (isLost(dependencies, entry, shard, setAside)) {
         recreate(entry, shard, setAside);
       }
     }
@@ -96,10 +102,32 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
         });
   }
 
-  private boolean isLost(CollectionEntry entry, ShardId shard, List<PeerId> setAside) {
+  /**
+   * Rejects a restore that is to keep the points of a shard without an in-sync replica. Recreating
+   * the shard would erase a listener's copy, and skipping it would leave it unavailable.
+   */
+  static void requireKeepable(
+      RestoreService.Dependencies dependencies, CollectionEntry entry, ShardId shard) {
+    if (isLost(dependencies, entry, shard, List.of())) {
+      throw new RejectedException(
+          new Rejection.BadRequest(
+              "Shard %s of %s has no in-sync replica whose points could be kept%s. To replace its points, restore with priority=snapshot"
+                  .formatted(shard, entry.name(), IncarnationRules.listenerAdvice(entry, shard))));
+    }
+  }
+
+  private static boolean isLost(
+      RestoreService.Dependencies dependencies,
+      CollectionEntry entry,
+      ShardId shard,
+      List<PeerId> setAside) {
     boolean isHere =
         entry.stateAt(dependencies.self(), shard).filter(IncarnationRules::isInSync).isPresent()
-            && !isLocal(entry.replica(shard), replica -> replica.damage().isPresent());
+            && dependencies
+                .replicas()
+                .find(entry.replica(shard))
+                .flatMap(ReplicaStatus::damage)
+                .isEmpty();
     return !isHere && !entry.hasInSyncReplicaElsewhere(dependencies.self(), shard, setAside);
   }
 

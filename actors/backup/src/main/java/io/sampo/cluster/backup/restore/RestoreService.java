@@ -170,15 +170,21 @@ public final class RestoreService {
         throw new RejectedException(RestoreRules.unfinished(entry).orElseThrow());
       }
       for (var shard : plan.targets(entry)) {
+        if (source.retention().shards().contains(shard)) {
+          RestorePreparer.requireKeepable(dependencies, entry, shard);
+          continue;
+        }
         var inSync =
             dependencies.members().known().stream()
                 .filter(peer ->
                     entry.stateAt(peer, shard).filter(IncarnationRules::isInSync).isPresent())
                 .toList();
         if (!inSync.isEmpty()
-            && inSync.stream().noneMatch(peer -> dependencies.members().allows(PeerUse.WORK, peer))
-            && !source.retention().shards().contains(shard)) {
-          throw RestoreRun.unavailable(shard, "its in-sync replicas are down");
+            && inSync.stream()
+                .noneMatch(peer -> dependencies.members().allows(PeerUse.WORK, peer))) {
+          throw RestoreRun.unavailable(
+              shard,
+              "its in-sync replicas are down" + IncarnationRules.listenerAdvice(entry, shard));
         }
       }
     }

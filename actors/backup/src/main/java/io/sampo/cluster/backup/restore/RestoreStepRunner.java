@@ -89,14 +89,15 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
     int shard = plan.shards().get(step.done());
     var target = RestorePlan.target(entry, plan.content(), shard);
 
-    boolean isKept = run.source().retention().shards().contains(target);
-    if (!isKept && isLost(entry, target)) {
+    var kept = run.source().retention().shards();
+    if (plan.targets(entry, shard).stream()
+        .anyMatch(one -> !kept.contains(one) && isLost(entry, one))) {
       return step.at(RestoreStage.PREPARING, step.done());
     }
     var holders = holders(entry, target);
     boolean isSole = entry.replicas(target).size() == 1;
     boolean takesFiles =
-        !isKept
+        !kept.contains(target)
             && !holders.isEmpty()
             && !plan.content().foreignPoints()
             && entry.indexes().equals(plan.content().indexes())

@@ -2,9 +2,11 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.cluster.data.collection.RestoredPointWriter;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.shard.port.EngineFactory;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
@@ -12,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 
 /**
  * The collection into which one step of a restore writes points. Methods block.
@@ -47,11 +50,9 @@ public record RestoreTarget(
     var from =
         key.map(found -> found.shards().stream().filter(plan.shards()::contains).toList())
             .orElse(List.of(shard));
-    var to =
-        key.flatMap(found -> entry.key(found.key()))
-            .map(ShardKeyEntry::shardIds)
-            .orElseGet(() -> List.of(RestorePlan.target(entry, plan.content(), shard)));
-    if (from.getFirst() != shard || to.stream().anyMatch(this::keeps)) {
+    var to = plan.targets(entry, shard);
+    var replaced = to.stream().filter(target -> !keeps(target)).toList();
+    if (from.getFirst() != shard || replaced.isEmpty()) {
       return;
     }
     var opened = new ArrayList<ShardEngine>();
@@ -64,14 +65,26 @@ public record RestoreTarget(
             new RestoredPointWriter.Source(
                 opened.getLast().view(), plan.content().ownedBy(source)));
       }
-      to.forEach(this::begin);
-      writer.fill(entry, to, points, from.size() == to.size());
+      replaced.forEach(this::begin);
+      writer.fill(
+          entry, to, this::keeps, points, key.map(found -> ownedBy(found, from)).orElse(_ -> true));
       if (plan.keepsKeys()) {
         opened.forEach(source ->
-            to.forEach(target -> writer.restoreKeys(entry.replica(target), source.replicaState())));
+            replaced.forEach(
+                target -> writer.restoreKeys(entry.replica(target), source.replicaState())));
       }
     } finally {
       opened.forEach(ShardEngine::close);
     }
+  }
+
+  /**
+   * Matches the ids that these shards own in the source's hash ring. The other points of the key
+   * are left to the snapshots of other peers, which may come before or after this one.
+   */
+  private static Predicate<PointId> ownedBy(ShardKeyEntry key, List<Integer> shards) {
+    var ring = HashRing.of(key.shardIds());
+    var owners = Set.copyOf(shards);
+    return id -> owners.contains(ring.owner(id).value());
   }
 }

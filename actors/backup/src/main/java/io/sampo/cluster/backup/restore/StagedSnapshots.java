@@ -8,6 +8,7 @@ import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -147,19 +148,21 @@ public final class StagedSnapshots {
             header.kind() == SnapshotHeader.Kind.PARTIAL
                 ? RestoreSource.Retention.Indexes.NONE
                 : indexes,
-            existing.map(this::activeElsewhere).orElse(Set.of()));
+            existing.map(entry -> keptShards(entry, plans.getFirst())).orElse(Set.of()));
     var contents = new Contents(plans, header.aliases(), retention, qdrantArchive);
+    DISK.createFolder(files.of(id)); // a snapshot without shards extracts nothing
     DISK.replace(files.of(id).resolve(PLAN), CatalogCodec.write(contents, Contents.class));
     return contents;
   }
 
-  private Set<ShardId> activeElsewhere(CollectionEntry entry) {
-    return entry.shards().entrySet().stream()
+  /** Returns the shards whose points have priority: those of other peers, and of listeners. */
+  private Set<ShardId> keptShards(CollectionEntry entry, RestorePlan plan) {
+    return plan.targets(entry).stream()
         .filter(shard ->
-            shard.getValue().entrySet().stream()
-                .anyMatch(replica ->
-                    replica.getValue().isActive() && replica.getKey() != files.self().value()))
-        .map(shard -> new ShardId(shard.getKey()))
+            entry
+                    .holders(shard, ReplicaState::mayLeadWrites)
+                    .anyMatch(peer -> !peer.equals(files.self()))
+                || replicaFiles.incarnations().hasListenerPoints(entry, shard))
         .collect(Collectors.toSet());
   }
 

@@ -48,7 +48,8 @@ public final class ReadableShards {
 
   public static RejectedException changed() {
     return new RejectedException(
-        new Rejection.ShardUnavailable("a resharding changed the shards meanwhile; try again"));
+        new Rejection.ShardUnavailable(
+            "a resharding, restore or recovery changed the shards meanwhile; try again"));
   }
 
   /**

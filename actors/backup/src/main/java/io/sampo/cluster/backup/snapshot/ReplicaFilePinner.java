@@ -1,6 +1,7 @@
 package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.ReplicaFiles;
@@ -87,12 +88,13 @@ public record ReplicaFilePinner(
     var none =
         new RejectedException(
             new Rejection.ShardUnavailable(
-                "shard %s of %s has no complete replica on a running peer"
-                    .formatted(shard, entry.name())));
+                "shard %s of %s has no complete replica on a running peer%s"
+                    .formatted(
+                        shard, entry.name(), IncarnationRules.listenerAdvice(entry, shard))));
     return hold(entry.replica(shard), candidates, none);
   }
 
-  /** Makes a point-in-time copy of this peer's replica, which must be Active. Blocks. */
+  /** Makes a point-in-time copy of this peer's replica, which must be whole. Blocks. */
   public PinnedReplicaFiles own(CollectionEntry entry, ShardId shard) {
     return Futures.join(
         hold(
@@ -106,7 +108,7 @@ public record ReplicaFilePinner(
   private Optional<ReplicaFiles> here(CollectionEntry entry, ShardId shard) {
     return replicas
         .find(entry.replica(shard))
-        .filter(found -> found.state().isActive())
+        .filter(found -> found.state().holdsData())
         .map(ReplicaHandle::files);
   }
 

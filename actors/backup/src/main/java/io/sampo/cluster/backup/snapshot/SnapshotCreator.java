@@ -1,22 +1,18 @@
 package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.api.backup.ShardManifest;
+import io.sampo.cluster.api.backup.SnapshotEntry.OmittedShard;
 import io.sampo.cluster.api.backup.SnapshotScope;
-import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.backup.snapshot.SnapshotSelector.Part;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.runtime.Futures;
-import io.sampo.shard.handle.ReplicaHandle;
-import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.snapshot.SnapshotWriter;
@@ -24,7 +20,6 @@ import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +28,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates snapshots of local replicas. It first hard-links the files of all replicas, which is
@@ -40,32 +37,42 @@ import java.util.stream.Collectors;
  *
  * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
  */
-public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path frozen) {
+public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listener, Path frozen) {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotCreator.class);
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   /** Enough for every stage of a resharding to begin during an attempt. */
   private static final int MAX_ATTEMPTS = 7;
 
-  /** A collection and its local Active replicas. */
-  private record Part(CollectionEntry entry, Map<ShardId, ReplicaHandle> replicas) {}
+  /** A snapshot, and the shards that it should hold but lacks. */
+  public record Created<T>(T snapshot, List<OmittedShard> omitted) {}
 
   private record Frozen(CollectionEntry entry, ShardId id, String name, ShardSnapshotFiles files) {}
 
-  private record Capture(SnapshotHeader header, List<Part> parts, List<Frozen> shards) {}
+  private record Capture(SnapshotHeader header, List<Part> parts, List<Frozen> shards) {
+    List<OmittedShard> omitted() {
+      return parts.stream()
+          .flatMap(part ->
+              part.omitted().stream()
+                  .map(shard -> new OmittedShard(part.entry().name(), shard.value())))
+          .toList();
+    }
+  }
 
   /** Writes a snapshot archive to a new file. */
-  public SnapshotWriter.WrittenSnapshot write(SnapshotScope scope, Path file) {
+  public Created<SnapshotWriter.WrittenSnapshot> write(SnapshotScope scope, Path file) {
     var folder = frozen.resolve(String.valueOf(file.getFileName()));
     try {
       var capture = capture(scope, folder);
-      return write(capture.header(), capture.shards(), Set.of(), file);
+      return new Created<>(
+          write(capture.header(), capture.shards(), Set.of(), file), capture.omitted());
     } finally {
       DISK.delete(folder);
     }
   }
 
   /** Creates a snapshot as a folder instead of an archive, hard-linking immutable segment files. */
-  public UnpackedSnapshot link(SnapshotScope scope, Path into) {
+  public Created<UnpackedSnapshot> link(SnapshotScope scope, Path into) {
     var folder = frozen.resolve(String.valueOf(into.getFileName()));
     try {
       var capture = capture(scope, folder);
@@ -78,7 +85,7 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
       }
       var snapshot = new UnpackedSnapshot(into);
       snapshot.seal(names);
-      return snapshot;
+      return new Created<>(snapshot, capture.omitted());
     } finally {
       DISK.delete(folder);
     }
@@ -124,19 +131,31 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
   }
 
   /**
-   * Hard-links the files into {@code folder}, and starts over if a resharding advances meanwhile.
+   * Hard-links the files into {@code folder}, and starts over if a resharding advances or a replica
+   * is replaced meanwhile.
    */
   private Capture capture(SnapshotScope scope, Path folder) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-      var state = catalog.state();
-      var parts = parts(scope, state);
+      var state = selector.awaitSettled(scope);
+      var parts = selector.select(scope, state);
+      var sources =
+          listener.run(
+              parts.stream()
+                  .flatMap(part -> part.replicas().keySet().stream().map(part.entry()::replica)));
       var shards = freeze(parts, folder);
-      if (parts.stream()
-          .allMatch(part -> ReadableShards.areUnchanged(part.entry(), catalog.state()))) {
+      listener.awaitCatalogOf(sources);
+      if (parts.stream().allMatch(selector::isUnchanged)) {
         for (var shard : shards) {
           ReadableShards.requireRestorable(
               shard.entry(), shard.id(), DISK.read(shard.files().manifest()));
         }
+        parts.stream()
+            .filter(part -> !part.omitted().isEmpty())
+            .forEach(part ->
+                LOG.warn(
+                    "A snapshot lacks the shards {} of collection {}, because this peer has no whole copy of them",
+                    part.omitted(),
+                    part.entry().name()));
         return new Capture(header(scope, state, parts), parts, shards);
       }
       DISK.delete(folder);
@@ -186,50 +205,6 @@ public record SnapshotCreator(Catalog catalog, ReplicaRegistry replicas, Path fr
   private static SnapshotHeader header(
       SnapshotHeader.Kind kind, List<SnapshotHeader.Content> contents) {
     return new SnapshotHeader(SnapshotHeader.formatOf(contents), kind, contents, Map.of());
-  }
-
-  private List<Part> parts(SnapshotScope scope, CatalogState state) {
-    return switch (scope) {
-      case SnapshotScope.OfCollection(var name) -> List.of(part(state.require(name)));
-      case SnapshotScope.OfShard(var name, var shard) -> {
-        var entry = state.require(name);
-        if (!ReadableShards.of(entry).contains(shard)) {
-          throw new RejectedException(
-              new Rejection.BadInput(
-                  "Shard "
-                      + shard
-                      + " is being added or removed; the other shards have its points"));
-        }
-        var replica =
-            complete(entry, shard)
-                .orElseThrow(() ->
-                    new RejectedException(
-                        new Rejection.BadInput(
-                            "Shard " + shard + " is not a local or queue proxy shard")));
-        yield List.of(new Part(entry, Map.of(shard, replica)));
-      }
-      case SnapshotScope.OfNode() -> state.collections().values().stream().map(this::part).toList();
-    };
-  }
-
-  private Part part(CollectionEntry entry) {
-    var unfilled = RestoreRules.unfilled(entry);
-    if (unfilled.isPresent()) {
-      throw new RejectedException(unfilled.get());
-    }
-
-    var here = new LinkedHashMap<ShardId, ReplicaHandle>();
-    ReadableShards.of(entry)
-        .forEach(shard -> complete(entry, shard).ifPresent(at -> here.put(shard, at)));
-    return new Part(entry, here);
-  }
-
-  /**
-   * Returns the local replica if it is Active. Other replicas are excluded from snapshots, because
-   * they may be missing writes.
-   */
-  private Optional<ReplicaHandle> complete(CollectionEntry entry, ShardId shard) {
-    return replicas.find(entry.replica(shard)).filter(replica -> replica.state().isActive());
   }
 
   /**

@@ -32,7 +32,11 @@ final class ForkRules {
                 .findFirst()
                 .map(shard ->
                     new Rejection.BadRequest(
-                        "Shard %s of %s has no active replica".formatted(shard, source.name()))));
+                        "Shard %s of %s has no active replica%s"
+                            .formatted(
+                                shard,
+                                source.name(),
+                                IncarnationRules.listenerAdvice(source, shard)))));
   }
 
   /** Returns true if the shard's key is Partial, and no points are on their way to it. */

@@ -89,6 +89,20 @@ public final class IncarnationRules {
     return entry.withEpochs(shard, epochs -> epochs.withIncarnation(index, inherited, isAdded));
   }
 
+  /**
+   * Returns what to append to the error for a shard without a usable in-sync replica: how to use a
+   * listener's copy, or nothing if there is none.
+   */
+  public static String listenerAdvice(CollectionEntry entry, ShardId shard) {
+    return entry
+        .holders(shard, ReplicaState.LISTENER::equals)
+        .findFirst()
+        .map(peer ->
+            ". The listener %s has a copy, which may lack the latest writes: take a snapshot there, or run 'sampo promote-replica %s %s'"
+                .formatted(peer, entry.name(), shard))
+        .orElse("");
+  }
+
   /** Returns true if a replica in this state has every acknowledged write. */
   public static boolean isInSync(ReplicaState state) {
     return state.mayLeadWrites() || state == ReplicaState.INITIALIZING;

@@ -145,21 +145,29 @@ public final class RestoredPointWriter {
    * Distributes the points of the sources over the shards by hash. Blocks.
    *
    * @param shards all shards of one shard key
-   * @param deleteMissing true to delete points that are not in the sources
+   * @param skipped true for the shards that are left as they are
+   * @param covered matches the ids whose points are deleted unless a source has them
    */
   public void fill(
-      CollectionEntry entry, List<ShardId> shards, List<Source> from, boolean deleteMissing) {
+      CollectionEntry entry,
+      List<ShardId> shards,
+      Predicate<ShardId> skipped,
+      List<Source> from,
+      Predicate<PointId> covered) {
     var sources =
         from.stream().map(source -> new Source(source.view().stored(), source.owned())).toList();
-    var upserts = upserts(entry, shards, _ -> false);
+    var upserts = upserts(entry, shards, skipped);
     sources.forEach(source -> read(source, upserts));
     upserts.finish();
-    if (deleteMissing) {
-      for (var shard : shards) {
+    for (var shard : shards) {
+      if (!skipped.test(shard)) {
         removeOthers(
             entry,
             shard,
-            ids -> existing(sources, ids).filter(id -> upserts.ring.owner(id).equals(shard)));
+            ids ->
+                Stream.concat(
+                    ids.stream().filter(covered.negate()),
+                    existing(sources, ids).filter(id -> upserts.ring.owner(id).equals(shard))));
       }
     }
   }

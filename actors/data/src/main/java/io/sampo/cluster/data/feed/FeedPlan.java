@@ -208,11 +208,11 @@ record FeedPlan(
         && (cursor.known(log).size() > 0 || !isBeingFilled(log.shard()));
   }
 
-  /** A shard that has lost its replicas is not empty, but unavailable. */
+  /** A shard with only Dead replicas and listeners' copies is not empty, but unavailable. */
   private boolean isBeingFilled(ShardId shard) {
     var states = entry.replicas(shard).values();
     return states.stream().noneMatch(ReplicaState::mayLeadWrites)
-        && !states.stream().allMatch(ReplicaState.DEAD::equals);
+        && states.stream().anyMatch(state -> state != ReplicaState.DEAD && !state.holdsData());
   }
 
   /** Returns the first live log with at least this shard id that begins a hash ring. */

@@ -36,7 +36,7 @@ public record DefaultLocalReplicaFileStore(
   public boolean isComplete(ReplicaId replica) {
     return entry(replica)
         .flatMap(entry -> entry.stateAt(self, replica.shard()))
-        .filter(ReplicaState::isActive)
+        .filter(ReplicaState::holdsData)
         .isPresent();
   }
 

@@ -21,6 +21,7 @@ import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,11 +72,12 @@ public record ShardIncarnations(
     var carriedOver = IncarnationRules.carriedOver(entry, shard);
     if (Futures.join(replicas(entry, shard)).stream()
         .filter(replica -> carriedOver.contains(replica.peer()))
+        .filter(replica -> !replica.state().equals(ReplicaState.LISTENER.label()))
         .allMatch(Replica::isLost)) {
       throw new RejectedException(
           new Rejection.ShardUnavailable(
-              "shard %s is not restored: its in-sync replicas are down or set aside"
-                  .formatted(shard)));
+              "shard %s is not restored: its in-sync replicas are down or set aside%s"
+                  .formatted(shard, IncarnationRules.listenerAdvice(entry, shard))));
     }
   }
 
@@ -92,6 +94,14 @@ public record ShardIncarnations(
         .map(Replica::peer)
         .filter(peer -> !peer.equals(self))
         .toList();
+  }
+
+  /** Returns true if a listener has a copy of the shard that is not known to be empty. Blocks. */
+  public boolean hasListenerPoints(CollectionEntry entry, ShardId shard) {
+    return entry.replicas(shard).containsValue(ReplicaState.LISTENER)
+        && Futures.join(replicas(entry, shard)).stream()
+            .filter(replica -> replica.state().equals(ReplicaState.LISTENER.label()))
+            .anyMatch(replica -> !Objects.equals(replica.pointsCount(), 0L));
   }
 
   /** Outdates the files that this peer has replaced since {@link #beginRestore}. Blocks. */

@@ -1,0 +1,172 @@
+package io.sampo.cluster.backup.snapshot;
+
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.runtime.Scheduler;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Selects the local replicas for a snapshot: those with a whole copy of their shard. Any other
+ * fails the snapshot of a listener, which is taken as the only one. The snapshot of a normal peer
+ * is one of several, so it names such shards instead, and fails only if none remains.
+ *
+ * @param isListener true if this peer's node type is Listener
+ */
+public record SnapshotSelector(
+    PeerId self,
+    boolean isListener,
+    Catalog catalog,
+    ReplicaRegistry replicas,
+    ListenerCatchUp listener,
+    Scheduler scheduler) {
+  /** How long a snapshot waits for states that pass by themselves. */
+  private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
+
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  /**
+   * A collection and its selected replicas.
+   *
+   * @param omitted the other shards that are assigned to this peer; on a listener, all others
+   */
+  record Part(CollectionEntry entry, Map<ShardId, ReplicaHandle> replicas, List<ShardId> omitted) {}
+
+  /** Waits, for a limited time, for replicas that are about to be whole or reachable. Blocks. */
+  CatalogState awaitSettled(SnapshotScope scope) {
+    long startNanos = scheduler.nanoTime();
+    var state = catalog.state();
+    while (!isSettled(scope, state)
+        && scheduler.nanoTime() - startNanos < SETTLE_TIMEOUT.toNanos()) {
+      scheduler.pause(POLL).join();
+      state = catalog.state();
+    }
+    return state;
+  }
+
+  private boolean isSettled(SnapshotScope scope, CatalogState state) {
+    return entries(scope, state).stream()
+        .allMatch(entry ->
+            !switchesTenant(entry)
+                && shards(scope, entry).stream().allMatch(shard -> isSettled(entry, shard)));
+  }
+
+  private boolean isSettled(CollectionEntry entry, ShardId shard) {
+    boolean opens =
+        entry
+            .stateAt(self, shard)
+            .filter(state -> state.holdsData() || state == ReplicaState.INITIALIZING)
+            .isPresent();
+    return !opens || (whole(entry, shard).isPresent() && !listener.isCutOff(entry, shard));
+  }
+
+  /** A tenant's new key is neither Partial nor whole while it gets its last points. */
+  private static boolean switchesTenant(CollectionEntry entry) {
+    return entry.transfers().stream()
+        .anyMatch(move ->
+            move.toShard() != null
+                && entry.replicas(new ShardId(move.target())).containsValue(ReplicaState.RECOVERY));
+  }
+
+  List<Part> select(SnapshotScope scope, CatalogState state) {
+    var parts = entries(scope, state).stream().map(entry -> part(scope, entry)).toList();
+    boolean isEmpty = parts.stream().allMatch(part -> part.replicas().isEmpty());
+    if (isEmpty && scope instanceof SnapshotScope.OfShard(_, var shard)) {
+      if (!ReadableShards.of(parts.getFirst().entry()).contains(shard)) {
+        throw new RejectedException(
+            new Rejection.BadInput(
+                "Shard " + shard + " is being added or removed; the other shards have its points"));
+      }
+      if (!isListener || parts.getFirst().entry().stateAt(self, shard).isEmpty()) {
+        throw new RejectedException(
+            new Rejection.BadInput("Shard " + shard + " is not a local or queue proxy shard"));
+      }
+    }
+    if (isListener || isEmpty) {
+      parts.forEach(
+          part -> part.omitted().forEach(shard -> requireUnassigned(part.entry(), shard)));
+    }
+    return parts;
+  }
+
+  /** Returns true if the replicas have stayed whole, in the same incarnations and hash rings. */
+  boolean isUnchanged(Part part) {
+    var state = catalog.state();
+    var before = part.entry();
+    return ReadableShards.areUnchanged(before, state)
+        && state.collection(before.uuid()).stream()
+            .allMatch(now ->
+                part.replicas().keySet().stream()
+                    .allMatch(shard ->
+                        whole(now, shard).isPresent()
+                            && now.epochsOf(shard).incarnation()
+                                == before.epochsOf(shard).incarnation()));
+  }
+
+  private Part part(SnapshotScope scope, CollectionEntry entry) {
+    var unfilled = RestoreRules.unfilled(entry);
+    if (unfilled.isPresent() && !(scope instanceof SnapshotScope.OfShard)) {
+      throw new RejectedException(unfilled.get());
+    }
+    var here = new LinkedHashMap<ShardId, ReplicaHandle>();
+    var omitted = new ArrayList<ShardId>();
+    for (var shard : shards(scope, entry)) {
+      // On a normal peer, a damaged replica that is still in sync fails with its own error.
+      var replica = whole(entry, shard).filter(found -> !isListener || found.damage().isEmpty());
+      if (replica.isPresent()) {
+        here.put(shard, replica.get());
+      } else if (isListener || entry.stateAt(self, shard).isPresent()) {
+        omitted.add(shard);
+      }
+    }
+    return new Part(entry, here, omitted);
+  }
+
+  private void requireUnassigned(CollectionEntry entry, ShardId shard) {
+    var state = entry.stateAt(self, shard).orElse(null);
+    if (state != null) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "the snapshot would lack shard %s of %s, whose replica on this peer is %s; try again when it has recovered"
+                  .formatted(shard, entry.name(), state.holdsData() ? "not open" : state.label())));
+    }
+  }
+
+  /** The replica follows the catalog with a delay, so both must agree. */
+  private Optional<ReplicaHandle> whole(CollectionEntry entry, ShardId shard) {
+    return entry
+        .stateAt(self, shard)
+        .filter(ReplicaState::holdsData)
+        .flatMap(_ -> replicas.find(entry.replica(shard)))
+        .filter(replica -> replica.state().holdsData());
+  }
+
+  private static Collection<CollectionEntry> entries(SnapshotScope scope, CatalogState state) {
+    return scope
+        .named()
+        .<Collection<CollectionEntry>>map(name -> List.of(state.require(name)))
+        .orElseGet(() -> state.collections().values());
+  }
+
+  private static List<ShardId> shards(SnapshotScope scope, CollectionEntry entry) {
+    var readable = ReadableShards.of(entry);
+    return scope instanceof SnapshotScope.OfShard(_, var shard)
+        ? readable.stream().filter(shard::equals).toList()
+        : readable;
+  }
+}
