@@ -123,7 +123,7 @@ storage:
   on_disk_payload: true
   # Default transfer method. If unset, `wal_delta` for a Dead replica and `snapshot` for a new one.
   shard_transfer_method: null
-  # Replicas on a `Listener` receive all writes, but serve no reads and delay no write.
+  # A `Listener` gets an extra replica of each new shard, which serves no reads and delays no write.
   node_type: Normal
   # If set, the node opens no shard, and requests for points fail with this message.
   recovery_mode: null

@@ -30,6 +30,12 @@ class OperationsExamplesTest {
 
   @Test
   @Tag("long")
+  void listenerExamplesWork(@TempDir Path directory) throws Exception {
+    new ExampleRunner(directory, FreePortAllocator.next()).runShell("docs/operations/listeners.md");
+  }
+
+  @Test
+  @Tag("long")
   void clusterExamplesWork(@TempDir Path directory) throws Exception {
     try (var cluster = LocalCluster.direct(directory, 3)) {
       cluster.start();

@@ -57,7 +57,8 @@ public final class ShardRoutes {
   private CompletionStage<RestResponse> keys(RestCall call) {
     var name = RequestParamParser.collection(call);
     var keys = collections.shardKeys(name).map(all -> call.rights().visibleKeys(name, all));
-    return RestResponseFactory.now(out -> CollectionInfoWriter.shardKeys(keys, out));
+    return RestResponseFactory.now(
+        out -> CollectionInfoWriter.shardKeys(keys, key -> collections.placement(name, key), out));
   }
 
   private CompletionStage<RestResponse> createKey(RestCall call) {

@@ -37,6 +37,21 @@ public final class ReplicaRoutingAndConsistencyRules {
   }
 
   /**
+   * Returns true if a write must wait for this target, and marks it Dead if it fails. That holds
+   * for a Listener only while the in-sync replicas are too few for the write consistency factor.
+   */
+  public static boolean isAwaited(ReplicaSet set, PeerId peer) {
+    if (!set.isListening(peer)) {
+      return true;
+    }
+    long inSync = set.states().keySet().stream().filter(set::isInSync).count();
+    return set.states().keySet().stream()
+        .filter(set::isListening)
+        .limit(Math.max(0, set.writeFactor() - inSync))
+        .anyMatch(peer::equals);
+  }
+
+  /**
    * Returns the peers that may lead a write, best first. With weak ordering this peer is preferred;
    * otherwise all peers select the same leader: the elected one, or the highest peer id.
    *
@@ -48,10 +63,11 @@ public final class ReplicaRoutingAndConsistencyRules {
       case WEAK -> byFitness(eligibleLeaders(set), fitness, peer -> peer.equals(set.self()));
       case MEDIUM -> orderedLeaders(set, fitness);
       case STRONG -> {
-        if (set.states().isEmpty() || set.settings().isLinearizable()) {
+        var regular = set.regular();
+        if (regular.isEmpty() || set.settings().isLinearizable()) {
           yield orderedLeaders(set, fitness);
         }
-        var highest = set.states().lastKey();
+        var highest = regular.getLast();
         yield switch (fitness.apply(highest)) {
           case FIT ->
               eligibleLeaders(set).contains(highest)
@@ -267,7 +283,8 @@ public final class ReplicaRoutingAndConsistencyRules {
     var state = set.states().get(failed.peer());
     return state != null
         && switch (state) {
-          case DEAD, LISTENER, MANUAL_RECOVERY -> false;
+          case DEAD, MANUAL_RECOVERY -> false;
+          case LISTENER -> isAwaited(set, failed.peer());
           case PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, ACTIVE_READ ->
               !(failed.why() instanceof Rejection.Precondition);
           case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, INITIALIZING -> true;

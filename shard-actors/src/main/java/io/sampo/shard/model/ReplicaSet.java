@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param states the committed state of each peer's replica
  * @param disabled peers whose replica this peer does not use until its state changes
  * @param writeFactor the write consistency factor
+ * @param listeners the listener nodes of the cluster
  */
 public record ReplicaSet(
     PeerId self,
@@ -25,11 +26,19 @@ public record ReplicaSet(
     Set<PeerId> disabled,
     int writeFactor,
     ShardLeader leader,
-    CollectionSettings settings) {
+    CollectionSettings settings,
+    Set<PeerId> listeners) {
 
   public ReplicaSet(
       PeerId self, SortedMap<PeerId, ReplicaState> states, Set<PeerId> disabled, int writeFactor) {
-    this(self, states, disabled, writeFactor, ShardLeader.NONE, CollectionSettings.DEFAULTS);
+    this(
+        self,
+        states,
+        disabled,
+        writeFactor,
+        ShardLeader.NONE,
+        CollectionSettings.DEFAULTS,
+        Set.of());
   }
 
   public static final Comparator<PeerId> BY_ID = Comparator.comparingLong(PeerId::value);
@@ -54,6 +63,21 @@ public record ReplicaSet(
     return states.entrySet().stream()
         .filter(replica -> replica.getValue().getsWrites())
         .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  /** Returns true if the peer's replica is committed as a Listener. */
+  public boolean isListening(PeerId peer) {
+    return states.get(peer) == ReplicaState.LISTENER;
+  }
+
+  /**
+   * Returns the peers whose replicas serve, or will once they have recovered. That leaves out a
+   * listener node's replica, unless it is in sync because the shard has no other.
+   */
+  public List<PeerId> regular() {
+    return states.keySet().stream()
+        .filter(peer -> isInSync(peer) || !(isListening(peer) || listeners.contains(peer)))
         .toList();
   }
 

@@ -3,6 +3,7 @@ package io.sampo.shard.replication;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
@@ -43,6 +44,7 @@ public final class AntiEntropy {
   private final ReplicaSetTracker sets;
   private final ReplicaClient client;
   private final ReplicaDeactivator deactivation;
+  private final ClusterMembershipView peers;
   private final Runnable found;
   private final Scheduler scheduler;
   private final Executor executor;
@@ -65,6 +67,7 @@ public final class AntiEntropy {
       ReplicaSetTracker sets,
       ReplicaClient client,
       ReplicaDeactivator deactivation,
+      ClusterMembershipView peers,
       Runnable found,
       Scheduler scheduler,
       Executor executor) {
@@ -72,6 +75,7 @@ public final class AntiEntropy {
     this.sets = sets;
     this.client = client;
     this.deactivation = deactivation;
+    this.peers = peers;
     this.found = found;
     this.scheduler = scheduler;
     this.executor = executor;
@@ -145,9 +149,23 @@ public final class AntiEntropy {
           .thenAccept(holding -> {
             if (!holding.versionVector().covers(before.versionVector())) {
               repair(id, peer);
+              recheckListener(id, peer);
             }
           })
-          .exceptionally(_ -> null); // unreachable peers are handled by failure detection
+          .exceptionally(_ -> {
+            recheckListener(id, peer); // any other replica becomes Dead if it misses a write
+            return null;
+          });
+    }
+  }
+
+  /** Repeats the check until a Listener passes it. A silent one catches up when it returns. */
+  private void recheckListener(ReplicaId id, PeerId peer) {
+    if (sets.of(id).isListening(peer) && peers.allows(PeerUse.CALL, peer)) {
+      seen.merge(
+          id,
+          new Seen(VersionVector.NONE, false),
+          (last, _) -> new Seen(last.versionVector(), false));
     }
   }
 

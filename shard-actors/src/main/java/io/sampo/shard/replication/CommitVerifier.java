@@ -16,7 +16,8 @@ import java.util.function.Supplier;
 
 /**
  * Verifies that what was read from a replica of a linearizable shard is committed and was current.
- * It needs no leader, lease or clock. Every replica that receives writes is asked after the read:
+ * It needs no leader, lease or clock. Every replica that receives writes, except a Listener, is
+ * asked after the read:
  *
  * <ul>
  *   <li>If all have the source's operations, no later leader can discard them.
@@ -80,7 +81,7 @@ public record CommitVerifier(
       Predicate<PeerId> complete) {
     var all = catchUpWith(read).thenApply(_ -> true);
     for (var peer : set.receivers()) {
-      if (!peer.equals(source)) {
+      if (!peer.equals(source) && !set.isListening(peer)) {
         var level =
             version(id, peer)
                 .thenCompose(theirs ->

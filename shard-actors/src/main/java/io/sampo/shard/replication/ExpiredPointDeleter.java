@@ -187,11 +187,9 @@ public final class ExpiredPointDeleter {
     return set.settings().expiry().equals(Optional.of(expiry))
         && !sets.movesPoints(id)
         && sets.retainedFrom(id).isEmpty()
-        && set.states().entrySet().stream()
-            .allMatch(replica ->
-                replica.getValue() == ReplicaState.LISTENER
-                    || (replica.getValue() == ReplicaState.ACTIVE
-                        && peers.allows(PeerUse.WORK, replica.getKey())))
+        && set.regular().stream()
+            .allMatch(peer ->
+                set.states().get(peer) == ReplicaState.ACTIVE && peers.allows(PeerUse.WORK, peer))
         && peers.hasQuorum()
         && (peers.known().size() == 1 || peers.allowing(PeerUse.CALL).size() > 1);
   }

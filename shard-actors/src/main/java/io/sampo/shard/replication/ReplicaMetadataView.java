@@ -65,6 +65,11 @@ public interface ReplicaMetadataView {
   /** Returns the peers that have a replica of this collection awaiting recovery. */
   Set<PeerId> recovering(UUID collection);
 
+  /** Returns the listener nodes of the cluster. */
+  default Set<PeerId> listenerNodes() {
+    return Set.of();
+  }
+
   /** Adds a listener that is called after every metadata change, on the publishing thread. */
   void listen(Runnable changed);
 

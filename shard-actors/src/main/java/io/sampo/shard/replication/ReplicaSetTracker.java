@@ -229,7 +229,8 @@ public final class ReplicaSetTracker {
             disabled.getOrDefault(id, Map.of()).keySet(),
             params.map(CollectionParams::writeConsistencyFactor).orElse(1),
             shard.map(CommittedShardMetadata::leader).orElse(ShardLeader.NONE),
-            shard.map(CommittedShardMetadata::settings).orElse(CollectionSettings.DEFAULTS));
+            shard.map(CommittedShardMetadata::settings).orElse(CollectionSettings.DEFAULTS),
+            committed.listenerNodes());
     return new CachedSet(
         index,
         set,

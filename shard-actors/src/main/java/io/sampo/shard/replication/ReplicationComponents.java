@@ -81,6 +81,7 @@ public record ReplicationComponents(
             sets,
             dependencies.client(),
             deactivation,
+            dependencies.peers(),
             dependencies.foundDifference(),
             dependencies.scheduler(),
             dependencies.executor()),

@@ -190,12 +190,19 @@ public final class ShardLeadership {
     var others =
         set.receivers().stream()
             .filter(peer -> !peer.equals(set.self()) && (linearizable || set.isInSync(peer)))
+            .filter(peer -> !set.isListening(peer))
             .toList();
     return exchange
         .run(id, local.log(), others)
         .thenCompose(complete -> {
           if (!complete || !sets.of(id).states().equals(set.states())) {
             return claim(id, local, term.epoch(), rounds - 1);
+          }
+          if (linearizable) {
+            // No write waits for the Listeners. One that has a discarded operation becomes Dead.
+            var _ =
+                exchange.run(
+                    id, local.log(), set.receivers().stream().filter(set::isListening).toList());
           }
           LOG.debug("This peer leads {} in epoch {}", sets.describe(id), term.epoch());
           return CompletableFuture.completedFuture(term);

@@ -214,6 +214,8 @@ public final class StaleReplicaReadGuard {
     var asked =
         set.states().entrySet().stream()
             .filter(entry -> !entry.getKey().equals(set.self()))
+            // A Listener may be far away, and matters only as the sole other copy.
+            .filter(entry -> !set.isListening(entry.getKey()) || set.othersInSync().isEmpty())
             .map(entry -> ask(id, entry.getKey(), entry.getValue()))
             .toList();
     return Futures.all(asked)
@@ -264,6 +266,11 @@ public final class StaleReplicaReadGuard {
     return yours.isEmpty() || yours.get().isActive();
   }
 
+  /** Returns true if both peers know the local replica as a Listener, which need not ask again. */
+  private boolean listensAs(ReplicaId id, Optional<ReplicaState> yours) {
+    return yours.equals(Optional.of(ReplicaState.LISTENER)) && sets.of(id).isListening(sets.self());
+  }
+
   private CompletableFuture<CatchUpResponse> catchUpFromInSync(ReplicaId id, PeerId peer) {
     return catchUp
         .from(peer, id)
@@ -271,7 +278,9 @@ public final class StaleReplicaReadGuard {
             failure == null
                 ? switch (result) {
                   case WalCatchUp.Result.CaughtUp(_, var yours) ->
-                      servesAs(yours) ? CatchUpResponse.CAUGHT_UP : CatchUpResponse.NEEDS_RECOVERY;
+                      servesAs(yours) || listensAs(id, yours)
+                          ? CatchUpResponse.CAUGHT_UP
+                          : CatchUpResponse.NEEDS_RECOVERY;
                   case WalCatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
                   case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
                 }

@@ -34,8 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Coordinates a write for which the local replica is the leader. The write is logged locally and
- * sent to the other replicas in parallel. The coordinator waits for all responses, and deactivates
- * replicas that missed the write before it reports success.
+ * sent to the other replicas in parallel. The coordinator waits for their responses, and
+ * deactivates replicas that missed the write before it reports success. It does not wait for a
+ * Listener, unless the write consistency factor needs it.
  */
 final class WriteCoordinator {
   private final ReplicaSetTracker sets;
@@ -95,6 +96,7 @@ final class WriteCoordinator {
     var here = profile(set.self(), submission.here(), options);
     return submission
         .copies()
+        .thenApply(copies -> awaited(id, set, copies))
         .thenCompose(copies -> afterOthers(write, copies, gather(set, here, copies, options)))
         .thenCompose(outcomes ->
             new Completion(id, local, demotions, set, outcomes, options)
@@ -107,6 +109,20 @@ final class WriteCoordinator {
             submission.effect(),
             (result, effect) ->
                 withEffect(result, effect, options.await() || set.settings().isLinearizable()));
+  }
+
+  /** A Listener at the write's start may have become a transfer's target before it was sent. */
+  private List<RemoteWriteCompletionFutures> awaited(
+      ReplicaId id, ReplicaSet set, List<RemoteWriteCompletionFutures> copies) {
+    if (!set.states().containsValue(ReplicaState.LISTENER)) {
+      return copies;
+    }
+    var now = sets.of(id);
+    return copies.stream()
+        .filter(copy ->
+            ReplicaRoutingAndConsistencyRules.isAwaited(set, copy.peer())
+                || !now.isListening(copy.peer()))
+        .toList();
   }
 
   /** Makes the outcomes of a linearizable write depend on the other unfinished ones. */
@@ -150,7 +166,7 @@ final class WriteCoordinator {
     all.add(here);
     for (var copy : copies) {
       all.add(
-          set.states().get(copy.peer()) == ReplicaState.LISTENER
+          set.isListening(copy.peer())
               ? listening(copy)
               : profile(copy.peer(), copy.progress(), options));
     }

@@ -128,7 +128,7 @@ public final class WriteLeader {
                 : exchange.offer(
                     id,
                     ReplicaRoutingAndConsistencyRules.targets(sets.of(id)).stream()
-                        .filter(peer -> !others.contains(peer))
+                        .filter(peer -> !others.contains(peer) && !sets.of(id).isListening(peer))
                         .toList()));
   }
 

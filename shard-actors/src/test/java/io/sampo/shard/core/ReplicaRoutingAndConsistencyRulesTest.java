@@ -109,7 +109,8 @@ class ReplicaRoutingAndConsistencyRulesTest {
             Set.of(),
             1,
             ShardLeader.NONE,
-            new CollectionSettings(Map.of("sampo_min_in_sync", 2)));
+            new CollectionSettings(Map.of("sampo_min_in_sync", 2)),
+            Set.of());
     var own = done(ONE, 1, Status.COMPLETED);
 
     assertThat(ReplicaRoutingAndConsistencyRules.hasMinInSync(set, _ -> true)).isTrue();
@@ -128,7 +129,7 @@ class ReplicaRoutingAndConsistencyRulesTest {
   private static ReplicaSet elected(PeerId leader, CollectionSettings settings) {
     var set = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
     return new ReplicaSet(
-        set.self(), set.states(), Set.of(), 1, new ShardLeader(leader, 5), settings);
+        set.self(), set.states(), Set.of(), 1, new ShardLeader(leader, 5), settings, Set.of());
   }
 
   @Test
@@ -263,6 +264,41 @@ class ReplicaRoutingAndConsistencyRulesTest {
             ReplicaRoutingAndConsistencyRules.missingWrite(
                 set(1, ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.ACTIVE), outcomes))
         .containsExactly(THREE);
+  }
+
+  @Test
+  void aListenerIsAwaitedOnlyIfTheWriteFactorNeedsIt() {
+    var enough = set(2, ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.LISTENER);
+    var tooFew = set(2, ReplicaState.ACTIVE, ReplicaState.LISTENER, ReplicaState.LISTENER);
+
+    assertThat(ReplicaRoutingAndConsistencyRules.isAwaited(enough, TWO)).isTrue();
+    assertThat(ReplicaRoutingAndConsistencyRules.isAwaited(enough, THREE)).isFalse();
+    assertThat(ReplicaRoutingAndConsistencyRules.isAwaited(tooFew, TWO)).isTrue();
+    assertThat(ReplicaRoutingAndConsistencyRules.isAwaited(tooFew, THREE)).isFalse();
+  }
+
+  @Test
+  void aListenerThatTheWriteFactorNeedsIsMarkedDeadIfItFails() {
+    var verdict =
+        ReplicaRoutingAndConsistencyRules.judge(
+            set(2, ReplicaState.ACTIVE, ReplicaState.LISTENER),
+            List.of(done(ONE, 1, Status.COMPLETED), failed(TWO)));
+
+    assertThat(verdict.rejection()).contains(BROKEN);
+    assertThat(verdict.deactivate()).extracting(WriteOutcome::peer).containsExactly(TWO);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LISTENER", "DEAD", "PARTIAL"})
+  void aStoppedListenerFailsNoStrongWriteAndIsInNoQuorum(ReplicaState state) {
+    var states = set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE, state).states();
+    var set =
+        new ReplicaSet(
+            ONE, states, Set.of(), 1, ShardLeader.NONE, CollectionSettings.DEFAULTS, Set.of(THREE));
+
+    assertThat(set.regular()).containsExactly(ONE, TWO);
+    assertThat(ReplicaRoutingAndConsistencyRules.leaders(set, Ordering.STRONG, only(ONE, TWO)))
+        .containsExactly(TWO);
   }
 
   private static WriteOutcome done(PeerId peer, long operation, Status status) {

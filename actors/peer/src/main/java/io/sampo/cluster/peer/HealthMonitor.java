@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * <ol>
  *   <li>It checks the disk, and compares the metadata with the other peers' ({@link
  *       MetadataCheck}).
- *   <li>If this peer leads Raft but is unfit for that, it hands over.
+ *   <li>If this peer leads Raft but is unfit for that or a listener, it hands over.
  *   <li>It stops this peer's requests from waiting for peers whose disks hang.
  * </ol>
  *
@@ -80,9 +80,7 @@ final class HealthMonitor {
             .toList();
     var disk = own.checkDisk(nowNanos);
     own.update(contact(view), disk, metadata(view, disk, others, nowNanos), nowNanos);
-    if (view.leads()
-        && handOver.isDone()
-        && !dependencies.peers().allows(PeerUse.COORDINATE, view.self().peer())) {
+    if (view.leads() && handOver.isDone() && !dependencies.peers().mayLead(view.self().peer())) {
       handOver = transferLeadership().toCompletableFuture();
     }
     dependencies.network().setStalled(disk.works() ? stalled(others, nowNanos) : Set.of());
@@ -172,7 +170,7 @@ final class HealthMonitor {
         .filter(_ -> view.leads())
         .filter(member -> view.voters().contains(member.getKey()))
         .filter(member -> view.steady().contains(member.getKey()))
-        .filter(member -> dependencies.peers().allows(PeerUse.COORDINATE, member.getKey().peer()))
+        .filter(member -> dependencies.peers().mayLead(member.getKey().peer()))
         .max(Map.Entry.comparingByValue())
         .map(member -> dependencies.group().transferLeadership(member.getKey()))
         .orElseGet(() -> CompletableFuture.completedStage(null));

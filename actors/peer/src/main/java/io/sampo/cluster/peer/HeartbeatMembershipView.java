@@ -89,6 +89,26 @@ record HeartbeatMembershipView(
             == Fitness.UNFIT;
   }
 
+  /** Returns true if a peer may lead Raft. A listener may only if no other voter can. */
+  boolean mayLead(PeerId peer) {
+    var listeners = metadata.catalog().state().listeners();
+    return allows(PeerUse.COORDINATE, peer)
+        && (!listeners.contains(peer)
+            || group.view().voters().stream()
+                .noneMatch(voter -> !listeners.contains(voter.peer()) && canTakeOver(voter)));
+  }
+
+  /** A leader outside the control cluster would hand Raft back to a member that is inside. */
+  private boolean canTakeOver(MemberId voter) {
+    return allows(PeerUse.COORDINATE, voter.peer())
+        && (voter.peer().equals(self)
+            || liveness
+                .heartbeat(voter, scheduler.nanoTime())
+                .flatMap(Heartbeat::control)
+                .filter(Heartbeat.Control::up)
+                .isPresent());
+  }
+
   @Override
   public boolean hasHealthyMajority() {
     return HealthPolicy.isHealthyMajority(

@@ -6,6 +6,7 @@ import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.FieldSchema;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 
 /** Writes collection info, collection lists and aliases as JSON. */
 public final class CollectionInfoWriter {
@@ -38,13 +40,23 @@ public final class CollectionInfoWriter {
   }
 
   /** Writes the shard keys. Empty means that the collection uses automatic sharding. */
-  public static void shardKeys(Optional<List<ShardKey>> keys, JsonGenerator out)
+  public static void shardKeys(
+      Optional<List<ShardKey>> keys, Function<ShardKey, List<PeerId>> placement, JsonGenerator out)
       throws IOException {
     out.writeStartObject();
     if (keys.isPresent()) {
       out.writeArrayFieldStart("shard_keys");
       for (var key : keys.get()) {
-        JsonObjectWriter.object(out, one -> one.field("key", key));
+        var peers = placement.apply(key);
+        JsonObjectWriter.object(
+            out,
+            one -> {
+              one.field("key", key);
+              if (!peers.isEmpty()) {
+                out.writeFieldName("placement");
+                out.writeArray(peers.stream().mapToLong(PeerId::value).toArray(), 0, peers.size());
+              }
+            });
       }
       out.writeEndArray();
     }

@@ -160,6 +160,20 @@ public final class QuotaAndIssueJsonCodec {
               .field("id", "IGNORED_SETTING/" + collection + "/" + setting.key())
               .field("description", setting.description())
               .object("solution", all -> all.field("refactor", setting.remedy()));
+      case Issue.MisplacedShardKey(var collection, var key, var peers, _) ->
+          members
+              .field("id", "MISPLACED_SHARD_KEY/" + collection + "/" + key.shown())
+              .field(
+                  "description",
+                  "Shard key %s of `%s` has replicas outside its placement, on peers %s"
+                      .formatted(key.shown(), collection, peers))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "No listed peer could take them. Bring one back and follow GET /cluster/plan,"
+                              + " or use move_shard, which adds its target to the placement"));
       case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
       case Issue.LowRecall(var report, _) -> lowRecall(report, members);
       case Issue.TooManyCollections(var collections, _) ->

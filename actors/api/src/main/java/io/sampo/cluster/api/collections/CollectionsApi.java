@@ -3,6 +3,7 @@ package io.sampo.cluster.api.collections;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.UpdateResult;
@@ -61,6 +62,11 @@ public interface CollectionsApi {
 
   /** Returns the shard keys in creation order, or empty with automatic sharding. */
   Optional<List<ShardKey>> shardKeys(String collection);
+
+  /** Returns the peers on which a shard key is to stay, or an empty list if any will do. */
+  default List<PeerId> placement(String collection, ShardKey key) {
+    return List.of();
+  }
 
   /** Returns those of the given shard keys that exist and have an Active replica, in order. */
   List<ShardKey> activeShardKeys(String collection, Set<ShardKey> among);

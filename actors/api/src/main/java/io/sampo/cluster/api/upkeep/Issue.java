@@ -2,10 +2,12 @@ package io.sampo.cluster.api.upkeep;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.IgnoredSetting;
 import io.sampo.storage.shard.VectorRepair;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A problem that the node reports to operators through the issues API. */
@@ -49,6 +51,10 @@ public sealed interface Issue {
   /** A fault of this or another peer, which this one has noticed at {@code since}. */
   record PeerFault(Finding finding, Instant since, Instant seen) implements Issue {}
 
+  /** A shard key has replicas on peers that its placement does not list. */
+  record MisplacedShardKey(String collection, ShardKey key, List<PeerId> peers, Instant seen)
+      implements Issue {}
+
   /** The measured recall of a kind of search is below its target, or low without one. */
   record LowRecall(RecallReport report, Instant seen) implements Issue {}
 
@@ -61,6 +67,7 @@ public sealed interface Issue {
       case FailedIndex index -> index.collection();
       case DamagedVectors vectors -> vectors.collection();
       case IneffectiveSetting setting -> setting.collection();
+      case MisplacedShardKey key -> key.collection();
       case LowRecall low -> low.report().collection();
       case PeerFault _, TooManyCollections _ -> null;
     };

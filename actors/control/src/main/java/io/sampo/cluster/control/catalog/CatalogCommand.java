@@ -81,21 +81,23 @@ public sealed interface CatalogCommand {
    * @param placement the peers of each shard, chosen by the sender
    * @param initial the state of the new replicas
    * @param restored true if the collection's running restore is going to fill the key
+   * @param listed the peers that the client has named for the key; {@code null} for any
    */
   record CreateShardKey(
       String collection,
       ShardKey key,
       List<List<PeerId>> placement,
       ReplicaState initial,
-      boolean restored)
+      boolean restored,
+      @Nullable List<PeerId> listed)
       implements CatalogCommand {
     public CreateShardKey(
         String collection, ShardKey key, List<List<PeerId>> placement, ReplicaState initial) {
-      this(collection, key, placement, initial, false);
+      this(collection, key, placement, initial, false, null);
     }
 
     public CreateShardKey byRestore() {
-      return new CreateShardKey(collection, key, placement, initial, true);
+      return new CreateShardKey(collection, key, placement, initial, true, listed);
     }
   }
 
@@ -136,8 +138,25 @@ public sealed interface CatalogCommand {
    * @param sync true to retain the source; false to move the replica
    */
   record StartTransfer(
-      UUID collection, ShardId shard, PeerId from, PeerId to, boolean sync, TransferMethod method)
-      implements Batchable {}
+      UUID collection,
+      ShardId shard,
+      PeerId from,
+      PeerId to,
+      boolean sync,
+      TransferMethod method,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean requested)
+      implements Batchable {
+    /** Creates the command for a transfer that no operator has requested. */
+    public StartTransfer(
+        UUID collection,
+        ShardId shard,
+        PeerId from,
+        PeerId to,
+        boolean sync,
+        TransferMethod method) {
+      this(collection, shard, from, to, sync, method, false);
+    }
+  }
 
   /**
    * Starts recovering a Dead replica, if the transfer limits allow it.

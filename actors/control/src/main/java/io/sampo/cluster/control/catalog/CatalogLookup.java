@@ -1,7 +1,9 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.storage.model.PeerId;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param busy the collections that {@linkplain CollectionEntry#hasPendingWork have pending work}
  * @param hosts the number of collections with a replica on each peer, without peers that have none
  * @param aliases the aliases of each collection that has any, as keys and values of the inner map
+ * @param listeners the peers that have published themselves as listener nodes
  * @param userMetadataBytes the estimated heap of aliases, metadata keys and collection metadata
  */
 record CatalogLookup(
@@ -20,6 +23,7 @@ record CatalogLookup(
     PersistentMap<String, CollectionEntry> busy,
     PersistentMap<Long, Integer> hosts,
     PersistentMap<String, PersistentMap<String, String>> aliases,
+    Set<PeerId> listeners,
     long userMetadataBytes) {
   private static final CatalogLookup EMPTY =
       new CatalogLookup(
@@ -27,6 +31,7 @@ record CatalogLookup(
           PersistentMap.empty(),
           PersistentMap.empty(),
           PersistentMap.empty(),
+          Set.of(),
           0);
 
   static CatalogLookup of(
@@ -72,6 +77,7 @@ record CatalogLookup(
         busy.with(name, after != null && after.hasPendingWork() ? after : null),
         newHosts,
         aliases,
+        listeners,
         userMetadataBytes + grownBytes);
   }
 
@@ -80,7 +86,7 @@ record CatalogLookup(
   }
 
   CatalogLookup afterAlias(String alias, @Nullable String before, @Nullable String after) {
-    var lookup = afterKey(alias, before, after);
+    var lookup = withEntry(alias, before, after, listeners);
     if (before != null) {
       lookup = lookup.withAliases(before, lookup.aliasesOf(before).without(alias));
     }
@@ -99,12 +105,19 @@ record CatalogLookup(
         busy,
         hosts,
         aliases.with(collection, changed.isEmpty() ? null : changed),
+        listeners,
         userMetadataBytes);
   }
 
   CatalogLookup afterKey(String key, @Nullable String before, @Nullable String after) {
+    return withEntry(key, before, after, ListenerRules.afterKey(listeners, key, after));
+  }
+
+  private CatalogLookup withEntry(
+      String key, @Nullable String before, @Nullable String after, Set<PeerId> newListeners) {
     long grownBytes =
         UserMetadataSizeEstimator.bytes(key, after) - UserMetadataSizeEstimator.bytes(key, before);
-    return new CatalogLookup(names, busy, hosts, aliases, userMetadataBytes + grownBytes);
+    return new CatalogLookup(
+        names, busy, hosts, aliases, newListeners, userMetadataBytes + grownBytes);
   }
 }

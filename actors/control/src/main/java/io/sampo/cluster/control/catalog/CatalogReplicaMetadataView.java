@@ -148,6 +148,11 @@ public record CatalogReplicaMetadataView(Catalog catalog) implements ReplicaMeta
   }
 
   @Override
+  public Set<PeerId> listenerNodes() {
+    return catalog.state().listeners();
+  }
+
+  @Override
   public void listen(Runnable changed) {
     catalog.listen(_ -> changed.run());
   }

@@ -42,6 +42,7 @@ public record CatalogState(
   public static final String RESERVED_PREFIX = "sampo/";
 
   public static final String QUOTAS_KEY = RESERVED_PREFIX + "quotas";
+  public static final String PEER_ATTRIBUTES_PREFIX = RESERVED_PREFIX + "peer/";
   public static final String BACKUP_SCHEDULES_PREFIX = RESERVED_PREFIX + "backups/schedules/";
 
   public CatalogState {
@@ -91,6 +92,11 @@ public record CatalogState(
   /** Returns the peers to which any replica is assigned. */
   public Set<Long> hostingPeers() {
     return lookup.hosts().keySet();
+  }
+
+  /** Returns the listener nodes. A peer that has just left may still be among them. */
+  public Set<PeerId> listeners() {
+    return lookup.listeners();
   }
 
   /** Estimates the heap that aliases, cluster metadata keys and collection metadata take. */

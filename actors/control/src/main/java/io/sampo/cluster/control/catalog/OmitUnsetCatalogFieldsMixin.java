@@ -57,6 +57,9 @@ interface OmitUnsetCatalogFieldsMixin {
   @JsonInclude(Include.NON_DEFAULT)
   boolean restored();
 
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  List<PeerId> listed();
+
   /** The replicas that a step of a fork could not fill. */
   @JsonInclude(Include.NON_EMPTY)
   Map<ShardId, List<PeerId>> failed();

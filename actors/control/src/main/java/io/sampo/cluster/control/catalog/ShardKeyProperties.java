@@ -45,9 +45,12 @@ public record ShardKeyProperties(
         null);
   }
 
-  /** A replica that is being moved counts once. */
+  /** A replica that is being moved counts once, and a Listener does not count. */
   private static int replicas(CollectionEntry entry, int shard) {
     var peers = new HashSet<>(entry.shards().getOrDefault(shard, Map.of()).keySet());
+    entry
+        .holders(new ShardId(shard), ReplicaState.LISTENER::equals)
+        .forEach(peer -> peers.remove(peer.value()));
     entry.transfers().stream()
         .filter(move -> move.shard() == shard && move.toShard() == null && !move.sync())
         .forEach(move -> peers.remove(move.to()));

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     replica of the same shard
  * @param filter selects the points for {@code toShard}; encoded as in the peer protocol
  * @param replaces true if the target of a move had a replica before, which an abort must leave
+ * @param requested true if an operator has asked for it, rather than the balancer or recovery
  */
 public record TransferEntry(
     long number,
@@ -29,11 +30,12 @@ public record TransferEntry(
     TransferMethod method,
     @Nullable Integer toShard,
     @Nullable String filter,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaces) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaces,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean requested) {
 
   public TransferEntry(
       long number, int shard, long from, long to, boolean sync, TransferMethod method) {
-    this(number, shard, from, to, sync, method, null, null, false);
+    this(number, shard, from, to, sync, method, null, null, false, false);
   }
 
   /** Converts this entry to the input of a transfer actor. */

@@ -126,7 +126,8 @@ final class TransferRules {
     var method =
         start.method() == TransferMethod.STREAM_RECORDS ? TransferMethod.SNAPSHOT : start.method();
     var copy =
-        new StartTransfer(entry.uuid(), start.shard(), start.from(), start.to(), true, method);
+        new StartTransfer(
+            entry.uuid(), start.shard(), start.from(), start.to(), true, method, start.requested());
     return CatalogCommandDecision.accept(true, started(state.index() + 1, entry, copy, false));
   }
 
@@ -186,6 +187,7 @@ final class TransferRules {
                 TransferMethod.STREAM_RECORDS,
                 copy.toShard().value(),
                 copy.filter(),
+                false,
                 false)));
   }
 
@@ -237,7 +239,8 @@ final class TransferRules {
             start.method(),
             null,
             null,
-            replaces));
+            replaces,
+            start.requested()));
   }
 
   static CatalogCommandDecision reject(String why) {
@@ -313,7 +316,8 @@ final class TransferRules {
                   new PeerId(old.from()),
                   new PeerId(old.to()),
                   old.sync(),
-                  replace.method());
+                  replace.method(),
+                  old.requested());
           return CatalogCommandDecision.accept(
               true,
               new TransferAborted(state.index() + 1, found.entry().name(), old.number()),

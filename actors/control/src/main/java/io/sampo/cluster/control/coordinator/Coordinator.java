@@ -5,10 +5,13 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
 import io.sampo.cluster.control.catalog.LastReplicaRule;
+import io.sampo.cluster.control.catalog.ListenerRules;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
+import io.sampo.cluster.control.catalog.ShardKeyPlacementRules;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.ShardTransferClusterClient;
@@ -245,7 +248,14 @@ public final class Coordinator
       decision =
           PeerRemovalRules.guard(
               state, cluster.peers(), PeerRemovalRules.isStaged(cluster, readers), decision);
+      decision =
+          ListenerRules.addReplicas(
+              state,
+              command,
+              decision,
+              peer -> cluster.peers().stays(peer) && !BalancerState.isDraining(state, peer));
     }
+    decision = ShardKeyPlacementRules.record(state, command, decision);
     var change =
         VectorVersionRules.record(
             state,

@@ -6,6 +6,7 @@ import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.control.catalog.CatalogCommand.RemovePeer;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
@@ -40,7 +41,7 @@ public record BalancerState(
     SortedMap<String, Map<ReplicaId, Integer>> orders) {
 
   private static final String AUTO = "sampo/balance";
-  private static final String PEER_ATTRIBUTES_PREFIX = "sampo/peer/";
+  private static final String PEER_ATTRIBUTES_PREFIX = CatalogState.PEER_ATTRIBUTES_PREFIX;
   private static final String DRAINING = "sampo/drain/";
   private static final String REPLICA_TARGETS_PREFIX = "sampo/replicas/";
 
@@ -53,6 +54,7 @@ public record BalancerState(
   public static boolean isOwn(String key) {
     return key.equals(AUTO)
         || key.startsWith(PEER_ATTRIBUTES_PREFIX)
+        || key.startsWith(ShardKeyPlacement.PREFIX)
         || key.startsWith(DRAINING)
         || key.startsWith(REPLICA_TARGETS_PREFIX);
   }
@@ -149,6 +151,10 @@ public record BalancerState(
   public static Optional<Map<ReplicaId, Integer>> orderOf(Map<String, String> keys, String name) {
     return Optional.ofNullable(keys.get(REPLICA_TARGETS_PREFIX + name))
         .map(text -> order(read(text)));
+  }
+
+  public static boolean isDraining(CatalogState catalog, PeerId peer) {
+    return "true".equals(catalog.keys().get(DRAINING + peer));
   }
 
   public PeerAttributes traits(PeerId peer) {

@@ -78,7 +78,11 @@ public final class MembershipChangePlanner {
     var zones = BalancerState.zones(catalog);
     var voters =
         new VoterSelector(
-            view, maxVoters, unresponsive.lasting(lossTimeout), zones.compose(MemberId::peer));
+            view,
+            maxVoters,
+            unresponsive.lasting(lossTimeout),
+            zones.compose(MemberId::peer),
+            member -> catalog.listeners().contains(member.peer()));
     return removal(view, wanted, silent).or(voters::next).or(() -> addition(view, wanted));
   }
 

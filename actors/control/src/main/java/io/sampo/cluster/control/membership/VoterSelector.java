@@ -16,14 +16,23 @@ import java.util.stream.Stream;
  *
  * @param lost the voters that have been unresponsive for too long
  * @param zone a member's zone; empty text if it has none
+ * @param isListener tests for a listener node, which votes only if no other member can
  */
 record VoterSelector(
-    RaftMemberStatus view, int maxVoters, Set<MemberId> lost, Function<MemberId, String> zone) {
+    RaftMemberStatus view,
+    int maxVoters,
+    Set<MemberId> lost,
+    Function<MemberId, String> zone,
+    Predicate<MemberId> isListener) {
   /** Fewer voters tolerate no failure, so shrinking further gains nothing. */
   private static final int MIN_VOTERS = 3;
 
   Optional<MembershipChange> next() {
-    return demoteLost().or(this::fillVacancy).or(this::demoteSurplus).or(this::spreadOverZones);
+    return demoteLost()
+        .or(this::fillVacancy)
+        .or(this::demoteSurplus)
+        .or(this::replaceListener)
+        .or(this::spreadOverZones);
   }
 
   private Optional<MembershipChange> demoteLost() {
@@ -42,8 +51,16 @@ record VoterSelector(
         ? demotable()
             .max(
                 Comparator.comparing((MemberId voter) -> !responds(voter))
+                    .thenComparing(isListener::test)
                     .thenComparingLong(this::votersInZoneOf))
             .map(MembershipChange.Demote::new)
+        : Optional.empty();
+  }
+
+  /** Adds a normal voter, which makes a listener's vote surplus. */
+  private Optional<MembershipChange> replaceListener() {
+    return view.voters().stream().allMatch(this::responds) && demotable().anyMatch(isListener)
+        ? promote(isListener.negate())
         : Optional.empty();
   }
 
@@ -56,8 +73,10 @@ record VoterSelector(
       return Optional.empty();
     }
     long fullest = view.voters().stream().mapToLong(this::votersInZoneOf).max().orElse(0);
-    return promote(
-        learner -> !zone.apply(learner).isEmpty() && fullest - votersInZoneOf(learner) > 1);
+    return promote(learner ->
+        !isListener.test(learner)
+            && !zone.apply(learner).isEmpty()
+            && fullest - votersInZoneOf(learner) > 1);
   }
 
   /** Promotes only a stable learner: in a group of two, a new voter that stalls blocks commits. */
@@ -67,7 +86,7 @@ record VoterSelector(
         .filter(learner -> view.matched().getOrDefault(learner, 0L) >= view.commit())
         .filter(eligible)
         .sorted()
-        .min(Comparator.comparingLong(this::votersInZoneOf))
+        .min(Comparator.comparing(isListener::test).thenComparingLong(this::votersInZoneOf))
         .map(MembershipChange.Promote::new);
   }
 

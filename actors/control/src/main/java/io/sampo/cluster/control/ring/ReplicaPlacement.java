@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Assigns the replicas of new shards to peers. */
@@ -19,12 +20,22 @@ public final class ReplicaPlacement {
   /**
    * Returns the peers that may host new replicas. These are the live peers, or all peers if too few
    * are alive for the replication factor. A replica on an offline peer starts when the peer
-   * returns.
+   * returns. Listeners are used only if there is no other peer, because they get their replicas in
+   * addition ({@code ListenerRules}).
    *
    * @param known all peers, alive or not
    */
-  public static List<PeerId> pool(int replicas, List<PeerId> known, List<PeerId> alive) {
-    return alive.size() >= replicas ? alive : known;
+  public static List<PeerId> pool(
+      int replicas, List<PeerId> known, List<PeerId> alive, Set<PeerId> listeners) {
+    var normal = withoutListeners(known, listeners);
+    var live = alive.stream().filter(normal::contains).toList();
+    return live.size() >= replicas ? live : normal;
+  }
+
+  /** Returns the peers that are no listeners, or all of them if there is no such peer. */
+  public static List<PeerId> withoutListeners(List<PeerId> peers, Set<PeerId> listeners) {
+    var normal = peers.stream().filter(peer -> !listeners.contains(peer)).toList();
+    return normal.isEmpty() ? peers : normal;
   }
 
   /**

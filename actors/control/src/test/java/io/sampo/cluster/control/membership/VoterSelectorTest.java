@@ -29,6 +29,9 @@ class VoterSelectorTest {
     "no learner to promote, ....., 12345, 45, 45, -4-5",
     "three voters stay, ..., 123, 3, 3, ''",
     "promotes before falling below three, ...., 123, 3, 3, +4-3",
+    "a listener (L) votes last, ..L..., 12, '', '', +4+5+6",
+    "a listener fills a vacancy, ..L, 12, '', '', +3",
+    "a normal peer takes a listener's vote, ..L..., 12345, '', '', +6-3",
     "no responsive majority, ......, 123456, 3456, 6, ''"
   })
   void votersConverge(
@@ -42,7 +45,8 @@ class VoterSelectorTest {
               view(members, voters, members(silent)),
               5,
               members(lost),
-              member -> String.valueOf(zones.charAt((int) member.value() - 1)).replace(".", ""))
+              member -> String.valueOf(zones.charAt((int) member.value() - 1)).replace(".", ""),
+              member -> zones.charAt((int) member.value() - 1) == 'L')
           .next()
           .ifPresent(change -> {
             boolean promotes = change instanceof MembershipChange.Promote;

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -68,9 +69,21 @@ class ReplicaPlacementTest {
   void deadPeersAreAvoidedWhileEnoughAreAlive() {
     var known = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
     var alive = List.of(new PeerId(1), new PeerId(3));
-    assertThat(ReplicaPlacement.pool(2, known, alive)).isEqualTo(alive);
-    assertThat(ReplicaPlacement.pool(3, known, alive)).isEqualTo(known);
-    assertThat(ReplicaPlacement.pool(9, known, alive)).isEqualTo(known);
+    assertThat(ReplicaPlacement.pool(2, known, alive, Set.of())).isEqualTo(alive);
+    assertThat(ReplicaPlacement.pool(3, known, alive, Set.of())).isEqualTo(known);
+    assertThat(ReplicaPlacement.pool(9, known, alive, Set.of())).isEqualTo(known);
+  }
+
+  @Test
+  void listenersAreInThePoolOnlyWithoutOtherPeers() {
+    var normal = new PeerId(1);
+    var listener = new PeerId(2);
+    var known = List.of(normal, listener);
+
+    assertThat(ReplicaPlacement.pool(2, known, known, Set.of(listener))).containsExactly(normal);
+    assertThat(ReplicaPlacement.pool(1, known, List.of(listener), Set.of(listener)))
+        .containsExactly(normal);
+    assertThat(ReplicaPlacement.pool(1, known, known, Set.copyOf(known))).isEqualTo(known);
   }
 
   @Test

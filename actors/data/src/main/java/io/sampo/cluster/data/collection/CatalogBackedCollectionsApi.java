@@ -12,6 +12,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.BalancerState;
@@ -275,7 +276,11 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         ReplicaPlacement.assign(
             wanted,
             replicas,
-            ReplicaPlacement.pool(replicas, known, dependencies.disks().candidates(replicas)),
+            ReplicaPlacement.pool(
+                replicas,
+                known,
+                dependencies.disks().candidates(replicas),
+                dependencies.catalog().state().listeners()),
             BalancerState.zones(dependencies.catalog().state()),
             uuid.getLeastSignificantBits());
     dependencies.capacity().check(config.params(), placement.values());
@@ -350,6 +355,15 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
     return entry.isKeyed()
         ? Optional.of(entry.keys().stream().map(ShardKeyEntry::key).toList())
         : Optional.empty();
+  }
+
+  @Override
+  public List<PeerId> placement(String collection, ShardKey key) {
+    var state = dependencies.catalog().state();
+    return state
+        .resolve(collection)
+        .map(entry -> ShardKeyPlacement.of(state, entry.uuid(), key).peerIds())
+        .orElse(List.of());
   }
 
   @Override

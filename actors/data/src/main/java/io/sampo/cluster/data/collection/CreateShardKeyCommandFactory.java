@@ -12,6 +12,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Builds the coordinator command that creates a shard key. Has no side effects. */
@@ -37,6 +38,7 @@ final class CreateShardKeyCommandFactory {
       NewShardKey wanted,
       List<PeerId> known,
       List<PeerId> alive,
+      Set<PeerId> listeners,
       Function<PeerId, String> zone,
       long seed) {
     ShardKeyRules.validateCreate(entry, wanted.key())
@@ -55,7 +57,8 @@ final class CreateShardKeyCommandFactory {
         Objects.requireNonNullElse(
             wanted.replicationFactor(), initial == null ? params.replicationFactor() : 1);
     var placement = wanted.placement();
-    var pool = placement == null ? ReplicaPlacement.pool(replicas, known, alive) : placement;
+    var pool =
+        placement == null ? ReplicaPlacement.pool(replicas, known, alive, listeners) : placement;
     if (pool.isEmpty()) {
       reject(ShardKeyRules.emptyPlacement(wanted.key()));
     }
@@ -65,13 +68,20 @@ final class CreateShardKeyCommandFactory {
       }
     }
     var dealt =
-        ReplicaPlacement.assign(shards, replicas, pool.stream().distinct().toList(), zone, seed);
+        ReplicaPlacement.assign(
+            shards,
+            replicas,
+            ReplicaPlacement.withoutListeners(pool.stream().distinct().toList(), listeners),
+            zone,
+            seed);
     return new CreateShardKey(
         entry.name(),
         wanted.key(),
         List.copyOf(dealt.values()),
         Objects.requireNonNullElse(
-            initial, known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING));
+            initial, known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING),
+        false,
+        placement);
   }
 
   private static void reject(Rejection why) {

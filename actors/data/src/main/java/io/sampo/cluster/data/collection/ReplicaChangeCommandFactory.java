@@ -75,7 +75,8 @@ final class ReplicaChangeCommandFactory {
         route.from(),
         route.to(),
         transfer.keepsSource(),
-        method(transfer.method(), entry.stateAt(route.to(), route.shard()).isPresent()));
+        method(transfer.method(), entry.stateAt(route.to(), route.shard()).isPresent()),
+        true);
   }
 
   private static CatalogCommand copy(

@@ -4,13 +4,17 @@ import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.control.ring.ReplicaPlacement;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Supplier;
@@ -33,12 +37,9 @@ public record ReshardingAdmission(
       throw new RejectedException(
           new Rejection.BadRequest("resharding is switched off by cluster.resharding_enabled"));
     }
-    var balancing = BalancerState.of(catalog.state().keys());
     var avoided = new HashSet<>(peers.allowing(PeerUse.CALL));
-    peers.placementCandidates().stream()
-        .filter(peer -> !balancing.traits(peer).listener())
-        .forEach(avoided::remove);
-    var staying = peers.staying();
+    peers.placementCandidates().forEach(avoided::remove);
+    var staying = hosts(entry, start);
     var command =
         ReshardingPlanner.command(
             entry,
@@ -52,5 +53,20 @@ public record ReshardingAdmission(
       capacity.check(entry.config().params(), command.placement());
     }
     return command;
+  }
+
+  /** Returns the peer that the request names, and those within the placement of its shard key. */
+  private List<PeerId> hosts(CollectionEntry entry, ReshardingControlRequest.Start start) {
+    var state = catalog.state();
+    var key = start.key();
+    var placement =
+        key == null ? ShardKeyPlacement.ANY : ShardKeyPlacement.of(state, entry.uuid(), key);
+    var staying = peers.staying();
+    var listed = staying.stream().filter(placement::allows).toList();
+    var hosts =
+        ReplicaPlacement.withoutListeners(listed.isEmpty() ? staying : listed, state.listeners());
+    return staying.stream()
+        .filter(peer -> hosts.contains(peer) || peer.equals(start.peer()))
+        .toList();
   }
 }

@@ -27,9 +27,9 @@ final class ReshardingPlanner {
    * collection, in different zones where possible. If too few peers are alive, offline peers get
    * their replicas when they return.
    *
-   * @param known all peers of the cluster
+   * @param known the peers that may get the new shards
    * @param alive the peers that are currently reachable
-   * @param avoided the peers that are listeners or are being drained
+   * @param avoided the peers that are being drained, or are unfit for new replicas
    * @throws RejectedException if the coordinator would reject the command
    */
   static StartResharding command(
@@ -130,7 +130,8 @@ final class ReshardingPlanner {
     }
     int ofKey =
         ReshardingRules.shards(entry, start.key()).stream()
-            .mapToInt(shard -> entry.replicas(shard).size())
+            .mapToInt(shard ->
+                (int) entry.holders(shard, state -> state != ReplicaState.LISTENER).count())
             .min()
             .orElse(0);
     return Math.max(ofCollection, ofKey);

@@ -9,6 +9,7 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
@@ -110,10 +111,18 @@ public record SchemaWaiter(
     var results =
         entry.replicasByPeer().keySet().stream()
             .map(PeerId::new)
-            .filter(peer -> peers.allows(PeerUse.WORK, peer))
+            .filter(peer -> peers.allows(PeerUse.WORK, peer) && mayServe(entry, peer))
             .map(peer -> request.apply(peer).toCompletableFuture())
             .toList();
     return Futures.results(results);
+  }
+
+  /** Returns false for a listener node, unless it has a shard's only in-sync replica. */
+  private boolean mayServe(CollectionEntry entry, PeerId peer) {
+    return !catalog.state().listeners().contains(peer)
+        || entry.shardIds().stream()
+            .anyMatch(
+                shard -> entry.stateAt(peer, shard).filter(ReplicaState::isActive).isPresent());
   }
 
   private CompletionStage<Long> progress(PeerId peer, UUID collection, long index) {

@@ -64,6 +64,7 @@ record ShardKeyManager(
               disks.candidates(
                   Objects.requireNonNullElse(
                       wanted.replicationFactor(), entry.config().params().replicationFactor())),
+              catalog.state().listeners(),
               BalancerState.zones(catalog.state()),
               ids.get().getLeastSignificantBits());
       capacity.check(entry.config().params(), command.placement());

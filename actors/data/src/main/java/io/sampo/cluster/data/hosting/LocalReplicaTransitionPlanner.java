@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>Initializing → Active.
  *   <li>Active → Dead if the data is damaged and another replica is Active.
+ *   <li>Listener → Dead if the data is damaged and a replica is Active.
  *   <li>On a listener node, Active → Listener if another replica is Active.
  *   <li>On a normal node, Listener → Dead so that it is recovered, or → Active if no replica is
  *       Active.
@@ -84,7 +85,7 @@ final class LocalReplicaTransitionPlanner {
       case INITIALIZED -> true;
       case DAMAGED -> active(entry, shard) > 1 && isBroken.test(shard);
       case STARTS_LISTENING -> listener && active(entry, shard) > 1;
-      case NEEDS_RECOVERY -> !listener && active(entry, shard) > 0;
+      case NEEDS_RECOVERY -> active(entry, shard) > 0 && (!listener || isBroken.test(shard));
       case ONLY_SOURCE -> !listener;
     };
   }

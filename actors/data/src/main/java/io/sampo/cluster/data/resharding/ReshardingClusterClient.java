@@ -45,4 +45,7 @@ public interface ReshardingClusterClient {
 
   /** Returns true if the peer is fit for a step of a job. */
   boolean canWork(PeerId peer);
+
+  /** Returns true if the peer is a listener node. */
+  boolean isListener(PeerId peer);
 }

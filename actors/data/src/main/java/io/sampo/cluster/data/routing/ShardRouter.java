@@ -120,7 +120,7 @@ public final class ShardRouter {
     if (consistency == null && affinity == null && spread.more() == 0 && local.isPresent()) {
       return local.get();
     }
-    var need = ReadQuorum.of(consistency, set.states().size());
+    var need = ReadQuorum.of(consistency, set.regular().size());
     var views = new ArrayList<ShardReader>();
     for (var peer :
         ReplicaRoutingAndConsistencyRules.readers(

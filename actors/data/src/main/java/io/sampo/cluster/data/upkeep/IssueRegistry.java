@@ -10,6 +10,7 @@ import io.sampo.cluster.api.upkeep.Issue.UnopenableShard;
 import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.JsonPath;
@@ -141,6 +142,12 @@ public final class IssueRegistry {
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
     for (var entry : state.collections().values()) {
       all.addAll(ofReplicas(entry));
+      for (var key : entry.keys()) {
+        var outside = ShardKeyPlacement.outside(state, entry, key);
+        if (!outside.isEmpty()) {
+          all.add(new Issue.MisplacedShardKey(entry.name(), key.key(), outside, clock.instant()));
+        }
+      }
       for (var ignored : IgnoredSetting.in(entry.config())) {
         all.add(new IneffectiveSetting(entry.name(), ignored, clock.instant()));
       }

@@ -15,6 +15,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.ShardingMethod;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class CreateShardKeyCommandFactoryTest {
     var twice = ShardKeyFixtures.after(ShardingMethod.CUSTOM, List.of());
     var command =
         CreateShardKeyCommandFactory.command(
-            twice, wanted(1, null, null, ReplicaState.PARTIAL), KNOWN, KNOWN, _ -> "", 1);
+            twice, wanted(1, null, null, ReplicaState.PARTIAL), KNOWN, KNOWN, Set.of(), _ -> "", 1);
     assertThat(command.placement())
         .singleElement()
         .satisfies(peers -> assertThat(peers).hasSize(1));
@@ -64,11 +65,27 @@ class CreateShardKeyCommandFactoryTest {
   }
 
   @Test
+  void aListedListenerDoesNotCountTowardsTheFactor() {
+    var command =
+        CreateShardKeyCommandFactory.command(
+            CUSTOM,
+            wanted(4, 1, peers(1, 3), null),
+            KNOWN,
+            KNOWN,
+            Set.copyOf(peers(3)),
+            _ -> "",
+            1);
+
+    assertThat(command.placement()).containsOnly(peers(1));
+    assertThat(command.listed()).isEqualTo(peers(1, 3));
+  }
+
+  @Test
   void aKeyOfTheOnlyPeerIsActiveAtOnce() {
     var alone = peers(1);
     var command =
         CreateShardKeyCommandFactory.command(
-            CUSTOM, wanted(null, null, null, null), alone, alone, _ -> "", 1);
+            CUSTOM, wanted(null, null, null, null), alone, alone, Set.of(), _ -> "", 1);
     assertThat(command.initial()).isEqualTo(ReplicaState.ACTIVE);
   }
 
@@ -103,12 +120,12 @@ class CreateShardKeyCommandFactoryTest {
   }
 
   private static CreateShardKey plan(NewShardKey wanted, List<PeerId> alive) {
-    return CreateShardKeyCommandFactory.command(CUSTOM, wanted, KNOWN, alive, _ -> "", 1);
+    return CreateShardKeyCommandFactory.command(CUSTOM, wanted, KNOWN, alive, Set.of(), _ -> "", 1);
   }
 
   private static void rejected(CollectionEntry entry, NewShardKey wanted, String text) {
-    assertThatThrownBy(
-            () -> CreateShardKeyCommandFactory.command(entry, wanted, KNOWN, KNOWN, _ -> "", 1))
+    assertThatThrownBy(() ->
+            CreateShardKeyCommandFactory.command(entry, wanted, KNOWN, KNOWN, Set.of(), _ -> "", 1))
         .isInstanceOfSatisfying(
             RejectedException.class, e -> assertThat(e.rejection().text()).isEqualTo(text));
   }

@@ -167,6 +167,12 @@ class ReplicaChangeCommandFactoryTest {
 
   private static CatalogCommand start(long to, boolean sync, TransferMethod method) {
     return new CatalogCommand.StartTransfer(
-        CatalogFixtures.COLLECTION_ID, new ShardId(0), new PeerId(1), new PeerId(to), sync, method);
+        CatalogFixtures.COLLECTION_ID,
+        new ShardId(0),
+        new PeerId(1),
+        new PeerId(to),
+        sync,
+        method,
+        true);
   }
 }

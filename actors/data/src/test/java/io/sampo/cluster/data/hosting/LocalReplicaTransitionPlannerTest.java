@@ -63,6 +63,14 @@ class LocalReplicaTransitionPlannerTest {
     assertThat(due(alone(ReplicaState.ACTIVE), false, _ -> true)).isEmpty();
   }
 
+  @Test
+  void aListenersDamagedReplicaIsRecovered() {
+    var entry = entry(ReplicaState.LISTENER, ReplicaState.LISTENER);
+    assertThat(due(entry, true, new ShardId(1)::equals))
+        .contains(change(entry, ReplicaState.LISTENER, ReplicaState.DEAD, 1));
+    assertThat(due(alone(ReplicaState.LISTENER), true, _ -> true)).isEmpty();
+  }
+
   private static Optional<SetReplicaStates> due(
       CollectionEntry entry, boolean listener, Predicate<ShardId> isBroken) {
     return LocalReplicaTransitionPlanner.due(entry, entry.shardIds(), SELF, listener, isBroken)

@@ -394,7 +394,7 @@ public final class Balancer {
         now.balancerState().draining().stream()
             .filter(now.known()::contains)
             .sorted(ReplicaSet.BY_ID)
-            .map(peer -> new BalanceReport.Drain(peer.value(), now.heldBy(peer).size()))
+            .map(peer -> new BalanceReport.Drain(peer.value(), now.countReplicas(peer)))
             .toList();
     return new BalanceReport(auto, now.transfers().size(), steps, draining);
   }

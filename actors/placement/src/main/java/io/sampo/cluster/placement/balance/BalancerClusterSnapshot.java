@@ -2,6 +2,7 @@ package io.sampo.cluster.placement.balance;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.placement.balance.core.ClusterLayout;
 import io.sampo.cluster.placement.balance.core.DiskCapacity;
@@ -17,6 +18,7 @@ import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,12 +68,14 @@ record BalancerClusterSnapshot(
 
   /**
    * Returns false if a plan without spreading is empty, which needs no look at the shards. A
-   * shard's target is its current number of replicas unless another one is stored.
+   * shard's target is its current number of replicas, unless another one is stored or it relies on
+   * a listener.
    */
   boolean mayNeedRepair() {
     return !balancerState.orders().isEmpty()
         || !balancerState.draining().isEmpty()
-        || lost.stream().anyMatch(this::hasReplicas);
+        || lost.stream().anyMatch(this::hasReplicas)
+        || catalog.listeners().stream().anyMatch(this::hasReplicas);
   }
 
   /** Returns true if the snapshots differ in nothing but their collections. */
@@ -86,6 +90,12 @@ record BalancerClusterSnapshot(
             other.steady,
             other.lost,
             other.weights));
+  }
+
+  int countReplicas(PeerId peer) {
+    return catalog.collections().values().stream()
+        .mapToInt(entry -> entry.replicasByPeer().getOrDefault(peer.value(), 0))
+        .sum();
   }
 
   boolean hasReplicas(PeerId peer) {
@@ -108,7 +118,14 @@ record BalancerClusterSnapshot(
   private ShardPlacement placed(CollectionEntry entry, ShardId shard, boolean strict) {
     var id = entry.replica(shard);
     var replicas = new TreeMap<PeerId, ReplicaHealth>(ReplicaSet.BY_ID);
-    states(entry, shard).forEach((peer, state) -> replicas.put(peer, held(peer, state)));
+    states(entry, shard)
+        .forEach((peer, state) -> {
+          if (!isExtra(peer, state)) {
+            replicas.put(peer, held(peer, state));
+          } else if (balancerState.draining().contains(peer)) {
+            replicas.put(peer, ReplicaHealth.LISTENING); // only to be dropped
+          }
+        });
     // Skip a shard during resharding, unless it has a replica that will not return. Resharding
     // cannot finish until that replica is replaced.
     boolean busy =
@@ -122,17 +139,50 @@ record BalancerClusterSnapshot(
       }
     }
     var ordered = balancerState.replicaTarget(id);
-    // A shard key may have its own replication factor, which is not stored.
+    // A shard key may have its own replication factor.
     boolean byFactor = strict && !entry.isKeyed();
-    int otherwise = byFactor ? entry.config().params().replicationFactor() : replicas.size();
+    int otherwise = byFactor ? entry.config().params().replicationFactor() : toKeep(entry, shard);
+    // A listener that serves as the only copy stops doing so once a normal peer has the shard.
+    long serving =
+        replicas.keySet().stream()
+            .filter(peer ->
+                catalog.listeners().contains(peer) && !balancerState.draining().contains(peer))
+            .count();
     return new ShardPlacement(
         id,
-        ordered.orElse(otherwise),
+        ordered.orElse(otherwise) + (int) serving,
         byFactor || ordered.isPresent(),
         replicas,
         weights.bytes().getOrDefault(id, 0L),
         weights.traffic().getOrDefault(id, 0.0) / Math.max(1, replicas.size()),
-        busy);
+        busy,
+        Set.copyOf(ShardKeyPlacement.of(catalog, entry, shard).peerIds()));
+  }
+
+  /** Returns true for a listener's replica, which is neither counted, moved nor rebuilt. */
+  private boolean isExtra(PeerId peer, ReplicaState state) {
+    return catalog.listeners().contains(peer) && !state.isActive();
+  }
+
+  /**
+   * Returns how many replicas a shard is to have on normal peers if no target is stored. That is as
+   * many as it has, plus one for each listener that it needs for its replication factor.
+   */
+  private int toKeep(CollectionEntry entry, ShardId shard) {
+    var peers = new HashSet<>(entry.replicas(shard).keySet());
+    entry.transfers().stream()
+        .filter(move -> !move.sync() && move.toShard() == null && move.shard() == shard.value())
+        .forEach(move -> peers.remove(move.from()));
+    int all = peers.size();
+    catalog.listeners().forEach(listener -> peers.remove(listener.value()));
+    if (peers.size() == all) {
+      return all;
+    }
+    int factor =
+        Objects.requireNonNullElse(
+            ShardKeyPlacement.of(catalog, entry, shard).replicas(),
+            entry.config().params().replicationFactor());
+    return Math.max(peers.size(), Math.min(factor, all));
   }
 
   /**
@@ -183,8 +233,8 @@ record BalancerClusterSnapshot(
   }
 
   /**
-   * Returns the desired replica count of each shard that {@code peer} hosts. This is the stored
-   * target if there is one, and the current count otherwise.
+   * Returns the desired replica count of each shard that {@code peer} hosts, except as a Listener.
+   * This is the stored target if there is one, and the current count otherwise.
    */
   Map<ReplicaId, Integer> heldBy(PeerId peer) {
     if (!hasReplicas(peer)) {
@@ -195,10 +245,11 @@ record BalancerClusterSnapshot(
       entry
           .shards()
           .forEach((shard, states) -> {
-            if (states.containsKey(peer.value())) {
+            var state = states.get(peer.value());
+            if (state != null && !isExtra(peer, state)) {
               var id = entry.replica(new ShardId(shard));
               held.put(
-                  id, balancerState.replicaTarget(id).orElse(states.size() - moves(entry, shard)));
+                  id, balancerState.replicaTarget(id).orElseGet(() -> toKeep(entry, id.shard())));
             }
           });
     }
@@ -215,15 +266,6 @@ record BalancerClusterSnapshot(
       held.keySet().removeIf(id -> catalog.stateAt(peer, id).orElse(null) != ReplicaState.DEAD);
     }
     return held;
-  }
-
-  /** Counts a shard's running moves, each of which lists one replica on two peers. */
-  private static int moves(CollectionEntry entry, int shard) {
-    return (int)
-        entry.transfers().stream()
-            .filter(transfer ->
-                !transfer.sync() && transfer.toShard() == null && transfer.shard() == shard)
-            .count();
   }
 
   /**

@@ -132,7 +132,7 @@ final class ReshardingStageRunner {
         rings.targetShards(),
         shard ->
             each(
-                holders(shard, ReplicaState::getsWrites),
+                withoutListeners(holders(shard, ReplicaState::getsWrites)),
                 peer -> port.awaitGraphs(peer, entry.replica(shard))));
   }
 
@@ -258,7 +258,9 @@ final class ReshardingStageRunner {
     Function<PeerId, CompletionStage<Void>> lacking =
         peer -> reject("the replica of shard %s on peer %s is not complete".formatted(shard, peer));
     return each(
-            holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER), lacking)
+            withoutListeners(
+                holders(shard, state -> !state.isActive() && state != ReplicaState.LISTENER)),
+            lacking)
         .thenCompose(_ -> gather(shard, lacking));
   }
 
@@ -346,8 +348,14 @@ final class ReshardingStageRunner {
   /** Selects a peer with an active replica, preferring a live one. */
   private PeerId chooseSource(ShardId shard) {
     return holders(shard, ReplicaState::isActive).stream()
-        .min(Comparator.comparing((PeerId peer) -> !port.canWork(peer)))
+        .min(
+            Comparator.comparing((PeerId peer) -> !port.canWork(peer))
+                .thenComparing(port::isListener))
         .orElseThrow(() -> rejected("shard " + shard + " has no active replica"));
+  }
+
+  private List<PeerId> withoutListeners(List<PeerId> peers) {
+    return peers.stream().filter(peer -> !port.isListener(peer)).toList();
   }
 
   private List<PeerId> holders(ShardId shard, Predicate<ReplicaState> states) {

@@ -13,6 +13,8 @@ import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
+import io.sampo.cluster.control.catalog.ShardKeyFixtures;
+import io.sampo.cluster.control.catalog.ShardKeyPlacementRules;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.control.membership.BalancerState;
@@ -37,10 +39,12 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.transfer.model.TransferMethod;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -120,8 +124,10 @@ class BalancerTest {
   }
 
   private CompletionStage<Boolean> execute(CatalogCommand command) {
+    var catalog = metadata.catalog().state();
     var change =
-        CatalogStateMachine.decide(metadata.catalog().state(), command, Long.MAX_VALUE)
+        ShardKeyPlacementRules.record(
+                catalog, command, CatalogStateMachine.decide(catalog, command, Long.MAX_VALUE))
             .change(new UUID(8, ++commands));
     var rejection = change.outcome().refusal();
     if (rejection != null) {
@@ -211,6 +217,79 @@ class BalancerTest {
     return metadata.catalog().state().resolve("c").orElseThrow().shards().values().stream()
         .map(Map::keySet)
         .toList();
+  }
+
+  private void listens(long peer) {
+    execute(BalancerState.set(new PeerId(peer), new BalancerState.PeerAttributes("", true)));
+    var shards = metadata.catalog().state().require("c").shardIds();
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            LIFE, shards, new PeerId(peer), ReplicaState.ACTIVE, ReplicaState.LISTENER));
+  }
+
+  @Test
+  void aShardThatReliesOnAListenerGetsOneMoreReplica() {
+    collection(2);
+    listens(2);
+    here.remove(new PeerId(4));
+
+    look(balancer(BalanceMode.PLAN), 30);
+    assertThat(replicas()).containsOnly(Set.of(1L, 2L, 3L));
+
+    here.add(new PeerId(4));
+    look(balancer(BalanceMode.ON), 30);
+    assertThat(replicas()).allSatisfy(peers -> assertThat(peers).hasSize(3).contains(2L));
+  }
+
+  @Test
+  void aListenersReplicasAreKeptWhileItIsLostAndOnlyDroppedByADrain() {
+    collection(2);
+    factor(1);
+    listens(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+    here.remove(new PeerId(2));
+    look(balancer, 700);
+    assertThat(replicas()).containsOnly(Set.of(1L, 2L));
+
+    execute(BalancerState.drain(new PeerId(2), true));
+    look(balancer, 30);
+    assertThat(replicas()).containsOnly(Set.of(1L));
+    assertThat(members()).doesNotContain(new PeerId(2));
+  }
+
+  @Test
+  void aShardKeyLeavesItsPlacementOnlyWhileNoListedPeerCanHoldIt() {
+    var config = ShardKeyFixtures.collection("c", ShardingMethod.CUSTOM).config();
+    execute(new CatalogCommand.CreateCollection("c", LIFE, config, Map.of(), ReplicaState.ACTIVE));
+    var listed = List.of(new PeerId(1), new PeerId(2), new PeerId(3));
+    execute(
+        new CatalogCommand.CreateShardKey(
+            "c",
+            ShardKeyFixtures.A,
+            Collections.nCopies(6, listed.subList(0, 2)),
+            ReplicaState.ACTIVE,
+            false,
+            listed));
+    var balancer = balancer(BalanceMode.ON);
+    look(balancer, 60);
+    assertThat(hosts()).as("balanced").containsExactlyInAnyOrder(1L, 2L, 3L);
+
+    here.remove(new PeerId(3));
+    look(balancer, 700);
+    assertThat(replicas()).as("rebuilt").containsOnly(Set.of(1L, 2L));
+
+    here.remove(new PeerId(2));
+    look(balancer, 700);
+    assertThat(replicas()).as("without a listed peer").containsOnly(Set.of(1L, 4L));
+
+    here.add(new PeerId(3));
+    look(balancer, 60);
+    assertThat(replicas()).as("back").containsOnly(Set.of(1L, 3L));
+  }
+
+  private Set<Long> hosts() {
+    return metadata.catalog().state().hostingPeers();
   }
 
   @Test

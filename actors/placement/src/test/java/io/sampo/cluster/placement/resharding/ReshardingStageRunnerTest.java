@@ -117,6 +117,11 @@ class ReshardingStageRunnerTest {
     }
 
     @Override
+    public boolean isListener(PeerId peer) {
+      return false;
+    }
+
+    @Override
     public boolean canWork(PeerId peer) {
       return !away.contains(peer);
     }

@@ -107,4 +107,9 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   public boolean canWork(PeerId peer) {
     return others.allows(PeerUse.WORK, peer);
   }
+
+  @Override
+  public boolean isListener(PeerId peer) {
+    return catalog.state().listeners().contains(peer);
+  }
 }

@@ -15,11 +15,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans replica changes in four phases.
+ * Plans replica changes in five phases.
  *
  * <ol>
  *   <li>Repair: brings each shard to its target replica count on peers that are staying, then drops
  *       replicas that are lost, surplus or on a draining peer.
+ *   <li>Placement: moves replicas back to the peers that their shard key was placed on. Only a
+ *       repair leaves these, if none of them can take the replica.
  *   <li>Space: moves replicas, the largest first, off peers that are low on disk space.
  *   <li>Zones: spreads each shard's replicas as evenly as possible over the zones.
  *   <li>Load: moves replicas from busy to idle peers, by count, bytes and traffic, if the gain is
@@ -28,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A replica is dropped only if the target number of healthy replicas remains, or as many as are
  * possible. No step makes its target low on space, so nothing moves if all peers are. Planning
- * terminates, because each space step takes a replica from a low peer, each zone step improves the
- * zone spread, each load step lowers a sum of squares, and no move worsens that spread.
+ * terminates, because each placement step brings a replica back, each space step takes a replica
+ * from a low peer, each zone step improves the zone spread, each load step lowers a sum of squares,
+ * and no move worsens that spread.
  */
 public final class BalancePlanner {
   /**
@@ -77,11 +80,51 @@ public final class BalancePlanner {
   }
 
   private void spread() {
+    for (var shard : simulated.shards()) {
+      repeat(() -> isSettled(shard) ? backToListed(shard) : Optional.empty());
+    }
     relieveDisks();
     for (var shard : simulated.shards()) {
       repeat(() -> isSettled(shard) ? overZones(shard) : Optional.empty());
     }
     repeat(this::nextLoadBalancingMove);
+  }
+
+  private Optional<BalanceStep> backToListed(Shard shard) {
+    return shard.replicas.entrySet().stream()
+        .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE)
+        .map(Map.Entry::getKey)
+        .filter(from -> !shard.placed.allows(from))
+        .<BalanceStep>flatMap(from ->
+            simulated
+                .target(shard, to -> mayTake(shard, to))
+                .map(to ->
+                    new Move(
+                        shard.id(),
+                        from,
+                        to,
+                        "peer %s is outside the placement of the shard key".formatted(from)))
+                .stream())
+        .findFirst();
+  }
+
+  /** Returns true if a move that could be left out may go to this peer. */
+  private boolean mayTake(Shard shard, PeerId peer) {
+    return shard.placed.allows(peer) && simulated.hasSpareRoom(peer, shard);
+  }
+
+  /** Selects the peer for a missing replica. It waits for a listed one that is only starting. */
+  private Optional<PeerId> repairTarget(Shard shard) {
+    var listed =
+        simulated.target(
+            shard, peer -> shard.placed.allows(peer) && simulated.hasRoom(peer, shard));
+    boolean isExpected =
+        shard.placed.listed().stream()
+            .anyMatch(peer ->
+                !shard.replicas.containsKey(peer) && simulated.site(peer).acceptsReplicasLater());
+    return listed.isPresent() || isExpected || shard.placed.listed().isEmpty()
+        ? listed
+        : simulated.target(shard, peer -> simulated.hasRoom(peer, shard));
   }
 
   private void relieveDisks() {
@@ -136,7 +179,7 @@ public final class BalancePlanner {
     if (staying.size() == wanted && shard.replicas.size() == wanted) {
       return Optional.empty(); // the common case, which needs no search through all peers
     }
-    var target = simulated.target(shard, peer -> simulated.hasRoom(peer, shard));
+    var target = repairTarget(shard);
     if (staying.size() < wanted && target.isPresent()) {
       return simulated.hasNewcomer()
           ? Optional.empty()
@@ -192,8 +235,8 @@ public final class BalancePlanner {
   }
 
   /**
-   * Selects a surplus replica to drop. Prefers a stale replica, then one in the zone with the most
-   * replicas of the shard, then one on the most loaded peer.
+   * Selects a surplus replica to drop. Prefers a stale replica, then one outside its placement,
+   * then one in the zone with the most replicas of the shard, then one on the most loaded peer.
    */
   private Optional<BalanceStep> surplus(
       Shard shard,
@@ -206,6 +249,7 @@ public final class BalancePlanner {
         .max(
             Comparator.<Map.Entry<PeerId, ReplicaHealth>, Boolean>comparing(
                     it -> !good.contains(it))
+                .thenComparing(it -> !shard.placed.allows(it.getKey()))
                 .thenComparingLong(
                     it -> simulated.inZone(shard, simulated.site(it.getKey()).zone()))
                 .thenComparingDouble(it -> simulated.load(it.getKey())))
@@ -246,7 +290,7 @@ public final class BalancePlanner {
   }
 
   private Optional<BalanceStep> overZones(Shard shard) {
-    var target = simulated.target(shard, peer -> simulated.hasSpareRoom(peer, shard));
+    var target = simulated.target(shard, peer -> mayTake(shard, peer));
     if (target.isEmpty()) {
       return Optional.empty();
     }
@@ -308,7 +352,7 @@ public final class BalancePlanner {
   private boolean mayMove(
       Shard shard, ReplicaPlacementCandidate from, ReplicaPlacementCandidate to) {
     return !shard.replicas.containsKey(to.peer())
-        && simulated.hasSpareRoom(to.peer(), shard)
+        && mayTake(shard, to.peer())
         && (from.zone().equals(to.zone())
             || simulated.inZone(shard, to.zone()) < simulated.inZone(shard, from.zone()));
   }

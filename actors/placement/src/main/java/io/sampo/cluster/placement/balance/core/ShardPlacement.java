@@ -5,6 +5,7 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.PeerId;
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param bytes the size of one replica, if known
  * @param traffic searched bytes per second on one replica
  * @param busy true if a transfer is running, so the planner skips the shard
+ * @param listed the peers that its shard key was placed on; empty for any
  */
 public record ShardPlacement(
     ReplicaId shard,
@@ -25,9 +27,26 @@ public record ShardPlacement(
     SortedMap<PeerId, ReplicaHealth> replicas,
     long bytes,
     double traffic,
-    boolean busy) {
+    boolean busy,
+    Set<PeerId> listed) {
   public ShardPlacement {
     replicas = Collections.unmodifiableSortedMap(byPeer(replicas));
+  }
+
+  public ShardPlacement(
+      ReplicaId shard,
+      int wanted,
+      boolean exact,
+      SortedMap<PeerId, ReplicaHealth> replicas,
+      long bytes,
+      double traffic,
+      boolean busy) {
+    this(shard, wanted, exact, replicas, bytes, traffic, busy, Set.of());
+  }
+
+  /** Returns true if a replica on this peer is where the shard belongs. */
+  boolean allows(PeerId peer) {
+    return listed.isEmpty() || listed.contains(peer);
   }
 
   static TreeMap<PeerId, ReplicaHealth> byPeer(Map<PeerId, ReplicaHealth> replicas) {

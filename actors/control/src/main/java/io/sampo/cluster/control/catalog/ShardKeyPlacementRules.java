@@ -1,0 +1,150 @@
+package io.sampo.cluster.control.catalog;
+
+import io.sampo.cluster.control.catalog.CatalogCommand.CreateShardKey;
+import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
+import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.UUID;
+
+/**
+ * Keeps each {@link ShardKeyPlacement} in step with its key.
+ *
+ * <ul>
+ *   <li>It is stored with the key, copied by a fork, and removed with the key or its collection.
+ *   <li>When a transfer that an operator has requested finishes, its target joins the list. The
+ *       source of a move leaves the list with its last replica of the key.
+ *   <li>A peer that an operator names for a resharding joins the list.
+ * </ul>
+ *
+ * <p>Transfers of the balancer and of recovery never change the list.
+ */
+public final class ShardKeyPlacementRules {
+  private final CatalogState state;
+  private final List<CatalogEvent> events;
+
+  private ShardKeyPlacementRules(CatalogState state, List<CatalogEvent> events) {
+    this.state = state;
+    this.events = new ArrayList<>(events);
+  }
+
+  /** Returns the decision plus the events that store or remove placements. */
+  public static CatalogCommandDecision record(
+      CatalogState state, CatalogCommand command, CatalogCommandDecision decision) {
+    var rules = new ShardKeyPlacementRules(state, decision.events());
+    decision.events().forEach(event -> rules.follow(command, event));
+    return new CatalogCommandDecision(rules.events, decision.result(), decision.rejection());
+  }
+
+  private void follow(CatalogCommand command, CatalogEvent event) {
+    if (event instanceof CatalogEvent.ShardKeyCreated created
+        && command instanceof CreateShardKey create) {
+      create(entry(created.collection()), create);
+    } else if (event instanceof CatalogEvent.ShardKeyDropped(_, var name, var key)) {
+      // A fork drops keys of a collection that it has only just created, and adds them again.
+      state.resolve(name).ifPresent(entry -> put(entry, key, ShardKeyPlacement.ANY));
+    } else if (event instanceof CatalogEvent.CollectionDeleted(_, var name)) {
+      state.resolve(name).ifPresent(entry -> stored(entry.uuid()).keySet().forEach(this::remove));
+    } else if (event instanceof CatalogEvent.CollectionForked forked) {
+      copy(entry(forked.source()).uuid(), forked.uuid());
+    } else if (event instanceof CatalogEvent.TransferFinished(_, var name, var number)) {
+      entry(name).transfers().stream()
+          .filter(transfer -> transfer.number() == number && transfer.requested())
+          .forEach(transfer -> follow(entry(name), transfer));
+    } else if (event instanceof CatalogEvent.TransferStarted(_, var name, var drop)
+        && drop.from() == drop.to()
+        && command instanceof StartTransfer move
+        && move.requested()) {
+      // A move to a peer that has the shard in sync only drops the source.
+      follow(entry(name), TransferRules.started(0, entry(name), move, false).transfer());
+    } else if (command instanceof StartResharding start && event.equals(events.getFirst())) {
+      state.collection(start.collection()).ifPresent(entry -> follow(entry, start));
+    }
+  }
+
+  private CollectionEntry entry(String name) {
+    return CatalogStateMachine.entry(state, name);
+  }
+
+  private void create(CollectionEntry entry, CreateShardKey create) {
+    var listed = create.listed();
+    int replicas = create.placement().getFirst().size();
+    boolean isBelowFactor =
+        !state.listeners().isEmpty() && replicas < entry.config().params().replicationFactor();
+    put(
+        entry,
+        create.key(),
+        new ShardKeyPlacement(
+            listed == null ? List.of() : listed.stream().map(PeerId::value).toList(),
+            isBelowFactor ? replicas : null));
+  }
+
+  private void follow(CollectionEntry entry, TransferEntry transfer) {
+    var key = entry.keyOf(new ShardId(transfer.shard())).orElse(null);
+    if (key == null) {
+      return;
+    }
+    var from = new PeerId(transfer.from());
+    boolean isLastReplica =
+        ReshardingRules.shards(entry, key).stream()
+            .noneMatch(shard ->
+                shard.value() != transfer.shard() && entry.stateAt(from, shard).isPresent());
+    relist(
+        entry,
+        key,
+        new PeerId(transfer.to()),
+        isLastReplica && !transfer.sync() ? List.of(transfer.from()) : List.of());
+  }
+
+  private void follow(CollectionEntry entry, StartResharding start) {
+    if (start.up() && start.key() != null) {
+      relist(entry, start.key(), start.peers().getFirst(), List.of());
+    }
+  }
+
+  private void relist(CollectionEntry entry, ShardKey key, PeerId added, List<Long> removed) {
+    var placement = ShardKeyPlacement.of(state, entry.uuid(), key);
+    if (!placement.peers().isEmpty()) {
+      var peers = new HashSet<>(placement.peers());
+      removed.forEach(peers::remove);
+      peers.add(added.value());
+      put(entry, key, new ShardKeyPlacement(List.copyOf(peers), placement.replicas()));
+    }
+  }
+
+  private void copy(UUID source, UUID fork) {
+    int start = ShardKeyPlacement.prefix(source).length();
+    stored(source)
+        .forEach((name, json) -> set(ShardKeyPlacement.prefix(fork) + name.substring(start), json));
+  }
+
+  private SortedMap<String, String> stored(UUID collection) {
+    var prefix = ShardKeyPlacement.prefix(collection);
+    return state.keys().subMap(prefix, prefix + Character.MAX_VALUE);
+  }
+
+  private void put(CollectionEntry entry, ShardKey key, ShardKeyPlacement placement) {
+    if (placement.equals(ShardKeyPlacement.of(state, entry.uuid(), key))) {
+      return;
+    }
+    var name = ShardKeyPlacement.name(entry.uuid(), key);
+    if (placement.equals(ShardKeyPlacement.ANY)) {
+      remove(name);
+    } else {
+      set(name, placement.toJson());
+    }
+  }
+
+  private void set(String name, String json) {
+    events.add(new CatalogEvent.KeySet(TransferRules.next(state, events), name, json));
+  }
+
+  private void remove(String name) {
+    events.add(new CatalogEvent.KeyRemoved(TransferRules.next(state, events), name));
+  }
+}
