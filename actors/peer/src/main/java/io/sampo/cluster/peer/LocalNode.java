@@ -222,6 +222,7 @@ public final class LocalNode {
   private final ClusterApi cluster;
   private final CollectionTelemetryCollector telemetry;
   private final BackupAssembly backups;
+  private final ReplicaLagTracker positions;
   private final ShardIncarnations incarnations;
   private final NodeHealthProbe health;
   private final StandbyService standby;
@@ -290,7 +291,7 @@ public final class LocalNode {
                 openings,
                 counts,
                 executors.management()));
-    var positions =
+    positions =
         new ReplicaLagTracker(
             self,
             catalog::state,
@@ -301,7 +302,7 @@ public final class LocalNode {
     incarnations =
         new ShardIncarnations(self, catalog, commands, apis.routes(), plane.peers(), positions);
     backups = newBackups(foundation, counts);
-    health = newHealth(positions, backups.snapshots());
+    health = newHealth(backups.snapshots());
     standby = newStandby();
   }
 
@@ -411,7 +412,7 @@ public final class LocalNode {
             executors.copies()));
   }
 
-  private NodeHealthProbe newHealth(ReplicaLagTracker lag, SnapshotsApi snapshots) {
+  private NodeHealthProbe newHealth(SnapshotsApi snapshots) {
     return new NodeHealthProbe(
         new NodeHealthProbe.Dependencies(
             self,
@@ -420,7 +421,7 @@ public final class LocalNode {
             cluster,
             plane.peers(),
             findings::findings,
-            lag,
+            positions,
             snapshots.backups().schedules(),
             snapshots.archives(),
             data.recall(),
@@ -707,6 +708,7 @@ public final class LocalNode {
             resources,
             apis.routes()::readLatencies,
             data::unusedData,
+            positions,
             settings.nanoTime(),
             executors.management()));
   }

@@ -61,7 +61,19 @@ record ClusterStatusFormatter(ClusterReport report) {
           peer.voter() ? Objects.requireNonNullElse(peer.role(), NONE) : "learner",
           peer.replicas());
     }
-    return table.lines();
+    var lines = new ArrayList<>(table.lines());
+    for (var peer : report.peers()) {
+      var listener = peer.listener();
+      if (listener != null) {
+        lines.add("Peer %s is a listener%s.".formatted(peer.id(), behind(listener)));
+      }
+    }
+    return lines;
+  }
+
+  private static String behind(ClusterReport.Listener listener) {
+    var lag = listener.lagOperations();
+    return lag == null ? "" : ", " + TerminalTextFormatter.count(lag, "operation") + " behind";
   }
 
   private List<String> collections() {
@@ -74,7 +86,11 @@ record ClusterStatusFormatter(ClusterReport report) {
           collection.health().label(),
           collection.points() == null ? NONE : TerminalTextFormatter.number(collection.points()),
           collection.layout().shardCount(),
-          collection.activeReplicas() + "/" + collection.layout().replicas().size());
+          collection.activeReplicas()
+              + "/"
+              + collection.layout().replicas().stream()
+                  .filter(replica -> !replica.state().equals("Listener"))
+                  .count());
     }
     return table.lines();
   }

@@ -23,6 +23,8 @@ public record ClusterOverview(
    * @param uri {@code null} on a standalone node, like {@code version}
    * @param ready {@code null} if it did not respond, or runs a release before 0.5.0
    * @param voter {@code null} only from a server of an earlier release, where all peers vote
+   * @param lagOperations how many operations a listener lacks; {@code null} for other peers, or if
+   *     that is unknown
    * @param readLatencySec {@code null} if no other peer has read from it recently
    * @param slow true if reads avoid it
    * @param resources {@code null} if it did not respond
@@ -38,6 +40,7 @@ public record ClusterOverview(
       @Nullable Boolean voter,
       boolean draining,
       boolean listener,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lagOperations,
       @Nullable Double readLatencySec,
       boolean slow,
       @Nullable Resources resources,

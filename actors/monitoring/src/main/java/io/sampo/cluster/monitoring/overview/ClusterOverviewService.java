@@ -14,6 +14,7 @@ import io.sampo.cluster.api.requests.RequestHistory;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.BalancerState;
+import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
 import io.sampo.cluster.monitoring.diagnostics.SingleFlight;
 import io.sampo.cluster.wire.PeerCall;
@@ -87,6 +88,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
       Supplier<PeerResources> resources,
       Supplier<List<PeerReadLatencyReport>> readLatencies,
       Supplier<List<UnusedData>> unusedData,
+      ReplicaLagTracker lags,
       LongSupplier nanoTime,
       Executor executor) {}
 
@@ -95,9 +97,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
     local =
         new LocalReplicaStatsCollector(
             dependencies.catalog(), dependencies.replicas(), dependencies.nanoTime());
-    dependencies
-        .queries()
-        .serve(REPORT, _ -> isReady().thenApplyAsync(this::localReport, dependencies.executor()));
+    dependencies.queries().serve(REPORT, _ -> localReport());
     dependencies
         .queries()
         .serve(
@@ -138,29 +138,58 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
             dependencies.executor());
   }
 
-  private CompletionStage<Boolean> isReady() {
-    return dependencies.cluster().ready(Duration.ZERO);
+  private CompletionStage<PeerStatsReport> localReport() {
+    return dependencies
+        .cluster()
+        .ready(Duration.ZERO)
+        .thenCombineAsync(
+            listenerLags(),
+            (isReady, lags) ->
+                new PeerStatsReport(
+                    dependencies.resources().get(),
+                    local.report(),
+                    dependencies.readLatencies().get(),
+                    dependencies.unusedData().get().stream()
+                        .map(PeerStatsReport.Unused::of)
+                        .toList(),
+                    isReady,
+                    lags),
+            dependencies.executor());
   }
 
-  private PeerStatsReport localReport(boolean isReady) {
-    return new PeerStatsReport(
-        dependencies.resources().get(),
-        local.report(),
-        dependencies.readLatencies().get(),
-        dependencies.unusedData().get().stream().map(PeerStatsReport.Unused::of).toList(),
-        isReady);
+  private CompletionStage<List<PeerStatsReport.ListenerLag>> listenerLags() {
+    var listeners = dependencies.catalog().state().listeners();
+    if (listeners.isEmpty()) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    return dependencies
+        .lags()
+        .measure()
+        .thenApply(lags ->
+            lags.stream()
+                .filter(lag -> listeners.contains(lag.peer()))
+                .map(lag ->
+                    new PeerStatsReport.ListenerLag(
+                        lag.collection(),
+                        lag.shard().value(),
+                        lag.peer().value(),
+                        lag.operations()))
+                .toList());
   }
 
   private CompletionStage<Survey> collectSurvey() {
-    return isReady()
-        .thenCompose(isReady ->
-            dependencies
-                .queries()
-                .askOthers(REPORT, new ReportRequest(), PEER_TIMEOUT)
-                .thenCombineAsync(
-                    transfers(),
-                    (remote, transfers) -> assemble(isReady, remote, transfers),
-                    dependencies.executor()));
+    return dependencies
+        .queries()
+        .askOthers(REPORT, new ReportRequest(), PEER_TIMEOUT)
+        .thenCombine(localReport(), this::withOwn)
+        .thenCombineAsync(transfers(), this::assemble, dependencies.executor());
+  }
+
+  private Map<PeerId, PeerStatsReport> withOwn(
+      PeerClient.Responses<PeerStatsReport> remote, PeerStatsReport own) {
+    var reports = new HashMap<>(remote.byPeer());
+    reports.put(dependencies.self(), own);
+    return reports;
   }
 
   private CompletionStage<Map<Long, TransferProgress>> transfers() {
@@ -176,11 +205,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
   }
 
   private Survey assemble(
-      boolean isReady,
-      PeerClient.Responses<PeerStatsReport> remote,
-      Map<Long, TransferProgress> transfers) {
-    var reports = new HashMap<>(remote.byPeer());
-    reports.put(dependencies.self(), localReport(isReady));
+      Map<PeerId, PeerStatsReport> reports, Map<Long, TransferProgress> transfers) {
     return new Survey(
         dependencies.catalog().state(),
         Set.copyOf(dependencies.peers().allowing(PeerUse.CALL)),
@@ -224,6 +249,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
               member.map(ClusterStatus.Peer::voter).orElse(true),
               balancer.draining().contains(peer),
               traits.listener(),
+              traits.listener() ? PeerStatsReport.lagOf(peer, found.reports().values()) : null,
               reads == null ? null : reads.nanos() / 1e9,
               reads != null && reads.slow(),
               report == null ? null : report.resources().describe(),

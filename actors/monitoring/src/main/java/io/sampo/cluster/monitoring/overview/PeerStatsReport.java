@@ -3,11 +3,14 @@ package io.sampo.cluster.monitoring.overview;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.data.routing.PeerReadLatencyReport;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardStatusAndSize;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,15 +20,35 @@ import org.jspecify.annotations.Nullable;
  * @param replicas the open and the damaged replicas, by collection and shard
  * @param reads the latencies of this peer's reads from other peers
  * @param ready {@code null} from a peer of 0.4.0
+ * @param listenerLags how far the listeners are behind its in-sync replicas
  */
 record PeerStatsReport(
     PeerResources resources,
     Map<UUID, Map<Integer, Replica>> replicas,
     List<PeerReadLatencyReport> reads,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Unused> unused,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean ready) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean ready,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListenerLag> listenerLags) {
   PeerStatsReport {
     unused = unused == null ? List.of() : unused; // a peer of 0.4.0 reports none
+    listenerLags = listenerLags == null ? List.of() : listenerLags;
+  }
+
+  /** The operations of a shard that a listener lacks. */
+  record ListenerLag(String collection, int shard, long peer, long operations) {}
+
+  /** Returns how many operations a listener lacks in all shards, or null if no peer knows. */
+  static @Nullable Long lagOf(PeerId listener, Collection<PeerStatsReport> reports) {
+    return reports.stream()
+        .flatMap(report -> report.listenerLags().stream())
+        .filter(lag -> lag.peer() == listener.value())
+        .collect(
+            Collectors.toMap(
+                lag -> List.of(lag.collection(), lag.shard()), ListenerLag::operations, Math::max))
+        .values()
+        .stream()
+        .reduce(Long::sum)
+        .orElse(null);
   }
 
   /** The wire form of {@link UnusedData}. */

@@ -51,7 +51,8 @@ class CollectionOverviewBuilderTest {
         Map.of(COLLECTION_ID, replicas),
         List.of(),
         List.of(),
-        true);
+        true,
+        List.of());
   }
 
   private static ShardStatusAndSize total(Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {

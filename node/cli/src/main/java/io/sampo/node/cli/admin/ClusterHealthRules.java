@@ -227,10 +227,12 @@ final class ClusterHealthRules {
         .anyMatch(replica -> !reachable.test(replica) || replica.state().equals("Dead"))) {
       return true;
     }
-    long complete = shard.stream().filter(ClusterHealthRules::isComplete).count();
-    long kept = shard.stream().filter(replica -> !layout.isMoveTarget(replica)).count();
+    // A listener's replica is in addition to the factor, and serves nothing.
+    var regular = shard.stream().filter(replica -> !replica.state().equals("Listener")).toList();
+    long complete = regular.stream().filter(Replica::servesReads).count();
+    long kept = regular.stream().filter(replica -> !layout.isMoveTarget(replica)).count();
     long possible =
-        Stream.concat(wanted.hosts().stream(), shard.stream().map(Replica::peerId))
+        Stream.concat(wanted.hosts().stream(), regular.stream().map(Replica::peerId))
             .distinct()
             .count();
     // The API does not report a shard key's replication factor. For shards with a key, compare with
@@ -248,7 +250,9 @@ final class ClusterHealthRules {
     return (resharding != null
             && resharding.addsShard()
             && resharding.shardIds().contains(first.shardId()))
-        || shard.stream().allMatch(replica -> replica.state().equals("Initializing"))
+        || (shard.stream().anyMatch(replica -> replica.state().equals("Initializing"))
+            && shard.stream()
+                .allMatch(replica -> Set.of("Initializing", "Listener").contains(replica.state())))
         || (shard.size() == 1 && first.shardKey().isValueNode() && first.state().equals("Partial"));
   }
 

@@ -156,7 +156,12 @@ public final class ClusterInspector {
         !learners.contains(id),
         id == cluster.self(),
         draining,
-        replicas);
+        replicas,
+        overview.stream()
+            .filter(peer -> peer.peerId() == id && peer.listener())
+            .map(peer -> new ClusterReport.Listener(peer.lagOperations()))
+            .findFirst()
+            .orElse(null));
   }
 
   private boolean isReachable(String collection, long self, Replica replica) {

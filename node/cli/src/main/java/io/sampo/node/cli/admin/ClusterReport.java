@@ -31,6 +31,7 @@ public record ClusterReport(
    * @param voter false for a learner
    * @param connected true for the peer that responded
    * @param replicas how many replicas of the reported collections it holds
+   * @param listener {@code null} for a normal peer
    */
   public record Peer(
       long id,
@@ -42,7 +43,8 @@ public record ClusterReport(
       boolean voter,
       boolean connected,
       boolean draining,
-      long replicas) {
+      long replicas,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Listener listener) {
 
     /** Returns {@code up}, {@code not ready}, {@code unreachable} or {@code down}. */
     public String state() {
@@ -60,6 +62,13 @@ public record ClusterReport(
               .noneMatch(causes::contains);
     }
   }
+
+  /**
+   * The progress of a listener.
+   *
+   * @param lagOperations how many operations it lacks in all collections; null if that is unknown
+   */
+  public record Listener(@Nullable Long lagOperations) {}
 
   /**
    * The status of one collection.
