@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.IntSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -125,7 +124,6 @@ public final class DiskBudget implements AutoCloseable {
   private volatile long measuredNanos;
   private volatile boolean keepsBallast;
   private volatile Level level = Level.OK;
-  private volatile IntSupplier quotaPercent = () -> 100;
 
   private record BoundlessVolume() implements Volume {
     @Override
@@ -298,21 +296,16 @@ public final class DiskBudget implements AutoCloseable {
     return of(file.toAbsolutePath().resolveSibling("")).meter(Use.BULK, file);
   }
 
-  /** Keeps the copies of busy graphs from raising the volume's usage above a percentage. */
-  public void limitCopies(IntSupplier percent) {
-    quotaPercent = percent;
-  }
-
   /**
    * Measures how many bytes all copies of busy graphs may take together.
    *
    * @param heldBytes what they take now
    * @param grows true for the bound up to which new copies may begin, which is lower
+   * @param percent the usage of the volume that they must not exceed
    */
-  public long copyRoom(long heldBytes, boolean grows) {
+  public long copyRoom(long heldBytes, boolean grows, int percent) {
     long free = measure();
     long headroom = free - lowMarkBytes(totalBytes);
-    int percent = quotaPercent.getAsInt();
     if (percent < 100) {
       headroom = Math.min(headroom, totalBytes / 100 * percent - volume.usedBytes());
     }

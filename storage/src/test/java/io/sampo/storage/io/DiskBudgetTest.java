@@ -188,17 +188,15 @@ class DiskBudgetTest implements DiskBudget.Volume {
   void copiesOfGraphsStayBelowATenthTheLowMarkAndTheQuota() {
     var budget = budget();
     leave(9 * R);
-    assertThat(budget.copyRoom(R, false)).isEqualTo(R);
-    assertThat(budget.copyRoom(R, true)).isBetween(R / 2, R - 1);
+    assertThat(budget.copyRoom(R, false, 100)).isEqualTo(R);
+    assertThat(budget.copyRoom(R, true, 100)).isBetween(R / 2, R - 1);
     assertThat(budget.takeDeniedCopies()).isFalse();
 
-    budget.limitCopies(() -> 50);
-    assertThat(budget.copyRoom(R, false)).isZero();
+    assertThat(budget.copyRoom(R, false, 50)).isZero();
     assertThat(budget.takeDeniedCopies()).isTrue();
 
-    budget.limitCopies(() -> 100);
     leave(4 * R);
-    assertThat(budget.copyRoom(0, true)).isZero();
+    assertThat(budget.copyRoom(0, true, 100)).isZero();
   }
 
   @Test

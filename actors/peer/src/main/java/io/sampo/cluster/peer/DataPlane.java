@@ -54,6 +54,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
@@ -101,6 +102,7 @@ final class DataPlane {
       MetadataServices plane,
       RunningArchivers archivers,
       ClusterClock clock,
+      IntSupplier safeDiskPercent,
       Disk disk) {
     this.clock = clock;
     this.settings = settings;
@@ -166,7 +168,7 @@ final class DataPlane {
             executors.background(), executors.spare(), settings.nanoTime());
     var setup =
         new LocalReplicaManager.Setup(
-            engines(idle, moving),
+            engines(idle, moving, safeDiskPercent),
             registry,
             replicaSettings(system, sets, space),
             readPolicy(sets),
@@ -222,7 +224,8 @@ final class DataPlane {
   }
 
   private LocalShardEngineFactory engines(
-      IdleTimeIndexingExecutor idle, ReshardingMergeThrottle moving) {
+      IdleTimeIndexingExecutor idle, ReshardingMergeThrottle moving, IntSupplier safeDiskPercent) {
+    var budget = settings.diskBudget();
     return new LocalShardEngineFactory(
         EngineSettings.of(
             idle.watching(executors.reads()),
@@ -234,7 +237,9 @@ final class DataPlane {
             settings.clock(),
             moving::pausesMerges,
             settings.memory(),
-            PageCache.of(settings::pageCacheBytes, settings.diskBudget()::copyRoom),
+            PageCache.of(
+                settings::pageCacheBytes,
+                (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
             settings.uuids()),
         copies,
         scrubber,

@@ -256,11 +256,20 @@ public final class LocalNode {
             settings.uuids(),
             executors.gathers());
     commands = foundation.commands();
+    var quotas = newQuotas();
     data =
         new DataPlane(
-            system, settings, self, executors, plane, foundation.archivers(), clock, DISK);
+            system,
+            settings,
+            self,
+            executors,
+            plane,
+            foundation.archivers(),
+            clock,
+            quotas::safeDiskPercent,
+            DISK);
     findings = newFindings();
-    upkeep = newUpkeep();
+    upkeep = newUpkeep(quotas);
     inference = newInference();
     apis =
         CollectionAndPointApis.of(
@@ -325,19 +334,20 @@ public final class LocalNode {
     return monitor;
   }
 
+  private NodeQuotaEnforcer newQuotas() {
+    return new NodeQuotaEnforcer(
+        new QuotaConfig(
+            settings.get(StorageKeys.QUOTAS_ENABLED),
+            settings.get(StorageKeys.QUOTA_MEMORY_PERCENT).orElse(null),
+            settings.get(StorageKeys.QUOTA_DISK_PERCENT).orElse(null),
+            settings.get(StorageKeys.QUOTA_MARGIN_PERCENT).orElse(null)),
+        new CatalogQuotaStore(catalog, commands),
+        settings.usage(),
+        settings.nanoTime());
+  }
+
   /** Creates the services that enforce resource quotas and collect reports for the issues API. */
-  private QuotaAndIssueServices newUpkeep() {
-    var quotas =
-        new NodeQuotaEnforcer(
-            new QuotaConfig(
-                settings.get(StorageKeys.QUOTAS_ENABLED),
-                settings.get(StorageKeys.QUOTA_MEMORY_PERCENT).orElse(null),
-                settings.get(StorageKeys.QUOTA_DISK_PERCENT).orElse(null),
-                settings.get(StorageKeys.QUOTA_MARGIN_PERCENT).orElse(null)),
-            new CatalogQuotaStore(catalog, commands),
-            settings.usage(),
-            settings.nanoTime());
-    diskBudget.limitCopies(quotas::safeDiskPercent);
+  private QuotaAndIssueServices newUpkeep(NodeQuotaEnforcer quotas) {
     return new QuotaAndIssueServices(
         quotas,
         new PeerQuotaChecker(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
