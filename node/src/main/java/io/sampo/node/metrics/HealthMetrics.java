@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import kamon.metric.MetricBuilding;
+import kamon.tag.TagSet;
 
 /**
  * Gauges for a node's readiness, the age of backups, and the state of the other peers as this node
@@ -29,8 +30,9 @@ final class HealthMetrics {
     for (var fault : health.faults()) {
       kamon
           .gauge("sampo_peer_fault", "1 for each fault of a peer that `GET /issues` lists.")
-          .withTag("peer_id", fault.finding().peer().toString())
-          .withTag("cause", fault.finding().cause().name())
+          .withTags(
+              TagSet.of("peer_id", fault.finding().peer().toString())
+                  .withTag("cause", fault.finding().cause().name()))
           .update(1);
     }
     health.cluster().ifPresent(cluster -> cluster(kamon, health, cluster));

@@ -118,7 +118,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
         new Handshake(
             auth,
             target != null,
-            target == null ? identity::failsToReach : _ -> target.member() != Hello.NOBODY);
+            at -> (target != null && target.member() != Hello.NOBODY) || identity.failsToReach(at));
     this.assembly = new MessageAssembler(dependencies.maxBytes());
     this.outbox =
         new ConnectionSendQueue(

@@ -184,7 +184,9 @@ class ClusterCommandsTest {
     cluster("1", "1:Active 2:Active");
     fault("WRONG_API_KEY", "error", 1, "{'from': 1, 'to': 2}, {'from': 1, 'to': 3}");
 
-    assertThat(run("status").out()).contains("unreachable", "It is ill").doesNotContain("down");
+    assertThat(run("status").out())
+        .contains("unreachable", "It is ill", "This peer reaches no leader")
+        .doesNotContain("down", "Start a majority");
   }
 
   @Test

@@ -44,16 +44,26 @@ final class ClusterHealthRules {
         hasQuorum(peers)
             && peers.stream().anyMatch(peer -> peer.up() && peer.id() == cluster.leader());
     if (cluster.enabled() && !hasLeader) {
-      problems.add(
-          new Problem(
-              Health.UNAVAILABLE,
-              "The cluster has no leader, so collections and peers cannot be changed",
-              peers.stream().anyMatch(peer -> !peer.up()) || hasQuorum(peers)
-                  ? REGAIN_QUORUM
-                  : "Repair the faults of the voters, until a majority works"));
+      problems.add(noLeader(peers, faults));
     }
     problems.addAll(faults.problems(hasLeader));
     return problems;
+  }
+
+  /** A peer that the others keep out cannot know whether they have a leader. */
+  private static Problem noLeader(List<ClusterReport.Peer> peers, PeerFaults faults) {
+    if (faults.isAskedPeerCutOff()) {
+      return new Problem(
+          Health.UNAVAILABLE,
+          "This peer reaches no leader, so it cannot change collections and peers",
+          "Repair its fault, and ask another peer about the rest of the cluster");
+    }
+    return new Problem(
+        Health.UNAVAILABLE,
+        "The cluster has no leader, so collections and peers cannot be changed",
+        peers.stream().anyMatch(peer -> !peer.up()) || hasQuorum(peers)
+            ? REGAIN_QUORUM
+            : "Repair the faults of the voters, until a majority works");
   }
 
   /** Reports the peers that have replicas but are no members, as after {@code --reinit}. */

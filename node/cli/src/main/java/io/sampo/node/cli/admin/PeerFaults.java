@@ -45,6 +45,13 @@ record PeerFaults(
         telemetry.at("/" + peer + "/details/consensus_thread_status/err").textValue());
   }
 
+  /** Returns true if connections fail for a fault of the peer that was asked. */
+  boolean isAskedPeerCutOff() {
+    return faults()
+        .anyMatch(fault ->
+            fault.path("peer_id").asLong() == cluster.self() && !fault.path("links").isEmpty());
+  }
+
   /** Returns the codes of a peer's faults. */
   List<String> causes(long peer) {
     return problems(true).stream()
