@@ -51,13 +51,13 @@ public final class ListenerRules {
   /**
    * Returns the decision with the listeners' replicas.
    *
-   * @param mayHost tests whether a peer is a member that is neither draining nor leaving
+   * @param stays tests whether a peer is a member that is not leaving
    */
   public static CatalogCommandDecision addReplicas(
       CatalogState state,
       CatalogCommand command,
       CatalogCommandDecision decision,
-      Predicate<PeerId> mayHost) {
+      Predicate<PeerId> stays) {
     if (state.listeners().isEmpty()) {
       return decision;
     }
@@ -66,7 +66,8 @@ public final class ListenerRules {
         new ListenerRules(
             state,
             state.listeners().stream()
-                .filter(mayHost)
+                .filter(stays)
+                .filter(peer -> !state.keys().containsKey(CatalogState.DRAIN_PREFIX + peer))
                 .filter(peer -> listed == null || listed.contains(peer))
                 .toList());
     var events = new ArrayList<CatalogEvent>();

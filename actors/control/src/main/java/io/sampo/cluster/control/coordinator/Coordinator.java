@@ -11,7 +11,6 @@ import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.catalog.ShardKeyPlacementRules;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
-import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.ShardTransferClusterClient;
@@ -248,12 +247,7 @@ public final class Coordinator
       decision =
           PeerRemovalRules.guard(
               state, cluster.peers(), PeerRemovalRules.isStaged(cluster, readers), decision);
-      decision =
-          ListenerRules.addReplicas(
-              state,
-              command,
-              decision,
-              peer -> cluster.peers().stays(peer) && !BalancerState.isDraining(state, peer));
+      decision = ListenerRules.addReplicas(state, command, decision, cluster.peers()::stays);
     }
     decision = ShardKeyPlacementRules.record(state, command, decision);
     var change =

@@ -42,7 +42,7 @@ public record BalancerState(
 
   private static final String AUTO = "sampo/balance";
   private static final String PEER_ATTRIBUTES_PREFIX = CatalogState.PEER_ATTRIBUTES_PREFIX;
-  private static final String DRAINING = "sampo/drain/";
+  private static final String DRAINING = CatalogState.DRAIN_PREFIX;
   private static final String REPLICA_TARGETS_PREFIX = "sampo/replicas/";
 
   /** A peer's published placement attributes. A listener receives writes but serves no reads. */
@@ -151,10 +151,6 @@ public record BalancerState(
   public static Optional<Map<ReplicaId, Integer>> orderOf(Map<String, String> keys, String name) {
     return Optional.ofNullable(keys.get(REPLICA_TARGETS_PREFIX + name))
         .map(text -> order(read(text)));
-  }
-
-  public static boolean isDraining(CatalogState catalog, PeerId peer) {
-    return "true".equals(catalog.keys().get(DRAINING + peer));
   }
 
   public PeerAttributes traits(PeerId peer) {

@@ -33,6 +33,7 @@ class ListenerRulesTest {
     for (var peer : peers(8, 9)) {
       execute(BalancerState.set(peer, new BalancerState.PeerAttributes("", true)));
     }
+    execute(BalancerState.drain(new PeerId(9), true));
   }
 
   @Test
@@ -110,8 +111,7 @@ class ListenerRulesTest {
   private void execute(CatalogCommand command) {
     var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     assertThat(decision.rejection()).isEmpty();
-    for (var event :
-        ListenerRules.addReplicas(state, command, decision, peer -> peer.value() != 9).events()) {
+    for (var event : ListenerRules.addReplicas(state, command, decision, _ -> true).events()) {
       state = CatalogStateMachine.evolve(state, event);
     }
   }
