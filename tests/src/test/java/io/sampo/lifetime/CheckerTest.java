@@ -14,7 +14,7 @@ class CheckerTest {
   private static final Place ONE = new Place(Keys.NONE, 1);
   private static final Place TWO = new Place(Keys.NONE, 2);
 
-  private final Model empty = new Model(new Traits(1, false, false, false, false, false));
+  private final Model empty = new Model(new Traits(1, false, false, false, false, false, false));
 
   @Test
   void aVectorMayBeRoundedOnlyOnce() {

@@ -70,6 +70,11 @@ final class Life {
     }
   }
 
+  /** Returns the epoch of outages from which the collection has last recovered. */
+  int recoveredEpoch() {
+    return recoveredEpoch;
+  }
+
   /** Waits until the collection has no pending work that it may do. */
   void awaitGreen() {
     for (int peer = 0; peer < servers.count(); peer++) {

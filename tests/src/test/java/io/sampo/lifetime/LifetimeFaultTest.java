@@ -82,6 +82,39 @@ class LifetimeFaultTest {
         "expire_while_idle");
   }
 
+  @Test
+  @Tag("long")
+  void snapshotsOfAllPeersAndOfAListenerEqualTheirModels() {
+    var options =
+        Options.parse(
+            "--from",
+            "405",
+            "--seeds",
+            "2",
+            "--steps",
+            "5",
+            "--peers",
+            "3",
+            "--listeners",
+            "1",
+            "--without",
+            "expire_while_idle");
+    var steps =
+        List.of(
+            Step.RESTORE_RENUMBERED,
+            Step.RESHARD,
+            Step.UPSERT,
+            Step.RESTORE_FROM_LISTENER,
+            Step.UPSERT,
+            Step.RESTORE,
+            Step.RESTORE_FROM_LISTENER);
+    var plans = options.plans().stream().map(plan -> append(plan, steps)).toList();
+    assertThat(plans)
+        .anyMatch(plan -> plan.traits().keyed())
+        .anyMatch(plan -> !plan.traits().keyed());
+    run(options, plans);
+  }
+
   private void run(String... arguments) {
     var options = Options.parse(arguments);
     run(options, options.plans());

@@ -22,7 +22,9 @@ record Operator(Sites sites) {
     command.addAll(List.of("--export", folder.toString()));
     command.addAll(List.of(options));
     var life =
-        sites.standby().newLife("operator", new Traits(1, false, false, false, false, false));
+        sites
+            .standby()
+            .newLife("operator", new Traits(1, false, false, false, false, false, false));
     Commands.run(life, command.toArray(String[]::new));
     return folder;
   }

@@ -15,6 +15,7 @@ import java.util.stream.LongStream;
 /**
  * The options of {@code ./dev lifetime}.
  *
+ * @param listener whether the cluster has one more peer, which is a listener
  * @param parallel the number of seeds that run side by side
  * @param shrinkRounds the most rounds that shrinking may take for one failure
  * @param siteSteps what happens if there are two sites
@@ -25,6 +26,7 @@ record Options(
     long from,
     int steps,
     int peers,
+    boolean listener,
     int parallel,
     int shrinkRounds,
     boolean kills,
@@ -35,7 +37,7 @@ record Options(
     boolean cold) {
   static final String USAGE =
       "dev lifetime [--seeds N] [--from S] [--steps N] [--peers 1|3] [--sites 1|2]"
-          + " [--parallel N] [--shrink ROUNDS] [--without kills,cluster,cache,STEP...]";
+          + " [--listeners 0|1] [--parallel N] [--shrink ROUNDS] [--without kills,cluster,cache,STEP...]";
 
   static Options parse(String... arguments) {
     var given = new HashMap<String, String>();
@@ -46,6 +48,11 @@ record Options(
       given.put(arguments[i], arguments[i + 1]);
     }
     int peers = number(given, "--peers", 1, 1);
+    int listeners = number(given, "--listeners", 0, 0);
+    if (listeners > (peers > 1 ? 1 : 0)) {
+      throw new IllegalArgumentException(
+          "only a cluster of several peers has a listener, and only one");
+    }
     var omitted =
         Objects.requireNonNullElse(given.remove("--without"), "").toUpperCase(Locale.ROOT);
     var names = new HashSet<>(List.of(omitted.split(",")));
@@ -60,6 +67,7 @@ record Options(
             number(given, "--from", 1, 0),
             number(given, "--steps", 100, 1),
             peers,
+            listeners == 1,
             number(given, "--parallel", peers == 1 ? 50 : 20, 1),
             number(given, "--shrink", 8, 0),
             !names.remove("KILLS"),
@@ -108,6 +116,7 @@ record Options(
       omitted.add("cache");
     }
     return "./dev lifetime --from %d --seeds 1 --steps %d --peers %d".formatted(seed, steps, peers)
+        + (listener ? " --listeners 1" : "")
         + (omitted.isEmpty() ? "" : " --without " + String.join(",", omitted));
   }
 }

@@ -135,10 +135,10 @@ final class Outages implements AutoCloseable {
     boolean _ = runUp.await(MAX_RUN_UP.toMillis(), TimeUnit.MILLISECONDS);
     Waits.pause(Duration.ofNanos(1_000L * dice.below(MAX_KILL_MICROS)));
     advance();
-    int victim = dice.below(servers.count());
+    int victim = dice.below(servers.countWithListener());
     switch (dice.below(8)) {
       case 0 -> servers.stop(victim);
-      case 1 -> IntStream.range(0, servers.count()).forEach(servers::kill);
+      case 1 -> IntStream.range(0, servers.countWithListener()).forEach(servers::kill);
       default -> servers.kill(victim);
     }
     var absence = new CountDownLatch(gathering.late);

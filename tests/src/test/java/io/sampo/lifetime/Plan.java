@@ -34,6 +34,7 @@ record Plan(long seed, Traits traits, List<Entry> entries) {
               "AWAIT_SHARDS",
               "RETRY"),
           story("BATCH", "RESHARD", "AWAIT_SHARDS|REPLACE_VECTOR|CREATE_INDEX|BACKUP", "RETRY"),
+          story("RESHARD|MOVE_TENANT|ROLL_BACK_SHARDS|FORK", "UPSERT", "RESTORE_FROM_LISTENER"),
           story("EXPIRY", "DELETE", "EXPIRY"),
           story("IDLE", "SETTINGS|REPLACE_VECTOR|CREATE_INDEX|BACKUP|FORK"));
 

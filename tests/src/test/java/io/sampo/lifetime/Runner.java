@@ -18,7 +18,8 @@ final class Runner implements AutoCloseable {
   private final AtomicInteger lives = new AtomicInteger();
 
   Runner(Path folder, Options options) {
-    servers = new Servers(folder, options.peers(), options.standalone());
+    servers = new Servers(folder, options.peers(), options.listener(), options.standalone());
+
     if (options.cold()) {
       servers.set("storage.page_cache_mb", "0");
     }

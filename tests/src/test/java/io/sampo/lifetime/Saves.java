@@ -5,11 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Steps that save a collection in a backup, in snapshots or in its archive, and restore it. */
@@ -45,18 +48,73 @@ final class Saves {
     }
   }
 
+  /** Takes snapshots on the listener, on all normal peers, or on enough of them. */
   void snapshot(Dice dice) {
     // The snapshots of several peers fit together only while no shard moves.
-    boolean alone = life.servers.count() == 1 && life.shards.movingTenant() == null;
-    var peers = alone ? Set.of(0) : holders(life.shards.awaitQuiet());
-    var request = Route.CREATE_SNAPSHOT.at(life.collection);
+    if (life.servers.count() == 1 && life.shards.movingTenant() == null) {
+      snapshot(dice, Set.of(0));
+      return;
+    }
+    var layout = life.shards.awaitQuiet();
+    if (life.servers.listenerId().isPresent() && dice.oneIn(2)) {
+      snapshot(dice, Set.of(life.servers.count()));
+    } else {
+      snapshot(dice, dice.oneIn(2) ? holders(layout) : normalPeers());
+    }
+  }
+
+  private void snapshot(Dice dice, Set<Integer> peers) {
+    int epoch = life.recoveredEpoch();
     save(
         dice,
         () -> {
           var names = new TreeMap<Integer, String>();
-          peers.forEach(peer -> names.put(peer, nameOf(life.client.insist(request.on(peer)))));
+          peers.forEach(peer -> names.put(peer, nameOf(wholeSnapshot(peer, epoch))));
           return new Snapshots(names);
         });
+  }
+
+  /**
+   * Only an outage excuses a snapshot that fails or lacks a shard, until its peer has recovered.
+   */
+  private Response wholeSnapshot(int peer, int epoch) {
+    var request = Route.CREATE_SNAPSHOT.at(life.collection).on(peer);
+
+    return Waits.until(
+        "a snapshot has all shards of its peer",
+        () -> life.client.insist(request),
+        response -> {
+          if (response.status() == 200 && !response.result().has("omitted_shards")) {
+            return Optional.empty();
+          }
+          if (!life.outages.happenedSince(epoch)) {
+            throw new Violation("a snapshot lacks a shard", response.text());
+          }
+          return Optional.of(response.require(200, 503).text());
+        });
+  }
+
+  private Set<Integer> normalPeers() {
+    return IntStream.range(0, life.servers.count()).boxed().collect(Collectors.toSet());
+  }
+
+  /** Goes on in a copy that is restored from the listener's snapshot. */
+  void restoreFromListener(Dice dice) {
+    life.shards.awaitQuiet();
+    snapshot(dice, Set.of(life.servers.count()));
+    restore(dice, false);
+  }
+
+  /** Restores all peers' snapshots as a copy with other shard ids, and again after more writes. */
+  void restoreRenumbered(Dice dice) {
+    life.shards.settle();
+    var key = life.shards.createSpreadKey(dice);
+    life.writer.write(dice, Route.UPSERT, key);
+    life.shards.awaitQuiet();
+    snapshot(dice, normalPeers());
+    restore(dice, false);
+    life.writer.fill(dice, key);
+    restore(dice, true);
   }
 
   /** Returns peers that together have all shards that serve requests. */
@@ -91,21 +149,24 @@ final class Saves {
 
   /** Restores the last save: over the collection if that is possible, or else as a new one. */
   void restore(Dice dice) {
+    restore(dice, !dice.oneIn(4));
+  }
+
+  private void restore(Dice dice, boolean mayOverwrite) {
     if (saved == null) {
       return;
     }
     var source = saved.source();
     var original = saved.original();
     life.shards.awaitQuiet();
-    boolean overwrites =
-        !dice.oneIn(4) && original.fits(life, saved.generation() == life.generation);
+    boolean overwrites = mayOverwrite && original.fits(life, saved.generation() == life.generation);
     var target =
         switch (source) {
           case Backup _ -> original.collection();
           case Snapshots _ -> overwrites ? life.collection : life.newName();
           case Moment _ -> life.newName();
         };
-    var requests = requests(source, original.collection(), target, dice.oneIn(2));
+    var requests = dice.shuffled(requests(source, original.collection(), target, dice.oneIn(2)));
     if (overwrites && target.equals(life.collection)) {
       Restores.runAll(life, target, requests);
       life.check(original.states().stream().map(s -> life.model.with(m -> m.restore(s))).toList());

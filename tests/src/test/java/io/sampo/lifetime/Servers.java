@@ -40,13 +40,17 @@ final class Servers implements AutoCloseable {
   private final List<Peer> peers = new CopyOnWriteArrayList<>();
   private final Map<String, String> settings = new HashMap<>();
   private final boolean standalone;
+  private final boolean hasListener;
   private final List<Long> ids = new ArrayList<>();
   private final Set<Route> used = ConcurrentHashMap.newKeySet();
 
-  Servers(Path folder, int count, boolean standalone) {
+  /** Creates {@code count} normal peers, and perhaps a listener after them. */
+  Servers(Path folder, int count, boolean hasListener, boolean standalone) {
+    this.hasListener = hasListener;
     this.standalone = standalone;
-    cluster = LocalCluster.direct(folder, count);
+    cluster = LocalCluster.direct(folder, count + (hasListener ? 1 : 0));
     cluster.peers().forEach(this::add);
+    peers.stream().skip(count).forEach(peer -> peer.set("storage.node_type", "Listener"));
     set("service.api_key", Tokens.KEY);
     set("service.jwt_rbac", "true");
     set("storage.residency.idle_sec", Long.toString(IDLE.toSeconds()));
@@ -123,13 +127,22 @@ final class Servers implements AutoCloseable {
     }
   }
 
+  /** Returns the number of normal peers. */
   int count() {
+    return peers.size() - (hasListener ? 1 : 0);
+  }
+
+  int countWithListener() {
     return peers.size();
   }
 
-  /** Returns the peers' ids in the cluster, by their numbers here. */
+  Optional<Long> listenerId() {
+    return hasListener ? Optional.of(ids.getLast()) : Optional.empty();
+  }
+
+  /** Returns the normal peers' ids in the cluster, by their numbers here. */
   List<Long> ids() {
-    return List.copyOf(ids);
+    return ids.stream().limit(count()).toList();
   }
 
   int numberOf(long id) {

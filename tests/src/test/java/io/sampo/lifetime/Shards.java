@@ -61,7 +61,8 @@ final class Shards {
   }
 
   Layout layout() {
-    return Layout.of(life.client.read(Route.LAYOUT.at(life.collection)).result());
+    return Layout.of(
+        life.client.read(Route.LAYOUT.at(life.collection)).result(), life.servers.listenerId());
   }
 
   /** Returns the number of shards of each key that serves requests. */
@@ -84,8 +85,12 @@ final class Shards {
     var layout = layout();
     return Waits.unless(
         layout.replicas().stream()
-            .allMatch(replica ->
-                replica.key().equals(tenant) || replica.state().matches("Active.*|Resharding.*")),
+                .allMatch(replica ->
+                    replica.key().equals(tenant)
+                        || replica.state().matches("Active.*|Resharding.*"))
+            && layout.listened().stream()
+                .allMatch(
+                    replica -> replica.key().equals(tenant) || replica.state().equals("Listener")),
         layout);
   }
 
@@ -130,6 +135,7 @@ final class Shards {
 
   private boolean isQuiet(Layout layout) {
     return !layout.busy()
+        && (life.servers.listenerId().isEmpty() || layout.isListenedTo())
         && layout.byShard().values().stream()
             .allMatch(shard ->
                 (shard.getFirst().key().equals(tenant)
@@ -179,6 +185,20 @@ final class Shards {
         dice,
         request.members("shard_key", Keys.json(key), "shards_number", shards),
         model -> model.keys.add(key));
+  }
+
+  /**
+   * Creates a plain key anew, empty and with a shard per peer. A copy of the collection gives these
+   * shards other ids, because it does not skip those of the dropped key.
+   */
+  String createSpreadKey(Dice dice) {
+    var key = dice.pick(Keys.PLAIN);
+    if (!life.model.keys.contains(key)) {
+      createKey(dice, key, 1);
+    }
+    dropKey(dice, key);
+    createKey(dice, key, life.servers.count());
+    return key;
   }
 
   /** Creates a plain key anew, with a replica on each peer. */

@@ -39,7 +39,7 @@ final class Site implements AutoCloseable {
 
   Site(Path folder, String name) {
     this.name = name;
-    servers = new Servers(folder.resolve(name), 1, false);
+    servers = new Servers(folder.resolve(name), 1, false, false);
     servers.set("storage.snapshots_config.archive_interval_sec", "" + ARCHIVE_INTERVAL.toSeconds());
     servers.set("storage.residency.idle_sec", "" + IDLE.toSeconds());
     outages = new Outages(servers, 1, 0); // never started: site steps restart the servers

@@ -44,7 +44,7 @@ final class SiteLife {
   SiteLife(Plan drawn, Site primary) {
     // Deferred points would hide on each copy for another time.
     var given = drawn.traits();
-    var traits = new Traits(1, false, given.keyed(), given.repeatsIds(), false, false);
+    var traits = new Traits(1, false, false, given.keyed(), given.repeatsIds(), false, false);
     var entries = drawn.entries().stream().filter(entry -> STEPS.contains(entry.step())).toList();
     plan = new Plan(drawn.seed(), traits, entries);
     dice = new Dice(~plan.seed());

@@ -52,6 +52,8 @@ enum Step {
   SNAPSHOT(25, Scope.POINTS, (life, dice) -> life.saves.snapshot(dice)),
   MOMENT(15, Scope.POINTS, (life, dice) -> life.saves.markMoment(dice)),
   RESTORE(70, Scope.ALL, (life, dice) -> life.saves.restore(dice)),
+  RESTORE_RENUMBERED(25, Scope.ALL, (life, dice) -> life.saves.restoreRenumbered(dice)),
+  RESTORE_FROM_LISTENER(40, Scope.ALL, (life, dice) -> life.saves.restoreFromListener(dice)),
   ROLL_BACK_SHARDS(10, Scope.ALL, (life, dice) -> life.saves.rollBackShards(dice)),
   FORK(30, Scope.ALL, Copies::fork),
   ABORT_FORK(8, Scope.ALL, Copies::abortFork),
@@ -94,6 +96,8 @@ enum Step {
     return switch (this) {
       case CREATE_KEY, DROP_KEY, PREPARE_MOVE, MOVE_TENANT -> traits.keyed();
       case MOVE_REPLICA -> traits.peers() > 1;
+      case RESTORE_RENUMBERED -> traits.keyed() && traits.peers() > 1;
+      case RESTORE_FROM_LISTENER -> traits.listener();
       case RESHARD -> !traits.standalone();
       case COPY_UNINDEXED -> traits.defers() && !traits.standalone();
       default -> true;

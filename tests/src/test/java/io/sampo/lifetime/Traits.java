@@ -11,6 +11,7 @@ package io.sampo.lifetime;
  */
 record Traits(
     int peers,
+    boolean listener,
     boolean standalone,
     boolean keyed,
     boolean repeatsIds,
@@ -22,7 +23,13 @@ record Traits(
   static Traits draw(Dice dice, Options options) {
     boolean keyed = dice.below(5) < 2 && !options.standalone();
     return new Traits(
-        options.peers(), options.standalone(), keyed, dice.oneIn(2), dice.oneIn(5), options.cold());
+        options.peers(),
+        options.listener(),
+        options.standalone(),
+        keyed,
+        dice.oneIn(2),
+        dice.oneIn(5),
+        options.cold());
   }
 
   Shape drawDense(Dice dice) {

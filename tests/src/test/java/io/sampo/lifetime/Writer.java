@@ -45,7 +45,10 @@ final class Writer {
 
   /** Sends a random update through the route, with random options. */
   void write(Dice dice, Route route) {
-    var key = dice.pick(life.model.writableKeys());
+    write(dice, route, dice.pick(life.model.writableKeys()));
+  }
+
+  void write(Dice dice, Route route, String key) {
     // A coarse vector can resemble its predecessor, so no read would show that it has arrived.
     boolean waits =
         !dice.oneIn(8) || life.model.vectors.values().stream().anyMatch(Shape::isCoarse);
