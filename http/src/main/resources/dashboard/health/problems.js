@@ -20,7 +20,7 @@ export const isCutOff = (issues, id) =>
   issues.some(({ links = [] }) => links.some(({ from, to }) => from === id || to === id));
 
 /**
- * Lists the faults of peers, and what the overview and the backup schedules show to be wrong.
+ * Lists the faults of peers and what the overview and the schedules show, the worst first.
  * @param {Api.Overview} overview
  * @param {Api.Issue[]} issues
  * @param {Api.ScheduleStatus[]} schedules
@@ -104,5 +104,5 @@ export function clusterProblems(overview, issues, schedules = []) {
           "Check that the cluster has a leader, and that a backup takes less than the interval.",
       );
   }
-  return problems;
+  return problems.toSorted((a, b) => Number(b.tone === "bad") - Number(a.tone === "bad"));
 }
