@@ -7,7 +7,9 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,8 +31,9 @@ import org.slf4j.LoggerFactory;
  * reads the other's files, so a native store is converted on a machine without the native library,
  * and a Java store stays one.
  *
- * <p>The native library crashes the process on a full disk, so a write that would use the free
- * space reserve fails beforehand.
+ * <p>The native library writes through memory maps, and so crashes the process on a full or
+ * read-only disk. A write to a read-only disk, or one that would use the free space reserve,
+ * therefore fails beforehand.
  *
  * <p>A synced LevelDB write covers only earlier writes in the same log file. Each write therefore
  * repeats all changes since the last synced one.
@@ -225,6 +228,7 @@ public final class LevelDbStore implements KeyValueStore {
             changes.list().forEach(it -> unsynced.put(ByteBuffer.wrap(it.key()), it));
             long bytes = unsyncedBytes();
             checkRoom(bytes);
+            checkWritable();
             writeUnsynced(sync || bytes > MAX_UNSYNCED_BYTES);
             return null;
           } catch (IOException | DBException e) {
@@ -248,6 +252,12 @@ public final class LevelDbStore implements KeyValueStore {
     if (free - bytes < reserveBytes) {
       throw new StorageException(new StorageFailure.DiskFull(folder, free));
     }
+  }
+
+  /** Opens a file for writing, which fails after an error has made the file system read-only. */
+  private void checkWritable() throws IOException {
+    // Not LOCK: closing any descriptor of that file would release the library's lock.
+    FileChannel.open(folder.resolve("CURRENT"), StandardOpenOption.WRITE).close();
   }
 
   private void writeUnsynced(boolean sync) throws IOException {

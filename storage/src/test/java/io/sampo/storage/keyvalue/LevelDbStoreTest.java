@@ -47,6 +47,23 @@ class LevelDbStoreTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  void aWriteFailsBeforeItReachesTheLibraryIfFilesCannotBeOpenedForWriting(boolean nativeWorks)
+      throws IOException {
+    try (var store = open(nativeWorks)) {
+      // Permissions do not stop root, but no user can open a directory for writing.
+      var current =
+          temp.resolve("store").resolve(nativeWorks ? "native" : "java").resolve("CURRENT");
+      Files.delete(current);
+      Files.createDirectory(current);
+
+      assertThatThrownBy(() -> store.write(new KeyValueBatch().put(bytes("a"), bytes("1")), true))
+          .isInstanceOf(StorageException.class);
+      assertThat(store.get(bytes("a"))).isNull();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
   void ofOneKeyTheLastChangeWins(boolean nativeWorks) {
     try (var store = open(nativeWorks)) {
       store.write(
