@@ -57,7 +57,7 @@ public interface ShardTransferClusterClient {
 
   /**
    * Waits until the peers with an active replica have applied the current catalog. Marks the
-   * replicas of unreachable peers Dead.
+   * replicas of unreachable peers Dead, and soon those of sick or lagging ones.
    */
   CompletionStage<Void> awaitActiveReplicas(Transfer transfer);
 

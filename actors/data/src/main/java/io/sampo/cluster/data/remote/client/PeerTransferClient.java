@@ -11,6 +11,7 @@ import io.sampo.cluster.data.routing.ShardWriteRequest;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.codec.ReceiptCodec;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
 public final class PeerTransferClient implements ShardTransferClusterClient {
   /** Timeout of one peer request. Longer work is split into several requests. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
+
+  /** A sick, lagging or silent peer may accept a request, but never get the metadata for it. */
+  private static final Duration UNFIT_TIMEOUT = Duration.ofSeconds(2);
 
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
@@ -158,13 +162,18 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
   }
 
   private CompletionStage<Void> awaitActiveReplicas(Transfer transfer, long index) {
-    var all =
+    return Futures.all(
         activePeers(transfer).stream()
-            .map(peer ->
-                ask(peer, transfer, new ReplicationRequest.AwaitCatalog(index))
-                    .exceptionallyCompose(_ -> markDead(transfer, peer)))
-            .toList();
-    return Futures.all(all);
+            .map(peer -> awaitOrMarkDead(transfer, peer, index))
+            .toList());
+  }
+
+  private CompletionStage<Void> awaitOrMarkDead(Transfer transfer, PeerId peer, long index) {
+    boolean isFit = others.allows(PeerUse.READY, peer) || peer.equals(transfer.from());
+    var request = new ReplicationRequest.AwaitCatalog(index);
+    return peers
+        .ask(peer, transfer.replica(), request, "Transfer", isFit ? STEP_TIMEOUT : UNFIT_TIMEOUT)
+        .exceptionallyCompose(_ -> markDead(transfer, peer));
   }
 
   /**
