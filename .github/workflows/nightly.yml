@@ -33,6 +33,8 @@ jobs:
             command: .ci/install-test-tools && ./dev soak --kind history --hours 2 --seed "$SEED"
           - name: soak-operator
             command: ./dev soak --kind operator --hours 2 --seed "$SEED"
+          - name: soak-health
+            command: .ci/install-test-tools && ./dev soak --kind health --hours 1 --seed "$SEED"
     env:
       # Each night tries other seeds. A failure prints its own.
       SEED: ${{ github.run_number }}000

@@ -2,11 +2,13 @@ package io.sampo.fault;
 
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.SmallDisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** The faults that can be injected into a cluster. Each can be started and healed. */
 enum ClusterFault {
@@ -131,22 +133,42 @@ enum ClusterFault {
       return cluster.network()::heal;
     }
   },
-  /** Fills a peer's disk. Affects only a peer with a {@link SmallDisk}. */
   DISK_FULL {
     @Override
     Runnable begin(LocalCluster cluster, Random random) {
-      var peer = any(cluster.running(), random);
-      var disk = SmallDisk.of(peer);
-      disk.ifPresent(SmallDisk::fill);
-      return () -> {
-        disk.ifPresent(SmallDisk::empty);
-        launch(peer); // the peer may have exited because it could not write its log
-      };
+      return onDisks(cluster, random, SmallDisk::fill, SmallDisk::empty);
+    }
+  },
+  DISK_HUNG {
+    @Override
+    Runnable begin(LocalCluster cluster, Random random) {
+      return onDisks(cluster, random, SmallDisk::freeze, SmallDisk::thaw);
+    }
+  },
+  DISK_READ_ONLY {
+    @Override
+    Runnable begin(LocalCluster cluster, Random random) {
+      return onDisks(cluster, random, SmallDisk::makeReadOnly, SmallDisk::makeWritable);
     }
   };
 
   /** Injects the fault and returns an action that heals it. */
   abstract Runnable begin(LocalCluster cluster, Random random);
+
+  /** Strikes the {@link SmallDisk} of a follower, the leader, the coordinator's host or all. */
+  private static Runnable onDisks(
+      LocalCluster cluster, Random random, Consumer<SmallDisk> fail, Consumer<SmallDisk> heal) {
+    var peers =
+        switch (random.nextInt(4)) {
+          case 0 -> List.of(any(cluster.followers(), random));
+          case 1 -> List.of(cluster.leader());
+          case 2 -> List.of(cluster.coordinatorsHost());
+          default -> cluster.running();
+        };
+    var disks = peers.stream().map(peer -> peer.disk().orElseThrow()).toList();
+    disks.forEach(fail);
+    return () -> disks.forEach(heal);
+  }
 
   private static Runnable killed(List<Peer> peers) {
     peers.forEach(Peer::kill);

@@ -6,6 +6,7 @@ import io.sampo.peers.Clusters;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
+import io.sampo.peers.SmallDisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -14,17 +15,16 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests full disks. Uses in-memory file systems, which only root can mount. */
+/** Tests full disks. Uses file systems of its own, which only root can mount. */
 @Timeout(400)
 @Tag("long")
 class DiskFullFaultTest {
-  private static final String SIZE = "96m";
+  private static final String SIZE = "112m";
   private static final long MOSTLY_FREE_BYTES = 80 << 20;
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String POINTS = "/collections/c/points";
@@ -40,15 +40,9 @@ class DiskFullFaultTest {
   private final Random random = new Random(1);
   private final List<SmallDisk> disks = new ArrayList<>();
 
-  /** The peers have exited by now, because each test closes its cluster. */
-  @AfterEach
-  void unmount() {
-    disks.forEach(SmallDisk::close);
-  }
-
   private void start(LocalCluster cluster) throws Exception {
     for (var peer : cluster.peers()) {
-      disks.add(SmallDisk.of(peer, SIZE));
+      disks.add(peer.installDisk(SIZE));
     }
     cluster.start();
     assertThat(create(cluster.peer(0), "c", cluster.peers().size())).isEqualTo(200);
@@ -164,7 +158,7 @@ class DiskFullFaultTest {
 
       // Each peer is full in turn, so the leaders of Raft and of the shard are too.
       for (var full : cluster.peers()) {
-        var disk = SmallDisk.of(full).orElseThrow();
+        var disk = full.disk().orElseThrow();
         disk.fill();
         for (var peer : cluster.peers()) {
           cluster.awaitTrue("an edit by filter", LIMIT, () -> edit(peer) == 200);

@@ -183,7 +183,7 @@ final class HistoryRound {
   private void injectFaults() throws InterruptedException {
     try (clocks) {
       clocks.start();
-      nemesis.injectFaults(settings.length());
+      nemesis.injectFaults(settings.length(), settings.openingFault());
     }
   }
 

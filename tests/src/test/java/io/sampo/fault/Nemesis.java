@@ -13,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +22,12 @@ import java.util.stream.Collectors;
 
 /** Injects random faults into a cluster one after another, occasionally two at once. */
 final class Nemesis {
-  /** The faults that leave every peer free disk space. */
-  static final Set<ClusterFault> FAULTS = EnumSet.complementOf(EnumSet.of(ClusterFault.DISK_FULL));
+  /** The faults that need peers with disks of their own. */
+  static final List<ClusterFault> OF_DISKS =
+      List.of(ClusterFault.DISK_HUNG, ClusterFault.DISK_FULL, ClusterFault.DISK_READ_ONLY);
+
+  /** The faults that leave the disks alone. */
+  static final Set<ClusterFault> FAULTS = EnumSet.complementOf(EnumSet.copyOf(OF_DISKS));
 
   /** Faults that need no leader, and so can overlap with another fault. */
   private static final List<ClusterFault> SECOND =
@@ -52,10 +57,8 @@ final class Nemesis {
           ClusterFault.COORDINATOR_KILLED,
           ClusterFault.PEER_KILLED);
 
-  /**
-   * Extra weight of the disk-full fault if peers have small disks, which exist for that purpose.
-   */
-  private static final int MORE_FULL_DISKS = 3;
+  /** Added to the length of a hang, so that most outlast the stall limit and the response to it. */
+  private static final int HANG_MILLIS = 10_000;
 
   private static final int MIN_MILLIS = 500;
   private static final int MAX_MILLIS = 10_000;
@@ -87,9 +90,6 @@ final class Nemesis {
     this.collection = collection;
     this.cluster = collection.cluster();
     var drawn = new ArrayList<>(faults);
-    if (faults.contains(ClusterFault.DISK_FULL)) {
-      drawn.addAll(Collections.nCopies(MORE_FULL_DISKS, ClusterFault.DISK_FULL));
-    }
     Collections.sort(drawn); // the order of a set differs between JVMs
     this.faults = List.copyOf(drawn);
     this.random = new Random(seed * 0x9E37_79B9_7F4A_7C15L);
@@ -104,13 +104,17 @@ final class Nemesis {
     }
   }
 
-  /** Injects faults for the given duration, then heals them. */
-  void injectFaults(Duration length) throws InterruptedException {
+  /**
+   * Injects faults for the given duration, then heals them.
+   *
+   * @param opening the first fault, if it is not to be random
+   */
+  void injectFaults(Duration length, Optional<ClusterFault> opening) throws InterruptedException {
     awaitStarted();
     long until = System.nanoTime() + length.toNanos();
-    while (System.nanoTime() < until) {
+    for (var next = opening; System.nanoTime() < until; next = Optional.empty()) {
       long begin = System.nanoTime();
-      boolean parts = strike();
+      boolean parts = strike(next.orElseGet(() -> faults.get(random.nextInt(faults.size()))));
       // A peer that is still down cannot share the writes that only it received.
       awaitStarted();
       // A fault that starts before all peers have caught up extends the partition window.
@@ -155,21 +159,23 @@ final class Nemesis {
   }
 
   /** Injects one fault, or two at once, and returns whether they partitioned the cluster. */
-  private boolean strike() throws InterruptedException {
+  private boolean strike(ClusterFault first) throws InterruptedException {
     Deque<Runnable> ends = new ArrayDeque<>();
-    var first = faults.get(random.nextInt(faults.size()));
     boolean parts = PARTITIONS.contains(first);
     try {
       ends.add(begin(first));
       parts |= lacksMajority();
-      long until =
-          System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(random.nextInt(MIN_MILLIS, MAX_MILLIS));
+      boolean hangs = first == ClusterFault.DISK_HUNG;
+      int millis = random.nextInt(MIN_MILLIS, MAX_MILLIS) + (hangs ? HANG_MILLIS : 0);
+      long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
       if (KILLS.contains(first) && !lacksMajority()) {
         failovers.add(Failover.afterKill(collection));
       }
       TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
       if (random.nextInt(3) == 0 && cluster.running().size() > 1) {
-        var second = SECOND.get(random.nextInt(SECOND.size()));
+        // A process that waits for a frozen disk cannot be killed.
+        var possible = SECOND.stream().filter(it -> !(hangs && KILLS.contains(it))).toList();
+        var second = possible.get(random.nextInt(possible.size()));
         parts |= PARTITIONS.contains(second);
         ends.add(begin(second));
         parts |= lacksMajority();

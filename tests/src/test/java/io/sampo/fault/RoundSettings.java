@@ -2,6 +2,7 @@ package io.sampo.fault;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 
@@ -66,6 +67,15 @@ record RoundSettings(
   /** Returns the same round with a linearizable collection, and every ordering. */
   RoundSettings asLinearizable() {
     return new RoundSettings(seed, shards, copies, factor, "mixed", length, faults, true);
+  }
+
+  /**
+   * Returns the fault of disks with which a linearizable round begins. Such rounds have every other
+   * seed of a soak, and so take those faults in turn.
+   */
+  Optional<ClusterFault> openingFault() {
+    return Optional.of(Nemesis.OF_DISKS.get(Math.floorMod(seed / 2, Nemesis.OF_DISKS.size())))
+        .filter(fault -> linearizable && faults.contains(fault));
   }
 
   /** Returns the collection's metadata as JSON. */

@@ -1,8 +1,10 @@
 package io.sampo.fault;
 
 import io.sampo.fault.operator.OperatorRound;
+import io.sampo.fault.operator.RoundPlan;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
+import io.sampo.peers.SmallDisk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,9 +16,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
@@ -31,7 +35,6 @@ public final class Soak {
   private static final int ROUNDS_PER_DRAIN = 5;
 
   private final SoakOptions options;
-  private final List<SmallDisk> disks = new ArrayList<>();
   private final List<RoundReport> reports = new ArrayList<>();
 
   private int prepared;
@@ -50,11 +53,22 @@ public final class Soak {
     var folder = Files.createTempDirectory("sampo-soak");
     System.out.println("files in " + folder);
     options.launcher().ifPresent(path -> System.setProperty("sampo.launcher", path));
+    if (!SmallDisk.isPossible()) {
+      System.out.println("The faults of disks need root, and are left out.");
+    }
     var summary = new ByteArrayOutputStream();
     boolean well = true;
     try (var out = new PrintStream(summary, true, StandardCharsets.UTF_8)) {
       if (options.kinds().contains(SoakOptions.Kind.OPERATOR)) {
-        well &= runOperators(folder, out);
+        well &= runOperators("Operators", options::operatorRound, folder, out);
+      }
+      if (options.kinds().contains(SoakOptions.Kind.HEALTH)) {
+        well &= runOperators("Health", options::healthRound, folder, out);
+      }
+      if (options.kinds().contains(SoakOptions.Kind.CALM)) {
+        var report = OperatorRound.run(options.calmRound(), folder.resolve("calm"));
+        out.printf("# Calm%n%n%s%n%n", report);
+        well &= report.isWell();
       }
       if (options.kinds().contains(SoakOptions.Kind.HISTORY)) {
         well &= runHistories(folder, out);
@@ -72,20 +86,24 @@ public final class Soak {
         && System.nanoTime() - fromNanos < options.lengthPerKind().toNanos();
   }
 
-  private boolean runOperators(Path folder, PrintStream summary) throws IOException {
+  private boolean runOperators(
+      String title, IntFunction<RoundPlan> plans, Path folder, PrintStream summary)
+      throws IOException {
     long from = System.nanoTime();
     var failed = new ArrayList<Long>();
     int rounds = 0;
     while (continues(rounds, from)) {
-      var plan = options.operatorRound(rounds++);
-      var report = OperatorRound.run(plan, folder.resolve("operator-" + plan.seed()));
+      var plan = plans.apply(rounds++);
+      var name = title.toLowerCase(Locale.ROOT) + "-" + plan.seed();
+      var report = OperatorRound.run(plan, folder.resolve(name));
       System.out.println(report);
       if (!report.isWell()) {
         failed.add(plan.seed());
       }
     }
     summary.printf(
-        "# Operators%n%n%d rounds from seed %d in %d minutes; %s.%n%n",
+        "# %s%n%n%d rounds from seed %d in %d minutes; %s.%n%n",
+        title,
         rounds,
         options.seed(),
         Duration.ofNanos(System.nanoTime() - from).toMinutes(),
@@ -112,14 +130,12 @@ public final class Soak {
       while (continues(reports.size(), from)) {
         round(cluster, folder);
       }
-    } finally {
-      disks.forEach(SmallDisk::close);
     }
     sum(Duration.ofNanos(System.nanoTime() - from), summary);
     return reports.stream().allMatch(RoundReport::isWell);
   }
 
-  private void prepare(Peer peer, Path folder) throws IOException {
+  private void prepare(Peer peer, Path folder) {
     // Shared, so that backups outlive a drained peer.
     peer.set("storage.snapshots_path", folder.resolve("snapshots").toString());
     peer.set("storage.residency.idle_sec", "1");
@@ -132,17 +148,11 @@ public final class Soak {
     if (options.skewsClocks()) {
       peer.installClock();
     }
-    try {
-      if (options.disk().isPresent()) {
-        disks.add(SmallDisk.of(peer, options.disk().get()));
-      }
-    } catch (SmallDisk.MountFailedException e) {
-      throw new IOException(e);
-    }
+    options.disk().ifPresent(peer::installDisk);
   }
 
   /** In some rounds, adds a new peer and returns the oldest one, which is to be removed. */
-  private Optional<Peer> replaced(LocalCluster cluster, Path folder, long seed) throws IOException {
+  private Optional<Peer> replaced(LocalCluster cluster, Path folder, long seed) {
     if (seed % ROUNDS_PER_DRAIN != 0) {
       return Optional.empty();
     }

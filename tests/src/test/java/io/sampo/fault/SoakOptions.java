@@ -1,7 +1,9 @@
 package io.sampo.fault;
 
+import io.sampo.fault.operator.Equipment;
 import io.sampo.fault.operator.RoundPlan;
-import io.sampo.fault.operator.Step;
+import io.sampo.fault.operator.RoundStep;
+import io.sampo.peers.SmallDisk;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -23,8 +25,9 @@ import java.util.stream.Stream;
  * @param launcher starts another build
  * @param copies replication factor; random per round if empty, like factor and ordering
  * @param consistency {@code default} or {@code linearizable}; alternates by seed if empty
- * @param without what is switched off: the peers' {@code fencing}, or the skewing of {@code clocks}
- * @param disk size of each peer's disk, such as {@code 256m}, which is occasionally filled
+ * @param without what is switched off: the peers' fencing, or the faults of clocks or disks
+ * @param disk size of each peer's disk in history rounds, such as {@code 256m}; empty without
+ *     faults of disks
  * @param report a file that also receives the summary
  */
 record SoakOptions(
@@ -33,7 +36,7 @@ record SoakOptions(
     long seed,
     Set<Kind> kinds,
     Optional<Integer> peers,
-    List<Step> steps,
+    List<RoundStep> steps,
     Optional<String> launcher,
     Duration round,
     Optional<Integer> copies,
@@ -49,15 +52,19 @@ record SoakOptions(
   private static final int HISTORY_PEERS = 3;
   private static final Duration DEFAULT_LENGTH = Duration.ofMinutes(20);
 
-  /** The options that select one kind of round, because the other has no use for them. */
+  /** The options that select one kind of round, because the others have no use for them. */
   private static final Pattern OF_HISTORIES =
-      Pattern.compile("--(seconds|replicas|factor|ordering|consistency|without|only|disk)");
+      Pattern.compile("--(seconds|replicas|factor|ordering|consistency|only|disk)");
 
   private static final Pattern OF_OPERATORS = Pattern.compile("--(steps|launcher)");
 
   enum Kind {
     OPERATOR,
-    HISTORY
+    /** An operator round in which peers are sick. */
+    HEALTH,
+    HISTORY,
+    /** One operator round without faults, on slow disks. It runs only if it is asked for. */
+    CALM
   }
 
   SoakOptions {
@@ -67,12 +74,15 @@ record SoakOptions(
     if (kinds.isEmpty()) {
       throw new IllegalArgumentException("these options are for different kinds of round");
     }
+    if (kinds.contains(Kind.CALM) && rounds != Integer.MAX_VALUE) {
+      throw new IllegalArgumentException("--kind calm takes --minutes or --hours, not --rounds");
+    }
     without = Set.copyOf(without);
     if (!Set.of("default", "linearizable").containsAll(consistency.stream().toList())) {
       throw new IllegalArgumentException("--consistency takes default or linearizable");
     }
-    if (!Set.of("fencing", "clocks").containsAll(without)) {
-      throw new IllegalArgumentException("--without takes fencing, clocks or both");
+    if (!Set.of("fencing", "clocks", "disks").containsAll(without)) {
+      throw new IllegalArgumentException("--without takes fencing, clocks and disks");
     }
   }
 
@@ -82,8 +92,11 @@ record SoakOptions(
     int rounds = Integer.MAX_VALUE;
     long seed = System.nanoTime() % 1_000_000;
     var kinds = EnumSet.allOf(Kind.class);
+    if (!List.of(arguments).contains("--kind")) {
+      kinds.remove(Kind.CALM);
+    }
     Optional<Integer> peers = Optional.empty();
-    List<Step> steps = List.of();
+    List<RoundStep> steps = List.of();
     Optional<String> launcher = Optional.empty();
     Duration round = Duration.ofSeconds(ROUND_SECONDS);
     Optional<Integer> copies = Optional.empty();
@@ -91,19 +104,19 @@ record SoakOptions(
     Optional<String> ordering = Optional.empty();
     Optional<String> consistency = Optional.empty();
     var without = new HashSet<String>();
-    Set<ClusterFault> faults = Nemesis.FAULTS;
+    Set<ClusterFault> faults = EnumSet.allOf(ClusterFault.class);
     Optional<String> disk = Optional.empty();
     Optional<Path> report = Optional.empty();
     for (int i = 0; i + 1 < arguments.length; i += 2) {
       var value = arguments[i + 1];
       if (OF_HISTORIES.matcher(arguments[i]).matches()) {
-        kinds.remove(Kind.OPERATOR);
+        kinds.retainAll(Set.of(Kind.HISTORY));
       } else if (OF_OPERATORS.matcher(arguments[i]).matches()) {
-        kinds.remove(Kind.HISTORY);
+        kinds.retainAll(Set.of(Kind.OPERATOR));
       }
       switch (arguments[i]) {
         case "--kind" -> kinds.retainAll(constants(Kind.class, value));
-        case "--steps" -> steps = constants(Step.class, value);
+        case "--steps" -> steps = Stream.of(value.split(",", -1)).map(RoundStep::parse).toList();
         case "--launcher" -> launcher = Optional.of(value);
         case "--hours" -> length = Duration.ofMinutes((long) (Double.parseDouble(value) * 60));
         case "--minutes" -> length = Duration.ofMinutes(Long.parseLong(value));
@@ -125,10 +138,20 @@ record SoakOptions(
     if (arguments.length % 2 != 0) {
       throw new IllegalArgumentException("each option takes a value");
     }
-    if (disk.isPresent()) {
-      faults = EnumSet.copyOf(faults);
-      faults.add(ClusterFault.DISK_FULL);
+    if (without.contains("fencing")) {
+      kinds.retainAll(Set.of(Kind.HISTORY));
     }
+    if (!SmallDisk.isPossible()) {
+      without.add("disks");
+    }
+    if (without.contains("disks")) {
+      faults.retainAll(Nemesis.FAULTS);
+    }
+    if (faults.isEmpty()) {
+      throw new IllegalArgumentException("--only leaves no fault; those of disks need root");
+    }
+    boolean needsDisks = !Nemesis.FAULTS.containsAll(faults);
+    disk = Optional.of(disk.orElse(SmallDisk.DEFAULT_SIZE)).filter(_ -> needsDisks);
     return new SoakOptions(
         length,
         rounds,
@@ -165,9 +188,25 @@ record SoakOptions(
   /** Returns the plan of an operator round, numbered from 0. */
   RoundPlan operatorRound(int number) {
     var drawn = RoundPlan.drawn(seed + number);
+    if (steps.stream().anyMatch(step -> !step.needs().isEmpty())) {
+      drawn = RoundPlan.ofSickPeers(seed + number);
+    }
     return drawn
         .withPeers(peers.orElse(drawn.peers()))
         .withSteps(steps.isEmpty() ? drawn.steps() : steps);
+  }
+
+  /** Returns the plan of a health round, numbered from 0. */
+  RoundPlan healthRound(int number) {
+    var drawn = RoundPlan.ofSickPeers(seed + number);
+    var plan = drawn.withPeers(peers.orElse(drawn.peers()));
+    plan = without.contains("disks") ? plan.without(Equipment.DISKS) : plan;
+    return without.contains("clocks") ? plan.without(Equipment.CLOCKS) : plan;
+  }
+
+  RoundPlan calmRound() {
+    var plan = RoundPlan.calm(seed, lengthPerKind());
+    return plan.withPeers(peers.orElse(plan.peers()));
   }
 
   /** Returns the settings of a history round, numbered from 0. */

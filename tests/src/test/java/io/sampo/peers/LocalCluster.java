@@ -163,8 +163,14 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Stops a peer and removes it from this fixture. */
   public void discard(Peer peer) {
-    peer.close();
+    release(peer);
     peers.remove(peer);
+  }
+
+  /** Closes the disk first, because a peer cannot end while that is frozen. */
+  private static void release(Peer peer) {
+    peer.disk().ifPresent(SmallDisk::close);
+    peer.close();
   }
 
   public PartitionProxy network() {
@@ -384,7 +390,7 @@ public final class LocalCluster implements AutoCloseable {
   /** Kills all remaining peers and closes the network. */
   @Override
   public void close() {
-    peers.forEach(Peer::close);
+    peers.forEach(LocalCluster::release);
     network.ifPresent(PartitionProxy::close);
   }
 }

@@ -2,22 +2,22 @@ package io.sampo.peers;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -28,9 +28,10 @@ import java.util.concurrent.locks.ReentrantLock;
  * traffic.
  *
  * <p>The caller is identified from the first bytes: the data plane greeting and the remoting
- * handshake both contain the sender's address as text. A cut direction stalls without closing
- * connections: as with TCP under packet loss, the data arrives in order after healing. A connection
- * opened over a cut direction is silent until then. Thread-safe.
+ * handshake both contain the sender's address as text. TLS hides those, so peers can instead use
+ * <i>routes</i>, each of which has an address that only one caller connects to. A cut direction
+ * stalls without closing connections: as with TCP under packet loss, the data arrives in order
+ * after healing. A connection opened over a cut direction is silent until then. Thread-safe.
  */
 public final class PartitionProxy implements AutoCloseable {
   private static final int BACKLOG = 64;
@@ -44,9 +45,25 @@ public final class PartitionProxy implements AutoCloseable {
   private final Set<Link> cuts = new HashSet<>();
   private final Map<Link, Duration> delays = new HashMap<>();
   private final Set<Integer> peers = new HashSet<>();
-  private final List<ServerSocket> listeners = new ArrayList<>();
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
   private final Set<ProxiedConnection> connections = ConcurrentHashMap.newKeySet();
   private boolean closed;
+
+  /** A port of the proxy. {@code from} is the caller if the port belongs to a route. */
+  private record Listener(OptionalInt from, int to, ServerSocket socket, Thread acceptor) {
+    /** Waits for the acceptor too, which holds the port until it has woken. */
+    void close() {
+      try {
+        socket.close();
+        acceptor.join();
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new IllegalStateException(e);
+      }
+    }
+  }
 
   private PartitionProxy(String prefix) {
     this.prefix = prefix;
@@ -73,31 +90,57 @@ public final class PartitionProxy implements AutoCloseable {
     return prefix + peer / PEERS_PER_OCTET + "." + (peer % PEERS_PER_OCTET + 1);
   }
 
+  /** Returns the address of the route from one peer to another. Both must be below 250. */
+  public String host(int from, int to) {
+    return prefix + (from + 1) + "." + (to + 1);
+  }
+
   /** Starts forwarding connections to a peer's port. */
   public void serve(int peer, int port) {
-    try {
-      var listener = new ServerSocket();
-      listener.bind(new InetSocketAddress(host(peer), port), BACKLOG);
-      lock.lock();
-      try {
-        peers.add(peer);
-        listeners.add(listener);
-      } finally {
-        lock.unlock();
-      }
-      Thread.ofVirtual().start(() -> accept(listener, peer, port));
-    } catch (BindException e) {
-      throw new UncheckedIOException("port " + port + " of " + host(peer), e);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    change(() -> peers.add(peer));
+    listen(
+        OptionalInt.empty(),
+        peer,
+        host(peer),
+        new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port));
+  }
+
+  /** Starts forwarding the ports of a route to the same ports of {@code target}. */
+  public void openRoute(int from, int to, String target, List<Integer> ports) {
+    for (int port : ports) {
+      listen(OptionalInt.of(from), to, host(from, to), new InetSocketAddress(target, port));
     }
   }
 
-  private void accept(ServerSocket listener, int peer, int port) {
+  /** Ends the connections of a route, and refuses new ones. */
+  public void closeRoute(int from, int to) {
+    for (var listener : listeners) {
+      if (listener.from().equals(OptionalInt.of(from)) && listener.to() == to) {
+        listener.close();
+      }
+    }
+    listeners.removeIf(listener -> listener.socket().isClosed());
+    connections.stream()
+        .filter(connection -> connection.link(true).equals(Optional.of(new Link(from, to))))
+        .forEach(ProxiedConnection::close);
+  }
+
+  private void listen(OptionalInt from, int to, String host, InetSocketAddress target) {
+    try {
+      var socket = new ServerSocket();
+      socket.bind(new InetSocketAddress(host, target.getPort()), BACKLOG);
+      var acceptor = Thread.ofVirtual().start(() -> accept(socket, from, to, target));
+      listeners.add(new Listener(from, to, socket, acceptor));
+    } catch (IOException e) {
+      throw new UncheckedIOException("port " + target.getPort() + " of " + host, e);
+    }
+  }
+
+  private void accept(ServerSocket listener, OptionalInt from, int to, InetSocketAddress target) {
     try {
       while (true) {
         var caller = listener.accept();
-        Thread.ofVirtual().start(() -> connect(caller, peer, port));
+        Thread.ofVirtual().start(() -> connect(listener, caller, from, to, target));
       }
     } catch (SocketException _) {
       // The listener was closed.
@@ -106,18 +149,19 @@ public final class PartitionProxy implements AutoCloseable {
     }
   }
 
-  private void connect(Socket caller, int peer, int port) {
+  private void connect(
+      ServerSocket listener, Socket caller, OptionalInt from, int to, InetSocketAddress target) {
     try {
       var called = new Socket();
       try {
-        called.connect(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port));
+        called.connect(target);
       } catch (IOException e) {
         called.close();
         throw e;
       }
-      var connection = new ProxiedConnection(this, peer, caller, called);
+      var connection = new ProxiedConnection(this, from, to, caller, called);
       connections.add(connection);
-      if (isClosed()) {
+      if (listener.isClosed()) {
         connection.close();
       } else {
         connection.start();
@@ -200,15 +244,6 @@ public final class PartitionProxy implements AutoCloseable {
     }
   }
 
-  private boolean isClosed() {
-    lock.lock();
-    try {
-      return closed;
-    } finally {
-      lock.unlock();
-    }
-  }
-
   Duration delayOf(Optional<Link> link) {
     lock.lock();
     try {
@@ -255,13 +290,7 @@ public final class PartitionProxy implements AutoCloseable {
   @Override
   public void close() {
     change(() -> closed = true);
-    for (var listener : listeners) {
-      try {
-        listener.close();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
+    listeners.forEach(Listener::close);
     connections.forEach(ProxiedConnection::close);
   }
 }

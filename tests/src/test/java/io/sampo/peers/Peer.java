@@ -35,6 +35,8 @@ public final class Peer implements AutoCloseable {
   private final Map<String, String> settings = new TreeMap<>();
   private final List<String> javaOptions = new ArrayList<>();
   private Optional<PeerClock> clock = Optional.empty();
+  private Optional<SmallDisk> disk = Optional.empty();
+  private String scheme = "http";
   private volatile boolean paused;
 
   Peer(int number, String host, Path folder, Optional<String> bootstrap) {
@@ -53,7 +55,7 @@ public final class Peer implements AutoCloseable {
 
   /** Returns the URI at which other peers reach this peer. */
   public String uri() {
-    return "http://" + host + ":" + p2pPort;
+    return scheme + "://" + host + ":" + p2pPort;
   }
 
   public int p2pPort() {
@@ -91,6 +93,17 @@ public final class Peer implements AutoCloseable {
     settings.remove("QDRANT__" + key.toUpperCase(Locale.ROOT).replace(".", "__"));
   }
 
+  /** Sets an environment variable for later starts. */
+  void setVariable(String name, String value) {
+    settings.put(name, value);
+  }
+
+  /** Turns on TLS between peers for later starts, which changes the URI. */
+  void enableTls() {
+    scheme = "https";
+    set("cluster.p2p.enable_tls", "true");
+  }
+
   /** Sets the maximum heap size for later starts. */
   public void heap(int megabytes) {
     settings.put("SAMPO_JAVA_OPTS", "-Xmx" + megabytes + "m");
@@ -109,6 +122,21 @@ public final class Peer implements AutoCloseable {
   /** Returns the clock from {@link #installClock}. */
   public Optional<PeerClock> clock() {
     return clock;
+  }
+
+  /**
+   * Gives a peer that has never been started a file system of its own, which its cluster unmounts.
+   *
+   * @param size such as {@code 256m}
+   */
+  public SmallDisk installDisk(String size) {
+    disk = Optional.of(SmallDisk.mount(this, size));
+    return disk.get();
+  }
+
+  /** Returns the disk from {@link #installDisk}. */
+  public Optional<SmallDisk> disk() {
+    return disk;
   }
 
   /** Starts the peer without waiting for readiness. */

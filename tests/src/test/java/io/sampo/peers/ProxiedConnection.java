@@ -38,10 +38,13 @@ final class ProxiedConnection {
   private final Socket caller;
   private final Socket target;
   private final AtomicInteger ended = new AtomicInteger();
-  private volatile OptionalInt from = OptionalInt.empty();
+  private volatile OptionalInt from;
   private byte[] first = {};
 
-  ProxiedConnection(PartitionProxy network, int called, Socket caller, Socket target) {
+  /** {@code from} is empty if the caller must be identified. */
+  ProxiedConnection(
+      PartitionProxy network, OptionalInt from, int called, Socket caller, Socket target) {
+    this.from = from;
     this.network = network;
     this.called = called;
     this.caller = caller;

@@ -76,6 +76,12 @@ final class Checks {
     clients.requireNoViolation();
   }
 
+  /** Changes the metadata, and requires that every peer gets the change or becomes unready. */
+  void requireCurrentMetadata(Machine through) {
+    Patience.LONG.require(Kind.UNAVAILABLE, "the metadata cannot be changed", () -> mark(through));
+    requireOneCluster();
+  }
+
   /** Exempts the metadata so far, for a flag that is documented to discard it. */
   void forfeitMetadata() {
     marks.clear();
@@ -83,15 +89,14 @@ final class Checks {
 
   /** Adds a metadata key through any peer with a leader, and returns whether one did. */
   private boolean mark() {
-    for (var machine : deployment.serving()) {
-      var key = "mark-" + attempts++;
-      if (machine.view().filter(view -> view.leader() != 0).isPresent()
-          && machine.send("PUT", KEYS + "/" + key + "?wait=true&timeout=3", "true").isOk()) {
-        marks.add(key);
-        return true;
-      }
-    }
-    return false;
+    return deployment.serving().stream().anyMatch(this::mark);
+  }
+
+  private boolean mark(Machine through) {
+    var key = "mark-" + attempts++;
+    return through.view().filter(view -> view.leader() != 0).isPresent()
+        && through.send("PUT", KEYS + "/" + key + "?wait=true&timeout=3", "true").isOk()
+        && marks.add(key);
   }
 
   private void requireOneCluster() {

@@ -3,12 +3,14 @@ package io.sampo.fault.operator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.contract.SampoProcess;
+import io.sampo.peers.RequestOutcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Runs {@code sampo} commands as processes, one at a time, with their output in a folder. */
@@ -45,6 +47,8 @@ record Cli(Path folder) {
     var builder =
         new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
     builder.environment().put("SAMPO_BUILD", "never");
+    Optional.ofNullable(System.getProperty(RequestOutcome.API_KEY_PROPERTY))
+        .ifPresent(key -> builder.environment().put("SAMPO_API_KEY", key));
     try {
       var process = builder.start();
       try {

@@ -2,6 +2,7 @@ package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -24,6 +25,10 @@ import java.util.stream.Collectors;
 final class Clients implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(250);
   private static final String TIMEOUT = "?timeout=2";
+
+  /** A write to a hung disk may outlast its timeout, and would keep all reads waiting here. */
+  private static final Duration WRITE_LIMIT = Duration.ofSeconds(2);
+
   private static final List<Target> TARGETS = List.of(Target.values());
 
   /** Enough that a batch reaches most shards. */
@@ -36,6 +41,9 @@ final class Clients implements AutoCloseable {
   private final CountDownLatch over = new CountDownLatch(1);
   private final Thread thread = new Thread(this::work, "clients");
   private volatile boolean writing = true;
+
+  /** Guarded by the lock. */
+  private List<Machine> cutOff = List.of();
 
   Clients(Deployment deployment) {
     this.deployment = deployment;
@@ -64,6 +72,14 @@ final class Clients implements AutoCloseable {
   /** Stops or resumes the writes. Without any, the replicas of a dead peer stay Active. */
   void setWriting(boolean next) {
     update(_ -> writing = next);
+  }
+
+  /**
+   * Sets the machines that are on the small side of a partition. Reads through them may be stale.
+   * They get no writes, which would be lost when their replicas are dropped.
+   */
+  void setCutOff(List<Machine> machines) {
+    update(_ -> cutOff = machines);
   }
 
   boolean isWriting() {
@@ -96,7 +112,7 @@ final class Clients implements AutoCloseable {
   /** Adds some points unless writes are stopped, and returns whether that was acknowledged. */
   boolean write(Machine through, Target target) {
     return alone(() -> {
-      if (!writing) {
+      if (!writing || cutOff.contains(through)) {
         return false;
       }
       var ids = new ArrayList<Integer>();
@@ -108,9 +124,11 @@ final class Clients implements AutoCloseable {
               .map(id -> "{\"id\": %d, \"vector\": [1, %d]}".formatted(id, id))
               .collect(Collectors.joining(", ", "\"points\": [", "]"));
       var path = target.path() + "/points" + TIMEOUT + "&wait=true";
-      var result = through.ask("PUT", path, target.body(points));
       boolean done =
-          result.filter(it -> it.path("status").asText().equals("completed")).isPresent();
+          through.send("PUT", path, target.body(points), WRITE_LIMIT)
+                  instanceof RequestOutcome.Responded given
+              && given.isOk()
+              && given.result().path("status").asText().equals("completed");
       if (done) {
         ids.forEach(id -> ledger.acknowledge(target, id));
       }
@@ -121,7 +139,7 @@ final class Clients implements AutoCloseable {
   /** Counts and scrolls, and returns whether both succeeded. Fails if either lacks points. */
   boolean read(Machine through, Target target) {
     return alone(() -> {
-      var required = ledger.required(target);
+      var required = cutOff.contains(through) ? ledger.settled(target) : ledger.required(target);
       var count = ask(through, target, "count", "\"exact\": true");
       if (count.isPresent() && count.get().path("count").asInt() < required.cardinality()) {
         throw new Violation(

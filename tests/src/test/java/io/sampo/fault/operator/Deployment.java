@@ -5,8 +5,13 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.fault.operator.Violation.Kind;
 import io.sampo.peers.HostsFile;
 import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
+import io.sampo.peers.PeerCertificates;
 import io.sampo.peers.RequestOutcome;
+import io.sampo.peers.SlowSync;
+import io.sampo.peers.SmallDisk;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +24,14 @@ import java.util.stream.Collectors;
  * and an address of its own, so that one can take another's place.
  */
 final class Deployment implements AutoCloseable {
+  static final Duration GRACE = Duration.ofSeconds(8);
+  static final String API_KEY = "the-key-of-the-cluster";
+
   /** Long enough that a busy machine does not look like a failed peer. */
   private static final int SILENCE_LIMIT_MILLIS = 4_000;
+
+  /** The first handshakes of a JVM take seconds on a busy machine. */
+  private static final int HANDSHAKE_LIMIT_MILLIS = 8_000;
 
   private static final int FIRST_OCTET = 10;
 
@@ -29,6 +40,9 @@ final class Deployment implements AutoCloseable {
   private final Journal journal;
   private final LocalCluster cluster;
   private final HostsFile hosts;
+  private final Optional<Links> links;
+  private final Optional<PeerCertificates> certificates;
+  private final Optional<SlowSync> slowSync;
   private final int p2pPort = FreePortAllocator.next();
   private final int controlPort = FreePortAllocator.next();
   private final List<Machine> machines = new CopyOnWriteArrayList<>();
@@ -41,25 +55,67 @@ final class Deployment implements AutoCloseable {
     this.journal = journal;
     this.cluster = LocalCluster.direct(folder, 0);
     this.hosts = new HostsFile(folder.resolve("hosts"));
+    this.links = ifNeeded(Equipment.LINKS, Links::new);
+    this.certificates =
+        ifNeeded(Equipment.TLS, () -> PeerCertificates.create(folder.resolve("tls")));
+    this.slowSync = ifNeeded(Equipment.SLOW_SYNC, () -> SlowSync.build(folder, Calm.SYNC_DELAY));
+    if (plan.needs(Equipment.API_KEY)) {
+      System.setProperty(RequestOutcome.API_KEY_PROPERTY, API_KEY);
+    }
+  }
+
+  private <T> Optional<T> ifNeeded(Equipment equipment, Supplier<T> factory) {
+    return plan.needs(equipment) ? Optional.of(factory.get()) : Optional.empty();
   }
 
   /** Adds a stopped machine with an empty volume, whose script has only {@code --uri}. */
   Machine add() {
     var peer = cluster.addAlone();
     peer.move("", p2pPort, controlPort);
-    hosts.install(peer);
     // The peers restart too often for the optimizing compiler and the warm-up to pay.
     peer.addJavaOption("-XX:TieredStopAtLevel=1 -Dsampo.simd=false");
     peer.set("storage.warm_up", "false");
     peer.set("storage.snapshots_path", snapshots().toString());
-    peer.set("cluster.consensus.silence_limit_ms", Integer.toString(SILENCE_LIMIT_MILLIS));
+    equip(peer);
     var machine = new Machine(peer);
     machine.rename(newName());
     machine.listenOn(newAddress());
     machine.fixId(Optional.of(peer.number() + 1L).filter(_ -> plan.fixesIds()));
+    links.ifPresentOrElse(network -> network.add(machine), () -> hosts.install(peer));
     machines.add(machine);
     publishNames();
     return machine;
+  }
+
+  private void equip(Peer peer) {
+    if (!plan.needs(Equipment.DEFAULT_TIMEOUTS)) {
+      peer.set("cluster.consensus.silence_limit_ms", Integer.toString(SILENCE_LIMIT_MILLIS));
+      if (plan.needs(Equipment.TLS)) {
+        peer.set("cluster.connection_timeout_ms", Integer.toString(HANDSHAKE_LIMIT_MILLIS));
+      }
+    }
+    if (plan.needs(Equipment.SHORT_GRACE)) {
+      peer.set("cluster.recovery.grace_s", Long.toString(GRACE.toSeconds()));
+    }
+    if (plan.needs(Equipment.API_KEY)) {
+      peer.set("service.api_key", API_KEY);
+    }
+    if (plan.needs(Equipment.DISKS)) {
+      peer.installDisk(SmallDisk.DEFAULT_SIZE);
+    }
+    if (plan.needs(Equipment.CLOCKS)) {
+      peer.installClock();
+    }
+    certificates.ifPresent(files -> files.install(peer));
+    slowSync.ifPresent(library -> library.install(peer));
+  }
+
+  Links links() {
+    return links.orElseThrow();
+  }
+
+  PeerCertificates certificates() {
+    return certificates.orElseThrow();
   }
 
   /** Returns the folder of snapshots and backups, which all machines share. */
@@ -200,5 +256,9 @@ final class Deployment implements AutoCloseable {
   @Override
   public void close() {
     cluster.close();
+    links.ifPresent(Links::close);
+    if (plan.needs(Equipment.API_KEY)) {
+      System.clearProperty(RequestOutcome.API_KEY_PROPERTY);
+    }
   }
 }

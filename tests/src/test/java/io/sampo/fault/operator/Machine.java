@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * A peer as its operator knows it: a name, an IP address, a volume and a start script. The round's
@@ -22,6 +23,7 @@ final class Machine {
 
   final Peer peer;
   private final Map<StartFlag, List<String>> flags = new EnumMap<>(StartFlag.class);
+  private final Map<Integer, String> errors = new ConcurrentHashMap<>();
   private String name = "";
   private String address = "";
   private boolean clustered = true;
@@ -197,8 +199,24 @@ final class Machine {
 
   /** Sends a request. An empty body is omitted. */
   RequestOutcome send(String method, String path, String body) {
-    return peer.send(
-        method, path, Optional.of(body).filter(text -> !text.isEmpty()), REQUEST_LIMIT);
+    return send(method, path, body, REQUEST_LIMIT);
+  }
+
+  RequestOutcome send(String method, String path, String body, Duration limit) {
+    var outcome = peer.send(method, path, Optional.of(body).filter(text -> !text.isEmpty()), limit);
+    if (outcome instanceof RequestOutcome.Responded given && !given.isOk()) {
+      errors.putIfAbsent(given.status(), "%s %s with %s".formatted(method, path, given));
+    }
+    return outcome;
+  }
+
+  /** Describes the first request since {@link #forgetErrors} that failed with a status. */
+  Optional<String> error(int status) {
+    return Optional.ofNullable(errors.get(status));
+  }
+
+  void forgetErrors() {
+    errors.clear();
   }
 
   /** Returns the result of a request, or empty if it fails. */

@@ -11,8 +11,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One round on a cluster of its own: clients write and read, while an operator takes each {@link
- * Step} and then recovers by the advice of Sampo. The first violation ends it.
+ * One round on a cluster of its own: clients write and read during each {@link RoundStep}, after
+ * which an operator recovers by the advice of Sampo. The first violation ends it.
  */
 public final class OperatorRound {
   static final String JOURNAL = "journal.log";
@@ -136,7 +136,7 @@ public final class OperatorRound {
         target.body("\"shards_number\": 1, \"replication_factor\": " + replicas));
   }
 
-  private void take(Step step) {
+  private void take(RoundStep step) {
     doing = step.toString();
     journal.note("---- %s", step);
     if (deployment.size() < step.minPeers()) {
@@ -147,7 +147,12 @@ public final class OperatorRound {
     var scene = scene(doing.hashCode());
     clients.setWriting(scene.dice().oneIn(2));
     journal.note("the clients %s", clients.isWriting() ? "write and read" : "only read");
-    step.run(scene);
+    switch (step) {
+      case Step action -> action.run(scene);
+      case Injection injection -> injection.run(scene);
+      case Calm calm -> calm.run(scene);
+      case Measurement measurement -> measurement.run(scene);
+    }
     scene.recover();
   }
 

@@ -38,7 +38,12 @@ final class PointLedger {
   }
 
   BitSet required(Target target) {
-    return partitioned ? of(target).get(0, settledBelow) : acknowledged(target);
+    return partitioned ? settled(target) : acknowledged(target);
+  }
+
+  /** Returns the points that even a cut-off replica has. */
+  BitSet settled(Target target) {
+    return of(target).get(0, settledBelow);
   }
 
   /** Replaces a target's points, after a command that is documented to do that. */

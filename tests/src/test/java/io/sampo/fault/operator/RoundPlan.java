@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
 import io.sampo.lifetime.Dice;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 
@@ -13,7 +14,12 @@ import java.util.List;
  * @param fixesIds whether the peers have {@code cluster.peer_id}
  */
 public record RoundPlan(
-    long seed, int peers, int replicas, String nameFormat, boolean fixesIds, List<Step> steps) {
+    long seed,
+    int peers,
+    int replicas,
+    String nameFormat,
+    boolean fixesIds,
+    List<RoundStep> steps) {
   static final int MAX_PEERS = 6;
 
   /** Small clusters are drawn more often: they are cheaper, and have the closest majorities. */
@@ -30,6 +36,9 @@ public record RoundPlan(
     if (peers < 1 || peers > MAX_PEERS) {
       throw new IllegalArgumentException("an operator round has 1 to " + MAX_PEERS + " peers");
     }
+    if (steps.stream().map(step -> step instanceof Step).distinct().count() > 1) {
+      throw new IllegalArgumentException("a round has an operator's steps or faults, not both");
+    }
   }
 
   public static RoundPlan drawn(long seed) {
@@ -42,14 +51,38 @@ public record RoundPlan(
         dice.oneIn(4) ? 3 : 2,
         dice.pick(NAME_FORMATS),
         dice.oneIn(2),
-        dice.shuffled(possible).stream().limit(STEPS).toList());
+        List.copyOf(dice.shuffled(possible).stream().limit(STEPS).toList()));
+  }
+
+  /** Returns a round with every {@link PeerFault}, in a random order. */
+  public static RoundPlan ofSickPeers(long seed) {
+    return ofThreePeers(seed, List.copyOf(new Dice(seed).shuffled(Injection.ofEveryFault(seed))));
+  }
+
+  /** Returns a round without faults, on slow disks. */
+  public static RoundPlan calm(long seed, Duration length) {
+    return ofThreePeers(seed, List.of(new Calm(length)));
+  }
+
+  /** Each shard has two replicas, so that a third peer is left on which to rebuild one. */
+  static RoundPlan ofThreePeers(long seed, List<RoundStep> steps) {
+    return new RoundPlan(seed, Injection.PEERS, 2, NAME_FORMATS.getFirst(), true, steps);
+  }
+
+  boolean needs(Equipment equipment) {
+    return steps.stream().anyMatch(step -> step.needs().contains(equipment));
+  }
+
+  /** Leaves out the steps that need something. */
+  public RoundPlan without(Equipment equipment) {
+    return withSteps(steps.stream().filter(step -> !step.needs().contains(equipment)).toList());
   }
 
   public RoundPlan withPeers(int count) {
     return new RoundPlan(seed, count, replicas, nameFormat, fixesIds, steps);
   }
 
-  public RoundPlan withSteps(List<Step> others) {
+  public RoundPlan withSteps(List<RoundStep> others) {
     return new RoundPlan(seed, peers, replicas, nameFormat, fixesIds, others);
   }
 

@@ -1,13 +1,11 @@
 package io.sampo.fault.operator;
 
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Consumer;
 
-/**
- * What an operator does to a healthy cluster, rightly or not. A step checks while its fault lasts,
- * and leaves the repair to {@link Recovery}.
- */
-public enum Step {
+/** What an operator does to a healthy cluster, rightly or not. */
+public enum Step implements RoundStep {
   COMMANDS(1, RandomCommands::onHealthyCluster),
   COMMANDS_WHILE_DOWN(2, RandomCommands::whilePeerIsDown),
   RESTART(1, FlagSteps::restart),
@@ -34,8 +32,14 @@ public enum Step {
     this.action = action;
   }
 
-  int minPeers() {
+  @Override
+  public int minPeers() {
     return minPeers;
+  }
+
+  @Override
+  public Set<Equipment> needs() {
+    return Set.of();
   }
 
   void run(Scene scene) {

@@ -7,7 +7,7 @@ final class Violation extends AssertionError {
   enum Kind {
     /** Acknowledged points or metadata are missing, although a disk with them has survived. */
     LOST,
-    /** A command has taken the last reachable replica of a shard out of service. */
+    /** Requests fail, although a reachable replica could serve them. */
     UNAVAILABLE,
     /** Ready peers are not one cluster. */
     SPLIT,
@@ -15,6 +15,12 @@ final class Violation extends AssertionError {
     FALSE_STATUS,
     /** A peer exited without advice, or with changed files. */
     BAD_REFUSAL,
+    /** A peer is ready although it is stalled or rejected. */
+    FALSE_READINESS,
+    /** A peer is unready or a replica Dead, although no healthier one could take its place. */
+    CASCADE,
+    /** A full disk is reported with another status than 507. */
+    BAD_ERROR,
     /** A procedure does not end, or following the advice does not make the cluster healthy. */
     STUCK
   }

@@ -1,0 +1,98 @@
+package io.sampo.fault.operator;
+
+import io.sampo.fault.operator.Violation.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** One fault on some machines, from its injection until they have returned by themselves. */
+final class Sickness {
+  final PeerFault fault;
+  final List<Machine> sick;
+  final List<Machine> healthy;
+  private final Scene scene;
+
+  Sickness(Scene scene, PeerFault fault, List<Machine> sick) {
+    this.scene = scene;
+    this.fault = fault;
+    this.sick = List.copyOf(sick);
+    this.healthy = scene.deployment().machines().stream().filter(it -> !sick.contains(it)).toList();
+  }
+
+  /** Injects the fault, runs an action, heals the fault and waits for the peers' return. */
+  void during(Runnable action) {
+    var clients = scene.clients();
+    clients.setCutOff(fault.effect.partitions() ? sick : List.of());
+    var cures = new ArrayList<Runnable>();
+    Runnable begin = () -> sick.forEach(machine -> cures.add(fault.begin(scene, machine)));
+    scene.journal().note("%s begins on %s", fault, sick);
+    if (healthy.isEmpty()) {
+      clients.update(_ -> begin.run()); // no write may find only some of them sick
+    } else {
+      begin.run();
+    }
+    action.run();
+    scene.journal().note("%s ends", fault);
+    cures.forEach(Runnable::run);
+    await(Kind.STUCK, "the peers have returned", this::obstacleToReturn);
+    clients.setCutOff(List.of());
+  }
+
+  /** Waits until there is no complaint. No peer may exit meanwhile, and no read be stale. */
+  void await(Kind kind, String goal, Supplier<Optional<String>> complaint) {
+    Patience.LONG.requireNo(
+        kind,
+        () -> {
+          scene.clients().requireNoViolation();
+          for (var machine : scene.deployment().machines()) {
+            if (machine.hasExited()) {
+              throw new Violation(Kind.STUCK, machine + " has exited:\n" + machine.lastWords());
+            }
+          }
+          return complaint.get().map(text -> "waiting until %s: %s".formatted(goal, text));
+        });
+    scene.journal().note("%s", goal);
+  }
+
+  /** Returns what is wrong, unless the findings name the sick peers and the cause. */
+  Optional<String> missingIn(Findings findings) {
+    var named = findings.peersWith(fault.cause());
+    var ids = sick.stream().map(machine -> machine.id().orElseThrow()).toList();
+    // A failed link has two ends, and a peer cannot see the links between the others.
+    boolean isNamed =
+        fault.effect.partitions()
+            ? ids.stream().anyMatch(named::contains)
+            : named.size() == ids.size() && named.containsAll(ids);
+    return isNamed
+        ? Optional.empty()
+        : Optional.of("expected %s of %s, but got %s".formatted(fault.cause(), ids, findings));
+  }
+
+  private Optional<String> obstacleToReturn() {
+    var machines = scene.deployment().machines();
+    for (var machine : machines) {
+      if (!machine.serves()) {
+        return Optional.of(machine + " is not ready");
+      }
+      for (var collection : Target.COLLECTIONS) {
+        var layout = Layout.read(machine, collection);
+        if (layout.filter(Layout::isSettled).isEmpty()) {
+          return Optional.of("%s has %s as %s".formatted(machine, collection, layout));
+        }
+      }
+    }
+    for (var machine : machines) {
+      var findings = Findings.ofIssues(machine);
+      if (!findings.peersWith(fault.cause()).isEmpty()) {
+        return Optional.of("%s still has %s".formatted(machine, findings));
+      }
+      for (var target : Target.values()) {
+        if (!scene.clients().isComplete(machine, target)) {
+          return Optional.of("%s lacks points of %s".formatted(machine, target));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}
