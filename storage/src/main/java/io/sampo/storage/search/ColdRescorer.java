@@ -30,6 +30,9 @@ final class ColdRescorer {
    */
   private static final double MAX_UNREAD_CHANCES = 0.7;
 
+  /** The reads, over the usual ones, whose chances count. A selective filter has a longer list. */
+  private static final int PROMISING_FACTOR = 2;
+
   /** With this slope, the logistic function approximates the normal distribution. */
   private static final double NORMAL_SLOPE = 1.7;
 
@@ -145,7 +148,10 @@ final class ColdRescorer {
   private boolean arePromising(List<Candidate> unread) {
     float floor = floor();
     double chances = 0;
-    for (var candidate : unread) {
+    double reads = scores.size();
+    for (int i = 0; i < unread.size() && reads < PROMISING_FACTOR * effort.usual(); i++) {
+      var candidate = unread.get(i);
+      reads += candidate.segment().passRate();
       double errors = (floor - candidate.bound(effort.errors() - 1)) / candidate.standardError();
       chances += candidate.segment().passRate() / (1 + Math.exp(NORMAL_SLOPE * errors));
     }
