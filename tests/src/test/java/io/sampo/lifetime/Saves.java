@@ -109,7 +109,7 @@ final class Saves {
   void restoreRenumbered(Dice dice) {
     life.shards.settle();
     var key = life.shards.createSpreadKey(dice);
-    life.writer.write(dice, Route.UPSERT, key);
+    life.writer.upsertSome(dice, key);
     life.shards.awaitQuiet();
     snapshot(dice, normalPeers());
     restore(dice, false);

@@ -45,10 +45,7 @@ final class Writer {
 
   /** Sends a random update through the route, with random options. */
   void write(Dice dice, Route route) {
-    write(dice, route, dice.pick(life.model.writableKeys()));
-  }
-
-  void write(Dice dice, Route route, String key) {
+    var key = dice.pick(life.model.writableKeys());
     // A coarse vector can resemble its predecessor, so no read would show that it has arrived.
     boolean waits =
         !dice.oneIn(8) || life.model.vectors.values().stream().anyMatch(Shape::isCoarse);
@@ -66,6 +63,12 @@ final class Writer {
     for (int peer = 0; !waits && peer < life.servers.count(); peer++) {
       awaitVisible(write, peer);
     }
+  }
+
+  /** Gives the key a few of the points that it can have. */
+  void upsertSome(Dice dice, String key) {
+    var upsert = new Updates(dice, life.model, key, false).plainUpsert();
+    send(single(life.model, upsert, key, Map.of()));
   }
 
   /** Gives the key all the points that it can have. */
