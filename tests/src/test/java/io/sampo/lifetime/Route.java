@@ -24,6 +24,7 @@ enum Route {
   BATCH("POST /collections/{}/points/batch"),
 
   CREATE_KEY("PUT /collections/{}/shards"),
+  LIST_KEYS("GET /collections/{}/shards"),
   DELETE_KEY("POST /collections/{}/shards/delete"),
   SHARD_COMMAND("POST /collections/{}/cluster"),
 

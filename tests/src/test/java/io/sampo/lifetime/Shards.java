@@ -1,7 +1,9 @@
 package io.sampo.lifetime;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -11,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,9 @@ final class Shards {
 
   /** The numbers of shards that a key may have when its resharding has ended. */
   private final Map<String, Set<Integer>> reshardedTo = new TreeMap<>();
+
+  /** The number of shards to which each of those keys grows, if it does. */
+  private final Map<String, Integer> grown = new TreeMap<>();
 
   /** The tenant whose own key exists, but does not serve it for certain. */
   private @Nullable String tenant;
@@ -97,6 +103,7 @@ final class Shards {
   /** Forgets all background work, for a collection in which that tenant's key is still empty. */
   void reset(@Nullable String waiting) {
     reshardedTo.clear();
+    grown.clear();
     shrinking = false;
     tenant = waiting;
     moving = false;
@@ -124,6 +131,12 @@ final class Shards {
         throw new Violation("the number of shards differs", layout + ", expected " + allowed);
       }
     });
+    grown.forEach((key, shards) -> {
+      if (shards.equals(layout.shardCounts().get(key))) {
+        checkPlacement(key, layout);
+      }
+    });
+    grown.clear();
     reshardedTo.clear();
     shrinking = false;
     if (moving) {
@@ -174,8 +187,52 @@ final class Shards {
   void createKey(Dice dice) {
     var missing = Keys.PLAIN.stream().filter(key -> !life.model.keys.contains(key)).toList();
     for (var key : dice.some(missing, 1)) {
-      createKey(dice, key, dice.between(1, 2));
+      int shards = dice.between(1, 2);
+      if (life.servers.count() > factor() && dice.oneIn(2)) {
+        createPlacedKey(dice, key, shards);
+      } else {
+        createKey(dice, key, shards);
+      }
       life.writer.fill(dice, key);
+    }
+  }
+
+  /** Creates a key on as many peers as the factor needs, and on the listener. */
+  private void createPlacedKey(Dice dice, String key, int shards) {
+    var peers = new ArrayList<>(dice.shuffled(life.servers.ids()).subList(0, factor()));
+    life.servers.listenerId().ifPresent(peers::add);
+    var request = Route.CREATE_KEY.at(life.collection).patient();
+    life.define(
+        dice,
+        request.members("shard_key", Keys.json(key), "shards_number", shards, "placement", peers),
+        model -> model.keys.add(key));
+    life.recover();
+    Waits.until(
+        "the placement is shown",
+        () -> Waits.unless(placement(key).equals(Set.copyOf(peers)), placement(key)));
+  }
+
+  private Set<Long> placement(String key) {
+    var keys = life.client.read(Route.LIST_KEYS.at(life.collection)).result().path("shard_keys");
+    return keys.valueStream()
+        .filter(one -> one.path("key").asText().equals(key))
+        .flatMap(one -> one.path("placement").valueStream())
+        .map(JsonNode::asLong)
+        .collect(Collectors.toSet());
+  }
+
+  /** Requires that the last shard of a grown key is on an unlisted peer only if it must be. */
+  private void checkPlacement(String key, Layout layout) {
+    var listed = new HashSet<>(placement(key));
+    life.servers.listenerId().ifPresent(listed::remove);
+    var holders =
+        layout.byShard().reversed().values().stream()
+            .filter(shard -> shard.getFirst().key().equals(key))
+            .limit(1)
+            .flatMap(shard -> shard.stream().map(Layout.Replica::peer))
+            .toList();
+    if (!listed.containsAll(holders) && !holders.containsAll(listed)) {
+      throw new Violation("a resharding has left a key's placement", listed + " and " + layout);
     }
   }
 
@@ -317,6 +374,9 @@ final class Shards {
             return layout.resharding() || layout.shardCounts().getOrDefault(key, 0) == to;
           });
       reshardedTo.put(key, Set.of(to));
+      if (life.traits.keyed() && to > from) {
+        grown.put(key, to);
+      }
       if (dice.oneIn(6)) {
         // It is too late once the points are handed over.
         life.insist(command(Command.ABORT_RESHARDING, Json.object())).require(200, 400);

@@ -43,7 +43,7 @@ final class MemberSteps {
   }
 
   /** Drains a peer and shuts it down. Sometimes a peer is killed and restarted meanwhile. */
-  private static void drain(Scene scene, Machine leaving) {
+  static void drain(Scene scene, Machine leaving) {
     var asked = scene.anyOther(leaving);
     var path = "/cluster/peer/%d?drain=true&timeout=".formatted(leaving.id().orElseThrow());
     scene.journal().note("drain %s; the leader is %s", leaving, scene.deployment().leader());

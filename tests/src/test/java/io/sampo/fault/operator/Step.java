@@ -22,7 +22,10 @@ public enum Step implements RoundStep {
   GROW(1, MemberSteps::grow),
   SHRINK_TO_ONE(2, MemberSteps::shrinkToOne),
   REMOVE_BY_FORCE(3, MemberSteps::removeByForce),
-  LOSE_MAJORITY(2, MemberSteps::loseMajority);
+  LOSE_MAJORITY(2, MemberSteps::loseMajority),
+  LISTEN(2, CopySteps::listen),
+  PLACE_KEY(2, CopySteps::placeKey),
+  RESTORE_SNAPSHOTS(2, CopySteps::restoreSnapshots);
 
   private final int minPeers;
   private final Consumer<Scene> action;

@@ -21,6 +21,8 @@ final class Violation extends AssertionError {
     CASCADE,
     /** A full disk is reported with another status than 507. */
     BAD_ERROR,
+    /** A shard key has left its placement, although a listed peer could hold it. */
+    MISPLACED,
     /** A procedure does not end, or following the advice does not make the cluster healthy. */
     STUCK
   }

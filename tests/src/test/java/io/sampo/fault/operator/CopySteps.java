@@ -1,0 +1,171 @@
+package io.sampo.fault.operator;
+
+import io.sampo.fault.operator.Violation.Kind;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** The steps about where copies are kept. Each works on a collection of its own, and deletes it. */
+final class CopySteps {
+  private static final String NAME = "copies";
+  private static final String PATH = "/collections/" + NAME;
+  private static final String KEY = "\"shard_key\": \"site\"";
+  private static final int POINTS = 60;
+
+  private CopySteps() {}
+
+  /** Adds a listener, reshards while it may be down, restores from its snapshot, and drains it. */
+  static void listen(Scene scene) {
+    var deployment = scene.deployment();
+    var normal = scene.anyMachine();
+    var listener = deployment.add();
+    listener.peer.set("storage.node_type", "Listener");
+    listener.bootstrapFrom(normal);
+    scene.start(listener);
+    Patience.LONG.require(
+        Kind.STUCK,
+        listener + " does not become a listener",
+        () ->
+            listener.serves()
+                && listener.view().isPresent()
+                && deployment
+                    .call(normal, "GET", "/cluster/overview", "")
+                    .findValuesAsText("listener")
+                    .contains("true"));
+    createWithKey(scene, "\"shards_number\": 1");
+    boolean isDown = scene.dice().oneIn(2);
+    if (isDown) {
+      scene.stop(listener);
+    }
+    fill(scene, 0);
+    reshard(scene, 3);
+    if (isDown) {
+      scene.start(listener);
+    }
+    long id = listener.id().orElseThrow();
+    awaitLayout(
+        scene,
+        Kind.LOST,
+        "the listener lacks shards",
+        layout ->
+            layout.replicas().stream()
+                    .filter(replica -> replica.peer() == id && replica.state().equals("Listener"))
+                    .count()
+                == 3);
+    restoreFrom(scene, List.of(listener));
+    deployment.call("DELETE", PATH, "");
+    MemberSteps.drain(scene, listener);
+  }
+
+  /** Places a shard key on one peer, and reshards and balances it. */
+  static void placeKey(Scene scene) {
+    var deployment = scene.deployment();
+    long id = scene.anyMachine().id().orElseThrow();
+    createWithKey(scene, "\"shards_number\": 3, \"placement\": [%d]".formatted(id));
+    fill(scene, 0);
+    scene.restart(scene.anyMachine());
+    reshard(scene, 5);
+    var plan = deployment.call("GET", "/cluster/plan", "");
+    var layout = Layout.of(deployment.call("GET", Layout.path(NAME), ""));
+    if (plan.findValuesAsText("collection").contains(NAME)
+        || layout.replicas().stream().anyMatch(replica -> replica.peer() != id)) {
+      throw new Violation(
+          Kind.MISPLACED, "the key was placed on %d: %s, %s".formatted(id, layout, plan));
+    }
+    requireAllPoints(scene);
+    deployment.call("DELETE", PATH, "");
+  }
+
+  /** Restores a shard key that is spread over all peers from their snapshots. */
+  static void restoreSnapshots(Scene scene) {
+    createWithKey(scene, "\"shards_number\": " + scene.deployment().size());
+    fill(scene, 0);
+    restoreFrom(scene, scene.dice().shuffled(scene.deployment().machines()));
+    scene.deployment().call("DELETE", PATH, "");
+  }
+
+  /** Drops a key first, so that a restored copy of the collection has other shard ids. */
+  private static void createWithKey(Scene scene, String settings) {
+    var deployment = scene.deployment();
+    deployment.call(
+        "PUT",
+        PATH + "?timeout=50",
+        "{\"vectors\": {\"size\": 2, \"distance\": \"Dot\"}, \"sharding_method\": \"custom\"}");
+    deployment.call("PUT", PATH + "/shards?timeout=50", "{\"shard_key\": 0, \"shards_number\": 1}");
+    deployment.call("POST", PATH + "/shards/delete?timeout=50", "{\"shard_key\": 0}");
+    deployment.call("PUT", PATH + "/shards?timeout=50", "{%s, %s}".formatted(KEY, settings));
+  }
+
+  private static void fill(Scene scene, int firstId) {
+    var points =
+        IntStream.range(firstId, firstId + POINTS)
+            .mapToObj("{\"id\": %d, \"vector\": [1, 2]}"::formatted)
+            .collect(Collectors.joining(", "));
+    scene
+        .deployment()
+        .call("PUT", PATH + "/points?wait=true", "{%s, \"points\": [%s]}".formatted(KEY, points));
+  }
+
+  private static void reshard(Scene scene, int shards) {
+    var start = "{\"start_resharding\": {%s, \"shard_number\": %d}}".formatted(KEY, shards);
+    Predicate<Layout> hasStarted = layout -> layout.isChanging() || layout.shards() == shards;
+    Patience.LONG.require(
+        Kind.STUCK,
+        "the resharding does not start",
+        () ->
+            scene.deployment().serving().stream()
+                .anyMatch(machine ->
+                    Layout.read(machine, NAME).filter(hasStarted).isPresent()
+                        || machine.send("POST", Layout.path(NAME), start).isOk()));
+    awaitLayout(
+        scene,
+        Kind.STUCK,
+        "the resharding does not end",
+        layout -> !layout.isChanging() && layout.shards() == shards);
+  }
+
+  /** Restores the snapshots into a new collection, and then again over later points. */
+  private static void restoreFrom(Scene scene, List<Machine> sources) {
+    var deployment = scene.deployment();
+    var locations =
+        sources.stream()
+            .map(source ->
+                deployment.call(source, "POST", PATH + "/snapshots", "").path("name").asText())
+            .map(name -> deployment.snapshots().resolve(NAME).resolve(name).toUri())
+            .toList();
+    deployment.call("DELETE", PATH, "");
+    for (int pass = 0; pass < 2; pass++) {
+      if (pass > 0) {
+        fill(scene, POINTS);
+      }
+      for (var location : scene.dice().shuffled(locations)) {
+        deployment.call(
+            scene.anyMachine(),
+            "PUT",
+            PATH + "/snapshots/recover",
+            "{\"location\": \"%s\", \"priority\": \"snapshot\"}".formatted(location));
+      }
+      requireAllPoints(scene);
+    }
+  }
+
+  private static void requireAllPoints(Scene scene) {
+    var count = scene.deployment().call("POST", PATH + "/points/count", "{\"exact\": true}");
+    if (count.path("count").asInt() != POINTS) {
+      throw new Violation(Kind.LOST, "%s has %s instead of %d".formatted(NAME, count, POINTS));
+    }
+  }
+
+  private static void awaitLayout(
+      Scene scene, Kind kind, String otherwise, Predicate<Layout> condition) {
+    Patience.LONG.requireNo(
+        kind,
+        () ->
+            scene.deployment().serving().stream()
+                .map(machine -> Layout.read(machine, NAME))
+                .filter(layout -> layout.filter(condition).isEmpty())
+                .map(layout -> otherwise + ": " + layout)
+                .findFirst());
+  }
+}
