@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
  *   <li>It checks the disk, and compares the metadata with the other peers' ({@link
  *       MetadataCheck}).
  *   <li>If this peer leads Raft but is unfit for that or a listener, it hands over.
- *   <li>It stops this peer's requests from waiting for peers whose disks hang.
+ *   <li>It stops this peer's requests from waiting for peers whose disks hang or have failed.
  * </ol>
  *
  * <p>It runs on the heartbeat thread, and so never blocks.
@@ -151,10 +151,11 @@ final class HealthMonitor {
     Futures.results(responses).thenAccept(found -> hasSilentWitness = found.contains(true));
   }
 
+  /** A peer whose disk has failed rejects writes at once, but would wait for metadata in vain. */
   private Set<Long> stalled(List<MemberId> others, long nowNanos) {
     return others.stream()
         .filter(member ->
-            dependencies.liveness().health(member, nowNanos).disk() == PeerHealth.Disk.STALLED
+            !dependencies.liveness().health(member, nowNanos).disk().works()
                 && !dependencies.peers().allows(PeerUse.REPLICATE, member.peer()))
         .map(MemberId::value)
         .collect(Collectors.toSet());

@@ -239,7 +239,7 @@ public final class PeerNetwork implements AutoCloseable {
     }
   }
 
-  /** Names the members whose disks hang. Watched requests stop waiting for them. */
+  /** Names the members whose disks hang or fail. Watched requests stop waiting for them. */
   public void setStalled(Set<Long> members) {
     failureDetector.setStalled(members);
   }

@@ -33,7 +33,7 @@ public final class PeerRequestException extends RuntimeException {
   /** A request that does not need the disk may be repeated, like one to a suspected peer. */
   static PeerRequestException stalled(long member, boolean needsDisk) {
     return new PeerRequestException(
-        "the disk of " + Hello.name(member) + " hangs", !needsDisk, true);
+        "the disk of " + Hello.name(member) + " hangs or has failed", !needsDisk, true);
   }
 
   /** Returns true if the peer is only suspected: it may be paused or short of CPU, not down. */
