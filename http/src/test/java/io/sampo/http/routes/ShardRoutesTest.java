@@ -63,6 +63,8 @@ class ShardRoutesTest {
               asked.addAll(Arrays.asList(arguments));
               return switch (method.getName()) {
                 case "shardKeys" -> keys;
+                case "placement" ->
+                    arguments[1].equals(A) ? List.of(new PeerId(2), new PeerId(3)) : List.of();
                 case "createShardKey", "deleteShardKey", "changeShards", "reshard" ->
                     CompletableFuture.completedFuture(true);
                 case "cleanShard" ->
@@ -102,7 +104,8 @@ class ShardRoutesTest {
     assertThat(call("GET /shards", "")).isEqualTo("{\"shard_keys\":[]}");
     keys = Optional.of(List.of(A, HUGE));
     assertThat(call("GET /shards", ""))
-        .isEqualTo("{\"shard_keys\":[{\"key\":\"a\"},{\"key\":18446744073709551615}]}");
+        .isEqualTo(
+            "{\"shard_keys\":[{\"key\":\"a\",\"placement\":[2,3]},{\"key\":18446744073709551615}]}");
   }
 
   @Test

@@ -188,6 +188,7 @@ class JobHandoverTest {
                   case "versions" -> CompletableFuture.completedFuture(VersionVector.NONE);
                   case "within" -> arguments[1];
                   case "canWork" -> true;
+                  case "isListener" -> false;
                   default -> CompletableFuture.completedFuture(null);
                 });
   }
