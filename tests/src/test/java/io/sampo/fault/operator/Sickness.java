@@ -1,5 +1,6 @@
 package io.sampo.fault.operator;
 
+import io.sampo.cluster.api.upkeep.Cause;
 import io.sampo.fault.operator.Violation.Kind;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +56,16 @@ final class Sickness {
     scene.journal().note("%s", goal);
   }
 
+  /**
+   * A peer that hears no other, and whose connections are refused, sees just what a stop causes.
+   */
+  private Cause cause() {
+    return fault == PeerFault.PORT_BLOCKED && healthy.isEmpty() ? Cause.PEER_DOWN : fault.cause();
+  }
+
   /** Returns what is wrong, unless the findings name the sick peers and the cause. */
   Optional<String> missingIn(Findings findings) {
-    var named = findings.peersWith(fault.cause());
+    var named = findings.peersWith(cause());
     var ids = sick.stream().map(machine -> machine.id().orElseThrow()).toList();
     // A failed link has two ends, and a peer cannot see the links between the others.
     boolean isNamed =
@@ -66,7 +74,7 @@ final class Sickness {
             : named.size() == ids.size() && named.containsAll(ids);
     return isNamed
         ? Optional.empty()
-        : Optional.of("expected %s of %s, but got %s".formatted(fault.cause(), ids, findings));
+        : Optional.of("expected %s of %s, but got %s".formatted(cause(), ids, findings));
   }
 
   private Optional<String> obstacleToReturn() {
@@ -84,7 +92,7 @@ final class Sickness {
     }
     for (var machine : machines) {
       var findings = Findings.ofIssues(machine);
-      if (!findings.peersWith(fault.cause()).isEmpty()) {
+      if (!findings.peersWith(cause()).isEmpty()) {
         return Optional.of("%s still has %s".formatted(machine, findings));
       }
       for (var target : Target.values()) {
