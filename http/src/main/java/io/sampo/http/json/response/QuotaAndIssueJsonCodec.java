@@ -173,7 +173,7 @@ public final class QuotaAndIssueJsonCodec {
                       all.field(
                           "refactor",
                           "No listed peer could take them. Bring one back and follow GET /cluster/plan,"
-                              + " or use move_shard, which adds its target to the placement"));
+                              + " drop those that are surplus, or use move_shard, which adds its target to the placement"));
       case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
       case Issue.LowRecall(var report, _) -> lowRecall(report, members);
       case Issue.TooManyCollections(var collections, _) ->

@@ -142,11 +142,14 @@ record BalancerClusterSnapshot(
     // A shard key may have its own replication factor.
     boolean byFactor = strict && !entry.isKeyed();
     int otherwise = byFactor ? entry.config().params().replicationFactor() : toKeep(entry, shard);
-    // A listener that serves as the only copy stops doing so once a normal peer has the shard.
+    var listed = Set.copyOf(ShardKeyPlacement.of(catalog, entry, shard).peerIds());
+    // A listener that serves as the only copy stops doing so once a normal peer has the shard. That
+    // is no reason to leave a placement that lists only listeners.
     long serving =
         replicas.keySet().stream()
             .filter(peer ->
                 catalog.listeners().contains(peer) && !balancerState.draining().contains(peer))
+            .filter(_ -> listed.isEmpty() || !catalog.listeners().containsAll(listed))
             .count();
     return new ShardPlacement(
         id,
@@ -156,7 +159,7 @@ record BalancerClusterSnapshot(
         weights.bytes().getOrDefault(id, 0L),
         weights.traffic().getOrDefault(id, 0.0) / Math.max(1, replicas.size()),
         busy,
-        Set.copyOf(ShardKeyPlacement.of(catalog, entry, shard).peerIds()));
+        listed);
   }
 
   /** Returns true for a listener's replica, which is neither counted, moved nor rebuilt. */

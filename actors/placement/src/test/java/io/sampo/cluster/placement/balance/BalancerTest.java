@@ -288,6 +288,21 @@ class BalancerTest {
     assertThat(replicas()).as("back").containsOnly(Set.of(1L, 3L));
   }
 
+  @Test
+  void aShardKeyThatIsPlacedOnAListenerAloneStaysThere() {
+    var listener = List.of(new PeerId(2));
+    execute(BalancerState.set(new PeerId(2), new BalancerState.PeerAttributes("", true)));
+    var config = ShardKeyFixtures.collection("c", ShardingMethod.CUSTOM).config();
+    execute(new CatalogCommand.CreateCollection("c", LIFE, config, Map.of(), ReplicaState.ACTIVE));
+    execute(
+        new CatalogCommand.CreateShardKey(
+            "c", ShardKeyFixtures.A, List.of(listener), ReplicaState.ACTIVE, false, listener));
+
+    look(balancer(BalanceMode.ON), 30);
+
+    assertThat(replicas()).containsExactly(Set.of(2L));
+  }
+
   private Set<Long> hosts() {
     return metadata.catalog().state().hostingPeers();
   }
