@@ -174,6 +174,7 @@ class ClusterCommandsTest {
     run("status").assertExit(7);
     assertThat(run("status").out())
         .contains("2 of 3 peers up", "not ready", "! It is ill.", "  Cure it.")
+        .contains("cannot be written in 1 of 1 shards")
         .doesNotContain("down", "no active replica");
     assertThat(run("status --json").out().replaceAll("\\s", ""))
         .contains("\"cause\":\"DISK_STALLED\",\"peer_id\":3");

@@ -69,16 +69,18 @@ public final class ShardRouter {
       if (peers.isRemoved()) {
         return Optional.of(REMOVED);
       }
-      return peers.allows(PeerUse.APPLY, sets.self()) ? Optional.empty() : Optional.of(BEHIND);
+      return peers.allows(PeerUse.APPLY, sets.self())
+          ? Optional.empty()
+          : Optional.of(
+              // It names the peer, because another one may pass it on to its client.
+              new Rejection.ShardUnavailable(
+                  "peer %s is behind the cluster's metadata; 'sampo status' shows why"
+                      .formatted(sets.self())));
     }
   }
 
   private static final Rejection REMOVED =
       new Rejection.Internal("this peer was removed from its cluster");
-
-  private static final Rejection BEHIND =
-      new Rejection.ShardUnavailable(
-          "this peer is behind the cluster's metadata; use another peer, and see 'sampo status'");
 
   private final ReplicaId id;
   private final Dependencies dependencies;

@@ -108,7 +108,7 @@ final class ClusterHealthRules {
             new Problem(
                 Health.DEGRADED,
                 "The archive of '%s' was damaged: %s".formatted(archive.collection(), damage),
-                "Find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
+                "Unless a member has run standalone or on an older volume, find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
   }
 
   /** Reports the files that a peer keeps without serving them. They cost only disk space. */
@@ -185,6 +185,24 @@ final class ClusterHealthRules {
                 : "Bring the replicas back. Otherwise " + otherwise));
   }
 
+  /** Reports a problem if a shard is in sync only on peers whose disks take no writes. */
+  static Optional<Problem> unwritableShards(
+      String name, CollectionReplicaPlacement layout, Predicate<Replica> writable) {
+    long affected =
+        shards(layout)
+            .map(shard -> shard.stream().filter(Replica::servesReads).toList())
+            .filter(serving -> !serving.isEmpty() && serving.stream().noneMatch(writable))
+            .count();
+    return affected == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Problem(
+                Health.DEGRADED,
+                "Collection '%s' cannot be written in %s of %s shards"
+                    .formatted(name, affected, layout.shardCount()),
+                "Repair the disks of the peers that hold them. See 'sampo status --replicas'"));
+  }
+
   /**
    * What a collection's number of replicas is measured against.
    *
@@ -221,7 +239,7 @@ final class ClusterHealthRules {
                 .formatted(name, affected.size(), layout.shardCount()),
             needsOperator
                 ? "Send PUT /cluster/plan with {\"auto\": \"on\"} to add them, or use replicate_shard for each, or lower replication_factor"
-                : "Replicas recover when their peers are up. See 'sampo status --replicas'"));
+                : "Replicas recover when their peers are up and have room. See 'sampo status --replicas'"));
   }
 
   private static boolean isComplete(Replica replica) {

@@ -3,6 +3,7 @@ package io.sampo.node.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
+import io.sampo.cluster.api.upkeep.Cause;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
@@ -141,6 +142,7 @@ public final class ClusterInspector {
   private ClusterReport.Peer peer(
       long id, String uri, boolean draining, List<CollectionReport> collections) {
     var role = peerTelemetry.at("/" + id + "/details/role");
+    boolean isStalled = faults.causes(id).contains(Cause.DISK_STALLED.name());
     long replicas =
         collections.stream()
             .flatMap(collection -> collection.layout().replicas().stream())
@@ -152,7 +154,8 @@ public final class ClusterInspector {
         faults.isUp(id),
         faults.isReady(id),
         faults.causes(id),
-        role.isTextual() ? role.asText().toLowerCase(Locale.ROOT) : null,
+        // A leader whose disk hangs cannot log that it has been replaced.
+        role.isTextual() && !isStalled ? role.asText().toLowerCase(Locale.ROOT) : null,
         !learners.contains(id),
         id == cluster.self(),
         draining,
@@ -187,6 +190,9 @@ public final class ClusterInspector {
           new ClusterHealthRules.Replication(
               info.at("/config/params/replication_factor").asInt(), hosts, isPlanned(name));
       ClusterHealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
+      ClusterHealthRules.unwritableShards(
+              name, layout, replica -> faults.isWritable(replica.peerId()))
+          .ifPresent(found::add);
     }
     problems.addAll(found);
     long active = layout.replicas().stream().filter(reachable).filter(Replica::servesReads).count();

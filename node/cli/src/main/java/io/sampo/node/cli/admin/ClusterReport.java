@@ -27,7 +27,7 @@ public record ClusterReport(
    * @param up true if it responds to the peer that was asked
    * @param ready true if it is up, and not known to fail its readiness check
    * @param causes the codes of its faults
-   * @param role its Raft role, or null if it is down
+   * @param role its Raft role, or null if it is down or its disk hangs
    * @param voter false for a learner
    * @param connected true for the peer that responded
    * @param replicas how many replicas of the reported collections it holds

@@ -52,6 +52,16 @@ record PeerFaults(
             fault.path("peer_id").asLong() == cluster.self() && !fault.path("links").isEmpty());
   }
 
+  /** Returns false if the peer's disk is known to be full, to hang or to fail. */
+  boolean isWritable(long peer) {
+    var causes =
+        Stream.of(Cause.DISK_FULL, Cause.DISK_STALLED, Cause.DISK_FAILED).map(Cause::name).toList();
+    return faults()
+        .noneMatch(fault ->
+            fault.path("peer_id").asLong() == peer
+                && causes.contains(fault.path("cause").asText()));
+  }
+
   /** Returns the codes of a peer's faults. */
   List<String> causes(long peer) {
     return problems(true).stream()
