@@ -2,6 +2,7 @@ package io.sampo.storage.journal;
 
 import static java.util.Objects.requireNonNull;
 
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -23,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
+import org.fusesource.leveldbjni.internal.JniDB;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.ReadOptions;
@@ -53,7 +55,11 @@ final class LogIndex implements AutoCloseable {
   /** Index entries read or deleted at a time, which bounds memory when events are deleted. */
   private static final int CHUNK = 4096;
 
+  /** The free space that the pages of one commit's batch may need. */
+  private static final long BATCH_BYTES = 64 << 10;
+
   private final Path folder;
+  private final DiskBudget budget;
   private final DB db;
   private final Runnable force;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
@@ -65,6 +71,7 @@ final class LogIndex implements AutoCloseable {
 
   private LogIndex(Path folder, DB db, Runnable force) {
     this.folder = folder;
+    this.budget = DiskBudget.of(folder);
     this.db = db;
     this.force = force;
   }
@@ -195,6 +202,23 @@ final class LogIndex implements AutoCloseable {
         pending.finish(false);
       }
     });
+  }
+
+  /**
+   * Fails if a write would now crash the process, as the native library does on a full or read-only
+   * disk. The disk may have become so while the WAL was synced.
+   */
+  void checkDisk() throws IOException {
+    if (!(db instanceof JniDB)) {
+      return;
+    }
+    if (!Files.isWritable(folder)) {
+      throw new IOException(folder + " is not writable");
+    }
+    var use = DiskBudget.Use.METADATA;
+    if (budget.claim(use, BATCH_BYTES) + budget.floorBytes(use) < BATCH_BYTES) {
+      throw new IOException("No space left on device");
+    }
   }
 
   /**

@@ -336,6 +336,7 @@ final class WalGroupCommitLoop {
       log.force();
       lastForceNanos = nanoTime.getAsLong();
     }
+    indexes.current().checkDisk();
     boolean sync = reclaimer.isDropping() || rolled;
     changingIndex(() -> indexes.current().apply(group.changes, log.checkpoint(), sync));
     if (sync) {

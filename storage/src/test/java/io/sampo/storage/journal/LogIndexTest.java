@@ -1,6 +1,7 @@
 package io.sampo.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.keyvalue.LevelDb;
 import io.sampo.storage.keyvalue.PowerCut;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +49,18 @@ class LogIndexTest {
       assertThat(rest.entries("a", 1, 2, 9))
           .extracting(LogIndex.Entry::sequenceNumber)
           .containsExactly(1L, 2L);
+    }
+  }
+
+  @Test
+  void aNativeIndexRejectsAFolderThatCannotBeWritten() throws IOException {
+    var folder = temp.resolve("index");
+    try (var index = LogIndex.open(folder, true)) {
+      index.checkDisk();
+      // Permissions do not stop root, but no user can write to a folder that is gone.
+      Files.move(folder, temp.resolve("moved"));
+
+      assertThatThrownBy(index::checkDisk).hasMessageContaining("not writable");
     }
   }
 
