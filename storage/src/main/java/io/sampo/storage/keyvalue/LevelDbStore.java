@@ -7,9 +7,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -255,9 +253,9 @@ public final class LevelDbStore implements KeyValueStore {
   }
 
   /** Opens a file for writing, which fails after an error has made the file system read-only. */
-  private void checkWritable() throws IOException {
+  private void checkWritable() {
     // Not LOCK: closing any descriptor of that file would release the library's lock.
-    FileChannel.open(folder.resolve("CURRENT"), StandardOpenOption.WRITE).close();
+    LocalDisk.INSTANCE.open(folder.resolve("CURRENT")).close();
   }
 
   private void writeUnsynced(boolean sync) throws IOException {
