@@ -29,6 +29,10 @@ public final class SampoProcess implements AutoCloseable {
 
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
   private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
+
+  /** The exit code of a process that SIGABRT has ended. */
+  private static final int ABORTED = 134;
+
   private static final int POLL_MILLIS = 50;
 
   private final Path folder;
@@ -219,6 +223,12 @@ public final class SampoProcess implements AutoCloseable {
     }
     process = null;
     return ending.exitValue();
+  }
+
+  /** Returns true if the JVM has aborted, as it does after a fatal signal in native code. */
+  public boolean hasCrashed() {
+    var running = process;
+    return running != null && !running.isAlive() && running.exitValue() == ABORTED;
   }
 
   public boolean isAlive() {

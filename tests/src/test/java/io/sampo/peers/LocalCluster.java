@@ -337,6 +337,11 @@ public final class LocalCluster implements AutoCloseable {
     long deadline = System.nanoTime() + limit.toNanos();
     var found = value.get();
     while (found.isEmpty()) {
+      for (var peer : peers) {
+        if (peer.process().hasCrashed()) {
+          throw new AssertionError("no %s, because %s has crashed".formatted(what, peer));
+        }
+      }
       if (System.nanoTime() > deadline) {
         throw new AssertionError(
             "no %s after %s%n%s%n%s".formatted(what, limit, more.get(), state()));

@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * The WAL's settings, which {@code reference.conf} documents.
  *
- * @param folder holds the segments and, in {@code index}, the LevelDB
+ * @param folder holds the segments and, in a subfolder, their index
  * @param fsync when a write is acknowledged
  * @param fsyncInterval the interval for {@link Fsync#INTERVAL}
  * @param segmentBytes size at which a new segment starts
@@ -18,7 +18,6 @@ import java.time.Duration;
  * @param historyBytes minimum size of deleted events to retain, if the disk has room
  * @param reclaimLag number of recent segments that are exempt from compaction
  * @param replayThreads maximum concurrent replays
- * @param nativeIndex true to use the native LevelDB where available
  */
 public record JournalSettings(
     Path folder,
@@ -32,8 +31,7 @@ public record JournalSettings(
     long reserveBytes,
     long historyBytes,
     int reclaimLag,
-    int replayThreads,
-    boolean nativeIndex) {
+    int replayThreads) {
 
   /** The durability that a write has when it is acknowledged. */
   public enum Fsync {

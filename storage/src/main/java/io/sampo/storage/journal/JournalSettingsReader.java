@@ -22,8 +22,7 @@ final class JournalSettingsReader {
         config.getMemorySize("reserve-bytes").toBytes(),
         config.getMemorySize("history-bytes").toBytes(),
         config.getInt("reclaim-lag"),
-        config.getInt("replay-threads"),
-        config.getBoolean("leveldb.native"));
+        config.getInt("replay-threads"));
   }
 
   private static JournalSettings.Fsync fsync(Config config) {

@@ -2,7 +2,6 @@ package io.sampo.storage.journal;
 
 import static java.util.Objects.requireNonNull;
 
-import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -24,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
-import org.fusesource.leveldbjni.internal.JniDB;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.ReadOptions;
@@ -55,11 +53,7 @@ final class LogIndex implements AutoCloseable {
   /** Index entries read or deleted at a time, which bounds memory when events are deleted. */
   private static final int CHUNK = 4096;
 
-  /** The free space that the pages of one commit's batch may need. */
-  private static final long BATCH_BYTES = 64 << 10;
-
   private final Path folder;
-  private final DiskBudget budget;
   private final DB db;
   private final Runnable force;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
@@ -71,16 +65,20 @@ final class LogIndex implements AutoCloseable {
 
   private LogIndex(Path folder, DB db, Runnable force) {
     this.folder = folder;
-    this.budget = DiskBudget.of(folder);
     this.db = db;
     this.force = force;
   }
 
-  /** Opens or creates the WAL index, on native LevelDB if requested. Throws if it is corrupt. */
-  static LogIndex open(Path folder, boolean withNative) {
+  /**
+   * Opens or creates the WAL index. Throws if it is corrupt.
+   *
+   * <p>The index uses the Java LevelDB, because every commit writes to it: a disk that fails under
+   * load would fail during such a write, which the native library does not survive.
+   */
+  static LogIndex open(Path folder) {
     LocalDisk.INSTANCE.createFolder(folder);
     try {
-      return open(folder, LevelDb.open(folder, withNative), () -> LevelDb.force(folder));
+      return open(folder, LevelDb.open(folder, false), () -> LevelDb.force(folder));
     } catch (IOException | DBException e) {
       throw broken(folder, e);
     }
@@ -202,23 +200,6 @@ final class LogIndex implements AutoCloseable {
         pending.finish(false);
       }
     });
-  }
-
-  /**
-   * Fails if a write would now crash the process, as the native library does on a full or read-only
-   * disk. The disk may have become so while the WAL was synced.
-   */
-  void checkDisk() throws IOException {
-    if (!(db instanceof JniDB)) {
-      return;
-    }
-    if (!Files.isWritable(folder)) {
-      throw new IOException(folder + " is not writable");
-    }
-    var use = DiskBudget.Use.METADATA;
-    if (budget.claim(use, BATCH_BYTES) + budget.floorBytes(use) < BATCH_BYTES) {
-      throw new IOException("No space left on device");
-    }
   }
 
   /**

@@ -336,7 +336,6 @@ final class WalGroupCommitLoop {
       log.force();
       lastForceNanos = nanoTime.getAsLong();
     }
-    indexes.current().checkDisk();
     boolean sync = reclaimer.isDropping() || rolled;
     changingIndex(() -> indexes.current().apply(group.changes, log.checkpoint(), sync));
     if (sync) {

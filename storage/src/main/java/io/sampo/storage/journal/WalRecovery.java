@@ -2,8 +2,8 @@ package io.sampo.storage.journal;
 
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.keyvalue.LevelDb;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,21 +16,17 @@ import org.slf4j.LoggerFactory;
 final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
 
+  static final String INDEX_FOLDER = "index-java";
+
+  /** Holds an index that release 0.4.0 or an earlier one wrote with the native LevelDB. */
+  private static final String NATIVE_INDEX_FOLDER = "index";
+
   private final WalSegmentStore files;
-  private final JournalSettings settings;
-  private final boolean nativeIndex;
   private final Path indexFolder;
 
   WalRecovery(WalSegmentStore files, JournalSettings settings) {
     this.files = files;
-    this.settings = settings;
-    this.nativeIndex = nativeIndex();
-    this.indexFolder = folder(nativeIndex);
-  }
-
-  /** Returns the index directory. Native and Java LevelDB cannot read each other's files. */
-  private Path folder(boolean ofNative) {
-    return settings.folder().resolve(ofNative ? "index" : "index-java");
+    this.indexFolder = settings.folder().resolve(INDEX_FOLDER);
   }
 
   /**
@@ -103,10 +99,10 @@ final class WalRecovery {
   }
 
   private LogIndex openIndex(List<Integer> segments) throws IOException, UnusableIndexException {
-    LogIndex.destroy(folder(!nativeIndex));
+    adoptNativeIndex();
     LogIndex index;
     try {
-      index = LogIndex.open(indexFolder, nativeIndex);
+      index = LogIndex.open(indexFolder);
     } catch (StorageException e) {
       throw new UnusableIndexException(e);
     }
@@ -138,21 +134,18 @@ final class WalRecovery {
       LOG.warn("the index {} {}: it is rebuilt from the WAL", indexFolder, reason);
     }
     LogIndex.destroy(indexFolder);
-    return LogIndex.open(indexFolder, nativeIndex);
+    return LogIndex.open(indexFolder);
   }
 
   /**
-   * Returns true if the WAL's index, a LevelDB database, should use the native library instead of
-   * the Java port. The library must be enabled and work in the WAL directory. It also needs free
-   * disk space, because it crashes on a full disk.
+   * Takes over the index of an earlier release. The Java LevelDB reads the native one's files, but
+   * not the other way round, so the folder gets a name that the native library never opens.
    */
-  private boolean nativeIndex() {
-    try {
-      return settings.nativeIndex()
-          && LevelDb.nativeWorksIn(settings.folder())
-          && files.usableBytes() >= settings.reserveBytes();
-    } catch (IOException e) {
-      return false;
+  private void adoptNativeIndex() throws IOException {
+    var nativeFolder = indexFolder.resolveSibling(NATIVE_INDEX_FOLDER);
+    if (Files.exists(nativeFolder)) {
+      LogIndex.destroy(indexFolder);
+      Files.move(nativeFolder, indexFolder);
     }
   }
 

@@ -33,6 +33,9 @@ public final class LevelDb {
   /** Memtable size. Entries are small, so 1 MiB holds tens of thousands. */
   static final int WRITE_BUFFER_BYTES = 1 << 20;
 
+  /** The file that names the current manifest. */
+  static final String CURRENT = "CURRENT";
+
   private static final long BLOCK_CACHE_BYTES = 1 << 20;
   private static final int MAX_OPEN_FILES = 64;
 
@@ -40,6 +43,7 @@ public final class LevelDb {
   private static final String DAMAGE = "Corruption:";
 
   private static final Pattern LOG_NAME = Pattern.compile("\\d+\\.log");
+  private static final Pattern DATA_NAME = Pattern.compile("\\d+\\.(log|sst|ldb)");
   private static final Pattern MANIFEST_NAME = Pattern.compile("MANIFEST-\\d+");
 
   /**
@@ -50,6 +54,7 @@ public final class LevelDb {
    * @throws IOException if the database is corrupt or locked
    */
   public static DB open(Path folder, boolean withNative) throws IOException {
+    requireCurrent(folder);
     if (!withNative) {
       return openPure(folder.toFile());
     }
@@ -60,6 +65,17 @@ public final class LevelDb {
         throw e;
       }
       return openNative(folder);
+    }
+  }
+
+  /**
+   * Rejects a database that has data but has lost the file that names its manifest. Both libraries
+   * would take it for a new one, delete its tables and keep only its latest writes.
+   */
+  private static void requireCurrent(Path folder) throws IOException {
+    var names = LocalDisk.INSTANCE.list(folder);
+    if (!names.contains(CURRENT) && names.stream().anyMatch(DATA_NAME.asMatchPredicate())) {
+      throw new IOException("%s the file %s is missing".formatted(DAMAGE, CURRENT));
     }
   }
 
@@ -115,6 +131,8 @@ public final class LevelDb {
           "leveldb-api has to stand before leveldbjni-all on the class path, which brings an older"
               + " copy of the same classes",
           e);
+    } catch (RuntimeException e) {
+      throw new IOException(e); // the Java library reports damaged files in many ways
     }
   }
 

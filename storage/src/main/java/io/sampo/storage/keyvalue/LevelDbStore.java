@@ -31,7 +31,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The native library writes through memory maps, and so crashes the process on a full or
  * read-only disk. A write to a read-only disk, or one that would use the free space reserve,
- * therefore fails beforehand.
+ * therefore fails beforehand. A disk that fails during a write still ends the process, with the
+ * effect of a kill. Only data that changes seldom belongs here.
  *
  * <p>A synced LevelDB write covers only earlier writes in the same log file. Each write therefore
  * repeats all changes since the last synced one.
@@ -226,7 +227,6 @@ public final class LevelDbStore implements KeyValueStore {
             changes.list().forEach(it -> unsynced.put(ByteBuffer.wrap(it.key()), it));
             long bytes = unsyncedBytes();
             checkRoom(bytes);
-            checkWritable();
             writeUnsynced(sync || bytes > MAX_UNSYNCED_BYTES);
             return null;
           } catch (IOException | DBException e) {
@@ -255,7 +255,7 @@ public final class LevelDbStore implements KeyValueStore {
   /** Opens a file for writing, which fails after an error has made the file system read-only. */
   private void checkWritable() {
     // Not LOCK: closing any descriptor of that file would release the library's lock.
-    LocalDisk.INSTANCE.open(folder.resolve("CURRENT")).close();
+    LocalDisk.INSTANCE.open(folder.resolve(LevelDb.CURRENT)).close();
   }
 
   private void writeUnsynced(boolean sync) throws IOException {
@@ -268,7 +268,9 @@ public final class LevelDbStore implements KeyValueStore {
           batch.put(change.key(), value);
         }
       }
-      db.write(batch, new WriteOptions().sync(sync));
+      var options = new WriteOptions().sync(sync);
+      checkWritable();
+      db.write(batch, options);
     }
     if (sync) {
       unsynced.clear();

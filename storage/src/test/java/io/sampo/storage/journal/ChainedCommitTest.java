@@ -70,7 +70,7 @@ class ChainedCommitTest {
   @Test
   void aResponseDoesNotWaitForThePeriodicFsyncAfterIt() {
     var files = new FaultyFiles(folder);
-    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.INTERVAL, true);
+    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.INTERVAL);
     var clock = new AtomicLong();
     try (var journal =
             Journal.open(files, settings, new JournalStats(), clock::get, JournalFixture.NO_HOLDS);

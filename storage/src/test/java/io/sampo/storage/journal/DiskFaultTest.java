@@ -335,17 +335,16 @@ class DiskFaultTest {
 
   /** Uses a dedicated file system that really runs out of space. */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aRealDiskThatIsFullAndThenIsNot(boolean nativeIndex) throws Exception {
-    onSmallDisk(mount -> fillAndEmpty(mount, nativeIndex));
+  @ValueSource(longs = {3 << 20, 0})
+  void aRealDiskThatIsFullAndThenIsNot(long reserveBytes) throws Exception {
+    onSmallDisk(mount -> fillAndEmpty(mount, reserveBytes));
   }
 
   /** Writes many times the disk's size; everything but the latest data is reclaimable history. */
-  @ParameterizedTest
-  @ValueSource(booleans = true)
-  void aRealDiskIsNeverFullBecauseOfHistory(boolean nativeIndex) throws Exception {
+  @Test
+  void aRealDiskIsNeverFullBecauseOfHistory() throws Exception {
     onSmallDisk(mount -> {
-      var settings = smallDiskSettings(mount, nativeIndex, 3 << 20, NO_HISTORY_IS_GIVEN_UP);
+      var settings = smallDiskSettings(mount, 3 << 20, NO_HISTORY_IS_GIVEN_UP);
       try (var journal = open(settings)) {
         for (long n = 1; n <= 6000; n++) {
           JournalFixture.writePadded(journal, "a", n, n, n % 7 == 0 ? 40_000 : 500);
@@ -359,14 +358,6 @@ class DiskFaultTest {
         assertThat(assertKept(journal, "a")).isBetween(4000L, 5900L);
       }
     });
-  }
-
-  @ParameterizedTest
-  @Tag("long")
-  @Timeout(600)
-  @ValueSource(booleans = false)
-  void historyFillsNoRealDiskWithTheJavaIndex(boolean nativeIndex) throws Exception {
-    aRealDiskIsNeverFullBecauseOfHistory(nativeIndex);
   }
 
   private interface OnDisk {
@@ -388,9 +379,9 @@ class DiskFaultTest {
   }
 
   private static JournalSettings smallDiskSettings(
-      Path mount, boolean nativeIndex, long reserveBytes, long historyBytes) {
+      Path mount, long reserveBytes, long historyBytes) {
     var home = mount.resolve("journal");
-    var defaults = JournalFixture.settings(home, JournalSettings.Fsync.ALWAYS, nativeIndex);
+    var defaults = JournalFixture.settings(home, JournalSettings.Fsync.ALWAYS);
     return new JournalSettings(
         home,
         defaults.fsync(),
@@ -403,8 +394,7 @@ class DiskFaultTest {
         reserveBytes,
         historyBytes,
         defaults.reclaimLag(),
-        defaults.replayThreads(),
-        nativeIndex);
+        defaults.replayThreads());
   }
 
   private static boolean ran(String... command) throws IOException, InterruptedException {
@@ -416,12 +406,11 @@ class DiskFaultTest {
     }
   }
 
-  private static void fillAndEmpty(Path mount, boolean nativeIndex) throws IOException {
-    // The native LevelDB must never hit a full disk; the pure-Java one and the WAL may.
-    var settings = smallDiskSettings(mount, nativeIndex, nativeIndex ? 3 << 20 : 0, 0);
+  private static void fillAndEmpty(Path mount, long reserveBytes) throws IOException {
+    var settings = smallDiskSettings(mount, reserveBytes, 0);
     Files.createDirectories(mount);
     var filler = mount.resolve("filler");
-    Files.write(filler, new byte[nativeIndex ? 4 << 20 : 7 << 20]);
+    Files.write(filler, new byte[(int) ((7 << 20) - reserveBytes)]);
     var written = new TreeMap<Long, Integer>();
     int failed = 0;
     try (var journal = open(settings)) {
@@ -442,9 +431,6 @@ class DiskFaultTest {
       assertThat(written.lastKey()).as("writes go on when space is back").isGreaterThan(1200);
       assertLengths(journal, written);
     }
-    System.out.printf(
-        "a real full disk, %s index: %d writes acknowledged, %d failed%n",
-        nativeIndex ? "native" : "pure-Java", written.size(), failed);
     Files.write(filler, new byte[0]);
     try (var journal = open(settings)) {
       assertLengths(journal, written);

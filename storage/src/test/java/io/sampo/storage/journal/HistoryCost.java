@@ -45,8 +45,7 @@ final class HistoryCost {
         64 << 20,
         historyBytes,
         4,
-        2,
-        defaults.nativeIndex());
+        2);
   }
 
   private static void measure(Path folder, long historyBytes, int eventBytes) throws Exception {
@@ -101,7 +100,7 @@ final class HistoryCost {
         tell("read", System.nanoTime() - start, count[0]);
       }
     }
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     start = System.nanoTime();
     var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS);
     tell("started without index", System.nanoTime() - start, stats.events());

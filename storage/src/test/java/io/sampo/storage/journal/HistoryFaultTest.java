@@ -74,7 +74,6 @@ class HistoryFaultTest {
   private static final class Walk {
     private final Random random;
     private final Path folder;
-    private final boolean nativeIndex;
     private final Map<String, Model> models = new TreeMap<>();
     private int incarnation;
     private Path home;
@@ -86,7 +85,6 @@ class HistoryFaultTest {
       this.random = new Random(seed);
       this.folder = folder;
       this.home = folder.resolve("0");
-      this.nativeIndex = seed % 4 != 0;
       PIDS.forEach(pid -> models.put(pid, new Model()));
       this.historyBytes = historyBytes();
       this.files = new FaultyFiles(home);
@@ -103,7 +101,7 @@ class HistoryFaultTest {
     }
 
     private JournalSettings settings() {
-      return JournalFixture.settings(home, JournalSettings.Fsync.ALWAYS, nativeIndex, historyBytes);
+      return JournalFixture.settings(home, JournalSettings.Fsync.ALWAYS, historyBytes);
     }
 
     void run() throws Exception {
@@ -255,7 +253,7 @@ class HistoryFaultTest {
 
     private void restart() {
       if (random.nextInt(3) == 0) {
-        LogIndex.destroy(home.resolve(nativeIndex ? "index" : "index-java"));
+        LogIndex.destroy(home.resolve(WalRecovery.INDEX_FOLDER));
       }
       if (random.nextInt(4) == 0) {
         historyBytes = historyBytes();

@@ -241,7 +241,7 @@ class HistoryTest {
       get(journal.deleteTo("gone", 52));
       assertThat(assertKept(journal, "gone")).isEqualTo(51);
     }
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     try (var journal = open(settings(4))) {
       assertThat(assertKept(journal, "gone")).isEqualTo(51);
       assertThat(assertKept(journal, "stays")).isEqualTo(1);
@@ -257,7 +257,7 @@ class HistoryTest {
       get(journal.deleteTo("gone", Long.MAX_VALUE));
       assertThat(journal.firstRetained("gone")).isEqualTo(10);
     }
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     try (var journal = open(settings(4))) {
       assertThat(journal.firstRetained("gone")).isEqualTo(10);
     }
@@ -314,7 +314,7 @@ class HistoryTest {
       letReclaim(journal);
       assertThat(assertKept(journal, "idle")).isEqualTo(6);
     }
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     try (var journal = open(settings(6))) {
       assertKept(journal, "idle");
       assertKept(journal, "busy");
@@ -333,7 +333,7 @@ class HistoryTest {
       assertThat(first).isBetween(20L, 130L);
     }
     if (lost) {
-      LogIndex.destroy(folder.resolve("index"));
+      LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     }
     var stats = new JournalStats();
     try (var journal =
@@ -560,7 +560,7 @@ class HistoryTest {
     log.putInt(at + LogRecord.AT_LENGTH, length);
     log.putInt(at, LogRecord.checksum(log, at, length));
     Files.write(segment, Arrays.copyOf(log.array(), at + length));
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
 
     try (var journal = open(settings(4))) {
       assertThat(numbers(journal, "a")).isEqualTo(range(7, 9));
@@ -575,7 +575,7 @@ class HistoryTest {
       write(journal, "a", 1, 9);
       get(journal.deleteTo("a", 6));
     }
-    try (var db = LevelDb.open(folder.resolve("index"), LevelDb.nativeWorks())) {
+    try (var db = LevelDb.open(folder.resolve(WalRecovery.INDEX_FOLDER), false)) {
       var key = new byte[] {'s', 0, 0, 0, 1};
       db.put(key, Arrays.copyOf(db.get(key), 20));
     }

@@ -115,8 +115,7 @@ final class JournalCost {
             64 << 20,
             256 << 20,
             4,
-            2,
-            defaults.nativeIndex());
+            2);
     var stats = new JournalStats();
     long wall = System.nanoTime();
     try (var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {

@@ -30,20 +30,19 @@ final class JournalFixture {
   static final int SEGMENT_BYTES = 64 << 10;
 
   static JournalSettings settings(Path folder) {
-    return settings(folder, JournalSettings.Fsync.ALWAYS, true);
+    return settings(folder, JournalSettings.Fsync.ALWAYS);
   }
 
-  static JournalSettings settings(Path folder, JournalSettings.Fsync fsync, boolean nativeIndex) {
-    return settings(folder, fsync, nativeIndex, 0);
+  static JournalSettings settings(Path folder, JournalSettings.Fsync fsync) {
+    return settings(folder, fsync, 0);
   }
 
   /** Returns settings that retain the given number of history bytes. */
   static JournalSettings settings(Path folder, long historyBytes) {
-    return settings(folder, JournalSettings.Fsync.ALWAYS, true, historyBytes);
+    return settings(folder, JournalSettings.Fsync.ALWAYS, historyBytes);
   }
 
-  static JournalSettings settings(
-      Path folder, JournalSettings.Fsync fsync, boolean nativeIndex, long historyBytes) {
+  static JournalSettings settings(Path folder, JournalSettings.Fsync fsync, long historyBytes) {
     return new JournalSettings(
         folder,
         fsync,
@@ -56,8 +55,7 @@ final class JournalFixture {
         1 << 20,
         historyBytes,
         2,
-        2,
-        nativeIndex);
+        2);
   }
 
   static Journal open(Path folder) {

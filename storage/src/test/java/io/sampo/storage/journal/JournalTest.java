@@ -234,7 +234,7 @@ class JournalTest {
   @ParameterizedTest
   @EnumSource(JournalSettings.Fsync.class)
   void everyPolicyKeepsEverythingOverAnOrderlyRestart(JournalSettings.Fsync fsync) {
-    var settings = JournalFixture.settings(folder, fsync, true);
+    var settings = JournalFixture.settings(folder, fsync);
     try (var journal = open(settings)) {
       write(journal, "a", 1, 300);
       get(journal.deleteTo("a", 100));
@@ -251,7 +251,7 @@ class JournalTest {
   @Test
   void intervalForcesFarLessOftenThanItWrites() {
     var files = new FaultyFiles(folder);
-    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.INTERVAL, true);
+    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.INTERVAL);
     try (var journal = open(files, settings);
         var gate = new FsyncGate()) {
       int before = files.forces.get();
@@ -286,29 +286,6 @@ class JournalTest {
     assertThatThrownBy(() -> get(journal.append(TestEvent.singles("a", 2, 2))))
         .hasMessageContaining("closed");
     assertThatThrownBy(() -> texts(journal, "a")).isInstanceOf(StorageException.class);
-  }
-
-  @Test
-  void thePureJavaIndexDoesTheSame() {
-    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.ALWAYS, false);
-    try (var journal = open(settings)) {
-      write(journal, "a", 1, 200);
-      get(journal.deleteTo("a", 150));
-    }
-    try (var journal = open(settings)) {
-      assertThat(numbers(journal, "a")).hasSize(50);
-    }
-    assertThat(
-            JournalFixture.warnings(() -> {
-              try (var journal = open(folder)) {
-                assertThat(numbers(journal, "a")).hasSize(50);
-                assertThat(get(journal.highest("a"))).isEqualTo(200);
-              }
-            }))
-        .as("a node may change from one to the other")
-        .singleElement()
-        .asString()
-        .contains("rebuilt");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package io.sampo.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.keyvalue.LevelDb;
 import io.sampo.storage.keyvalue.PowerCut;
@@ -14,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class LogIndexTest {
   /** Data size after which LevelDB starts a new log file. */
@@ -26,12 +23,11 @@ class LogIndexTest {
   /** The content of each file at its last fsync. */
   private final Map<String, byte[]> forced = new HashMap<>();
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void afterAPowerCutItHoldsAllUpToWhereItSaysThatItIsDurable(boolean withNative) throws Exception {
-    var folder = temp.resolve("index");
+  @Test
+  void afterAPowerCutItHoldsAllUpToWhereItSaysThatItIsDurable() throws Exception {
+    var folder = temp.resolve(WalRecovery.INDEX_FOLDER);
     Files.createDirectories(folder);
-    var db = LevelDb.open(folder, withNative);
+    var db = LevelDb.open(folder, false);
     var index = LogIndex.open(folder, db, () -> force(folder));
     db.suspendCompactions();
     try {
@@ -44,23 +40,11 @@ class LogIndexTest {
       index.close();
     }
 
-    try (var rest = LogIndex.open(temp.resolve("cut"), withNative)) {
+    try (var rest = LogIndex.open(temp.resolve("cut"))) {
       assertThat(rest.durable()).contains(new LogPosition(1, 200));
       assertThat(rest.entries("a", 1, 2, 9))
           .extracting(LogIndex.Entry::sequenceNumber)
           .containsExactly(1L, 2L);
-    }
-  }
-
-  @Test
-  void aNativeIndexRejectsAFolderThatCannotBeWritten() throws IOException {
-    var folder = temp.resolve("index");
-    try (var index = LogIndex.open(folder, true)) {
-      index.checkDisk();
-      // Permissions do not stop root, but no user can write to a folder that is gone.
-      Files.move(folder, temp.resolve("moved"));
-
-      assertThatThrownBy(index::checkDisk).hasMessageContaining("not writable");
     }
   }
 

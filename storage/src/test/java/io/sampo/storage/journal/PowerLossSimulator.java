@@ -65,7 +65,7 @@ final class PowerLossSimulator {
   void beforeForce(int forcesSoFar) {
     try {
       if (!taken && forcesSoFar == indexAtForce) {
-        JournalFixture.copy(home.resolve("index"), oldIndex);
+        JournalFixture.copy(home.resolve(WalRecovery.INDEX_FOLDER), oldIndex);
       }
       if (!taken && forcesSoFar >= atForce) {
         taken = true;
@@ -124,10 +124,12 @@ final class PowerLossSimulator {
     switch (random.nextInt(3)) {
       case 0 -> {
         if (Files.exists(oldIndex)) {
-          JournalFixture.copy(oldIndex, image.resolve("index"));
+          JournalFixture.copy(oldIndex, image.resolve(WalRecovery.INDEX_FOLDER));
         }
       }
-      case 1 -> JournalFixture.copy(picture.resolve("index"), image.resolve("index"));
+      case 1 ->
+          JournalFixture.copy(
+              picture.resolve(WalRecovery.INDEX_FOLDER), image.resolve(WalRecovery.INDEX_FOLDER));
       default -> {
         // The index is lost.
       }

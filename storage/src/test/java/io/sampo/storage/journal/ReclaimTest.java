@@ -94,7 +94,7 @@ class ReclaimTest {
       assertThat(bytes(folder)).isLessThan(5L * JournalFixture.SEGMENT_BYTES);
       assertIdle(journal);
     }
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     try (var journal = open(folder)) {
       assertIdle(journal);
     }
@@ -118,7 +118,7 @@ class ReclaimTest {
       churn(journal, "busy", 1, 20);
       assertThat(folder.resolve("0000000001.log")).doesNotExist();
     }
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     try (var journal = open(folder)) {
       assertThat(numbers(journal, "gone")).isEmpty();
       assertThat(get(journal.highest("gone"))).isEqualTo(7);
@@ -142,7 +142,7 @@ class ReclaimTest {
       churn(journal, "busy", 1001, 6);
       assertThat(folder.resolve("0000000001.log")).exists();
     }
-    LogIndex.destroy(folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     try (var journal = open(folder)) {
       assertThat(numbers(journal, "victim")).isEmpty();
       assertThat(get(journal.highest("victim"))).isEqualTo(5);
@@ -154,12 +154,12 @@ class ReclaimTest {
   void everyPolicyReclaims() throws IOException {
     for (var fsync : JournalSettings.Fsync.values()) {
       var home = folder.resolve(fsync.name());
-      try (var journal = open(JournalFixture.settings(home, fsync, true))) {
+      try (var journal = open(JournalFixture.settings(home, fsync))) {
         write(journal, "idle", 1, 3);
         churn(journal, "busy", 1, 12);
         assertThat(bytes(home)).isLessThan(4L * JournalFixture.SEGMENT_BYTES);
       }
-      LogIndex.destroy(home.resolve("index"));
+      LogIndex.destroy(home.resolve(WalRecovery.INDEX_FOLDER));
       try (var journal = open(home)) {
         assertThat(numbers(journal, "idle")).hasSize(3);
       }

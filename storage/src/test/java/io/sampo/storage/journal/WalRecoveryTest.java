@@ -7,8 +7,10 @@ import static io.sampo.storage.journal.JournalFixture.open;
 import static io.sampo.storage.journal.JournalFixture.texts;
 import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.keyvalue.LevelDb;
@@ -19,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -42,8 +45,9 @@ class WalRecoveryTest {
   private Path crashed(String name, Path index, Path log) throws IOException {
     var folder = temp.resolve(name);
     JournalFixture.copy(log, folder);
-    LogIndex.destroy(folder.resolve("index"));
-    JournalFixture.copy(index.resolve("index"), folder.resolve("index"));
+    LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
+    JournalFixture.copy(
+        index.resolve(WalRecovery.INDEX_FOLDER), folder.resolve(WalRecovery.INDEX_FOLDER));
     return folder;
   }
 
@@ -165,7 +169,7 @@ class WalRecoveryTest {
       }
       Files.write(last(folder), junk, StandardOpenOption.APPEND);
       if (random.nextInt(4) == 0) {
-        LogIndex.destroy(folder.resolve("index"));
+        LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
       }
 
       try (var journal = open(folder)) {
@@ -253,7 +257,7 @@ class WalRecoveryTest {
     for (int kind = 0; kind < 3; kind++) {
       var folder = temp.resolve("kind-" + kind);
       JournalFixture.copy(home, folder);
-      LogIndex.destroy(folder.resolve("index"));
+      LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
       var first = JournalFixture.segments(folder).getFirst();
       switch (kind) {
         case 0 -> flip(first, Files.size(first) - 1, 0);
@@ -360,7 +364,7 @@ class WalRecoveryTest {
   @Test
   void aLostIndexIsBuiltAnewWithOneWarning() throws IOException {
     var home = filled();
-    LogIndex.destroy(home.resolve("index"));
+    LogIndex.destroy(home.resolve(WalRecovery.INDEX_FOLDER));
 
     var warnings = warningsOfStart(home);
 
@@ -369,11 +373,65 @@ class WalRecoveryTest {
   }
 
   @Test
+  void takesOverTheNativeIndexOfAnEarlierRelease() throws IOException {
+    var home = filled();
+    var current = home.resolve(WalRecovery.INDEX_FOLDER);
+    var earlier = Files.createDirectory(home.resolve("index"));
+    try (var from = LevelDb.open(current, false);
+        var entries = from.iterator();
+        var to = LevelDb.open(earlier, LevelDb.nativeWorks())) {
+      entries.seekToFirst();
+      entries.forEachRemaining(entry -> to.put(entry.getKey(), entry.getValue()));
+    }
+    LogIndex.destroy(current);
+
+    assertThat(warningsOfStart(home)).isEmpty();
+    assertThat(earlier).doesNotExist();
+    assertFilled(home);
+  }
+
+  @Test
+  void noDamageToOneIndexFileChangesTheEvents() throws IOException {
+    var intact = filled();
+    var withTables = temp.resolve("tables");
+    JournalFixture.copy(intact, withTables);
+    open(withTables).close();
+    var random = new Random(1);
+    for (var original : List.of(intact, withTables)) {
+      for (var name : LocalDisk.INSTANCE.list(original.resolve(WalRecovery.INDEX_FOLDER))) {
+        for (int round = 0; round < 8; round++) {
+          var home = temp.resolve("damaged");
+          JournalFixture.copy(original, home);
+          damage(home.resolve(WalRecovery.INDEX_FOLDER).resolve(name), round, random);
+
+          assertThatCode(() -> assertFilled(home))
+              .as("%s of %s, round %d", name, original.getFileName(), round)
+              .doesNotThrowAnyException();
+          LogIndex.destroy(home);
+        }
+      }
+    }
+  }
+
+  /** Deletes the file in round 0, truncates it in round 1, and flips one bit in later rounds. */
+  private static void damage(Path file, int round, Random random) throws IOException {
+    var bytes = Files.readAllBytes(file);
+    if (round == 0 || bytes.length == 0) {
+      Files.delete(file);
+    } else if (round == 1) {
+      Files.write(file, Arrays.copyOf(bytes, random.nextInt(bytes.length)));
+    } else {
+      bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+      Files.write(file, bytes);
+    }
+  }
+
+  @Test
   void aBrokenIndexIsBuiltAnewWithOneWarning() throws IOException {
     for (String victim : List.of("CURRENT", "MANIFEST", ".log", ".sst")) {
       var home = filled();
       int broken = 0;
-      try (var files = Files.list(home.resolve("index"))) {
+      try (var files = Files.list(home.resolve(WalRecovery.INDEX_FOLDER))) {
         for (Path file : files.toList()) {
           if (file.getFileName().toString().contains(victim) && Files.size(file) > 0) {
             var bytes = Files.readAllBytes(file);
@@ -401,8 +459,9 @@ class WalRecoveryTest {
     try (var journal = open(other)) {
       write(journal, "somebody else", 1, 30);
     }
-    LogIndex.destroy(home.resolve("index"));
-    JournalFixture.copy(other.resolve("index"), home.resolve("index"));
+    LogIndex.destroy(home.resolve(WalRecovery.INDEX_FOLDER));
+    JournalFixture.copy(
+        other.resolve(WalRecovery.INDEX_FOLDER), home.resolve(WalRecovery.INDEX_FOLDER));
 
     assertThat(warningsOfStart(home)).singleElement().asString().contains("another log");
     assertFilled(home);
@@ -479,7 +538,7 @@ class WalRecoveryTest {
       JournalFixture.copy(home, picture);
     }
     int keys = 0;
-    try (var db = LevelDb.open(picture.resolve("index"), true);
+    try (var db = LevelDb.open(picture.resolve(WalRecovery.INDEX_FOLDER), false);
         var iterator = db.iterator()) {
       iterator.seekToFirst();
       while (iterator.hasNext()) {

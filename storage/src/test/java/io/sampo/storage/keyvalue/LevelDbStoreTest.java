@@ -246,6 +246,24 @@ class LevelDbStoreTest {
             e -> assertThat(e.failure()).isInstanceOf(StorageFailure.DiskFull.class));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aStoreThatHasLostItsCurrentFileIsNotTakenForANewOne(boolean withNative) throws IOException {
+    try (var store = open(withNative)) {
+      store.write(new KeyValueBatch().put(bytes("a"), bytes("1")), true);
+    }
+    open(withNative).close(); // moves the entry from the log into a table
+    var data = temp.resolve("store").resolve(withNative ? "native" : "java");
+    var current = Files.move(data.resolve("CURRENT"), temp.resolve("CURRENT"));
+
+    assertThatThrownBy(() -> open(withNative)).hasMessageContaining("CURRENT is missing");
+
+    Files.move(current, data.resolve("CURRENT"));
+    try (var store = open(withNative)) {
+      assertThat(scanned(store, "")).containsExactly("a=1");
+    }
+  }
+
   @Test
   void callsAfterCloseFail() {
     var store = LevelDbStore.open(temp.resolve("store"));
