@@ -28,16 +28,28 @@ class TidyTest {
   private static final Pattern LEFT_TO_DO = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
   private static final Pattern SECTION =
       Pattern.compile("\\b(spec|dataplane|distributed|launcher|consensus|ARCHITECTURE) §");
+
+  /** Matches a package's pointer to its first class, and captures the class's simple name. */
+  private static final Pattern START =
+      Pattern.compile("[Ss]tart with \\{@link (?:[a-z]\\w*\\.)*([A-Z]\\w*)");
+
   private static final Pattern ISSUE = Pattern.compile("\\bissue \\d+\\b");
 
   @Test
-  void everyPackageSaysWhatItIsForAndWhatItMustNotKnow() {
+  void everyPackageSaysWhereToStartReading() {
     var folders = new HashSet<Path>();
-    Sources.ofProduct().forEach(file -> folders.add(file.getParent()));
+    var product = Sources.ofProduct();
+    product.forEach(file -> folders.add(file.getParent()));
     for (var folder : folders) {
       var info = folder.resolve("package-info.java");
       assertThat(info).exists();
-      assertThat(Sources.read(info)).as("%s", info).startsWith("/**").contains("@NullMarked");
+      var source = Sources.read(info);
+      assertThat(source).as("%s", info).startsWith("/**").contains("@NullMarked");
+      var start = START.matcher(source.replaceAll("\\s+[*]?\\s*", " "));
+      assertThat(start.find()).as("%s says \"Start with {@link SomeClass}\"", info).isTrue();
+      assertThat(product)
+          .as("the class that %s starts with, in that package or below it", info)
+          .anyMatch(file -> file.startsWith(folder) && file.endsWith(start.group(1) + ".java"));
     }
   }
 

@@ -1,4 +1,7 @@
-/** The service-independent gRPC transport: routing, framing, compression, limits, deadlines. */
+/**
+ * The service-independent gRPC transport: routing, framing, compression, limits, deadlines. Start
+ * with {@link GrpcRouter}.
+ */
 @NullMarked
 package io.sampo.grpc.call;
 

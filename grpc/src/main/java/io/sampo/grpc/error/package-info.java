@@ -1,4 +1,7 @@
-/** Maps errors to gRPC status codes and trailers. Must not depend on service messages. */
+/**
+ * Maps errors to gRPC status codes and trailers. Must not depend on service messages. Start with
+ * {@link GrpcStatusMapper}.
+ */
 @NullMarked
 package io.sampo.grpc.error;
 

@@ -1,4 +1,7 @@
-/** Validates and maps protobuf requests, and maps results back. Must not execute requests. */
+/**
+ * Validates and maps protobuf requests, and maps results back. Must not execute requests. Start
+ * with {@link UpdateMapper}.
+ */
 @NullMarked
 package io.sampo.grpc.mapping;
 

@@ -1,4 +1,7 @@
-/** The gRPC server reflection service. Must not depend on the service implementations. */
+/**
+ * The gRPC server reflection service. Must not depend on the service implementations. Start with
+ * {@link ReflectionService}.
+ */
 @NullMarked
 package io.sampo.grpc.reflection;
 

@@ -1,4 +1,4 @@
-/** Renders node metrics in the Prometheus text format. */
+/** Renders node metrics in the Prometheus text format. Start with {@link NodeMetricsRenderer}. */
 @NullMarked
 package io.sampo.http.metrics;
 

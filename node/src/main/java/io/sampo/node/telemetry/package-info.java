@@ -1,4 +1,7 @@
-/** Reads statistics about this process and its host from the operating system. */
+/**
+ * Reads statistics about this process and its host from the operating system. Start with {@link
+ * ProcessTelemetryReader}.
+ */
 @NullMarked
 package io.sampo.node.telemetry;
 

@@ -1,4 +1,7 @@
-/** The TLS engines of the client and peer ports. Must not depend on settings or topology. */
+/**
+ * The TLS engines of the client and peer ports. Must not depend on settings or topology. Start with
+ * {@link ApiTlsEngineFactory}.
+ */
 @NullMarked
 package io.sampo.node.tls;
 

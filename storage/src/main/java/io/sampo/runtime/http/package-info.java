@@ -1,4 +1,7 @@
-/** URLs and connections of outgoing HTTP requests. It must not know what is requested. */
+/**
+ * URLs and connections of outgoing HTTP requests. It must not know what is requested. Start with
+ * {@link HttpConnector}.
+ */
 @NullMarked
 package io.sampo.runtime.http;
 

@@ -1,4 +1,7 @@
-/** Hash functions whose values clients or peers rely on. Must not depend on what is hashed. */
+/**
+ * Hash functions whose values clients or peers rely on. Must not depend on what is hashed. Start
+ * with {@link SipHash}.
+ */
 @NullMarked
 package io.sampo.storage.hash;
 

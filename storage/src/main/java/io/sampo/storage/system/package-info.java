@@ -1,4 +1,7 @@
-/** System calls that the JDK does not offer. Must not depend on what they are used for. */
+/**
+ * System calls that the JDK does not offer. Must not depend on what they are used for. Start with
+ * {@link LibcFunction}.
+ */
 @NullMarked
 package io.sampo.storage.system;
 

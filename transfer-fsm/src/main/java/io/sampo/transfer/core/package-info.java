@@ -1,4 +1,7 @@
-/** The state machine and retry policy of transfers: pure functions without actors or clocks. */
+/**
+ * The state machine and retry policy of transfers: pure functions without actors or clocks. Start
+ * with {@link TransferStateMachine}.
+ */
 @NullMarked
 package io.sampo.transfer.core;
 

@@ -1,4 +1,7 @@
-/** The change stream as clients see it. It does not know how operations are collected. */
+/**
+ * The change stream as clients see it. It does not know how operations are collected. Start with
+ * {@link ChangesApi}.
+ */
 @NullMarked
 package io.sampo.cluster.api.changes;
 

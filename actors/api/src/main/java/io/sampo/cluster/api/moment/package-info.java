@@ -1,4 +1,7 @@
-/** Reads points in time as people type them. Pure: it knows no clock and no collection. */
+/**
+ * Reads points in time as people type them. Pure: it knows no clock and no collection. Start with
+ * {@link MomentParser}.
+ */
 @NullMarked
 package io.sampo.cluster.api.moment;
 

@@ -1,4 +1,7 @@
-/** The limits and error texts of request validation, which REST and gRPC share. */
+/**
+ * The limits and error texts of request validation, which REST and gRPC share. Start with {@link
+ * RequestValidationLimits}.
+ */
 @NullMarked
 package io.sampo.cluster.api.validation;
 

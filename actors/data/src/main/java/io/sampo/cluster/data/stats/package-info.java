@@ -1,4 +1,7 @@
-/** Durations and outcomes of calls to remote replicas. It must not know how they are reported. */
+/**
+ * Durations and outcomes of calls to remote replicas. It must not know how they are reported. Start
+ * with {@link RemoteCallMetricsRecorder}.
+ */
 @NullMarked
 package io.sampo.cluster.data.stats;
 
