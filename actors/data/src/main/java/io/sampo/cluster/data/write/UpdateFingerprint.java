@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The order of lists and vectors counts. That of maps and sets does not, because clients and
  * this process order their entries differently each time. Hashes are stored and compared between
  * peers. They depend on the names of records and of their components, except those that are {@code
- * null}, so a release may add an optional component.
+ * null}, so a release may add an optional component. {@code RecordedFingerprintsTest} pins every
+ * name.
  */
 final class UpdateFingerprint {
   private static final ClassValue<RecordComponent[]> COMPONENTS =
@@ -39,7 +40,8 @@ final class UpdateFingerprint {
     return hash(batch);
   }
 
-  private static long hash(@Nullable Object value) {
+  /** Hashes an update or any part of one. */
+  static long hash(@Nullable Object value) {
     return switch (value) {
       case null -> 0;
       case Boolean flag -> SipHash.of('b', flag ? 1 : 0);
