@@ -15,10 +15,9 @@ import io.sampo.storage.optimizer.MergeThresholds;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.VectorIndexPolicy;
-import io.sampo.storage.segment.WritableSegmentSet;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardEngine;
@@ -28,160 +27,87 @@ import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The shard engine: one appendable segment plus sealed ones. Reads never block; they use an
- * immutable {@link ShardSearcher} that the writer replaces after each operation.
- */
+/// The storage engine of one shard replica. It applies operations to segments, and connects the
+/// parts that flush, merge, index and repair them.
+///
+/// ## Terms
+///
+/// - The *appendable* segment takes new rows. When it is *sealed*, its rows stay as they are, and
+///   it can get index files. Points and tombstones have separate sets of segments.
+/// - A *retired* segment was replaced by a merge or dropped by a reset. The next flush deletes it.
+/// - The *view* is an immutable {@link ShardSearcher}. Reads use it, and so never wait.
+/// - The *manifest* lists the files and their lengths at the last flush. A restart loads exactly
+///   that, and the replica replays the later operations from its WAL.
+/// - An *operation number* is a WAL position plus the manifest's {@linkplain Manifest#shift shift}.
+///
+/// ## States
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | | Serving | {@link #open} |
+/// | Serving | Failed | A write or an fsync fails, or a file other than an index is damaged. |
+/// | Serving, Failed | Closed | {@link #close}, which does not flush |
+///
+/// A failed shard rejects operations and flushes, and stops merging, but its view stays readable.
+/// Only opening the folder again leads back to Serving, because a failed operation may have left
+/// half of its rows in the segments.
+///
+/// ## Steps of an operation
+///
+/// 1. Under the lock, the {@link OperationApplier} appends its rows. Readers do not see them yet.
+/// 2. A new view shows all its changes at once, and the {@link ShardOptimizer} looks for a merge.
+/// 3. Without the lock, the {@link ShardIndexMaintainer} moves indexes to files if memory is short.
+/// 4. When the replica asks for a flush, the {@link ShardCommitter} makes it durable.
+///
+/// Any step that finds a damaged file tells the {@link ShardDamageHandler}.
+///
+/// ## Invariants
+///
+/// - Views are published and manifests are taken only under the lock of the {@link ShardState}, so
+///   neither has half an operation.
+/// - The manifest's operation is at most the view's, and neither ever decreases.
+/// - No retired segment is in a new manifest, so a flush never deletes what a restart needs.
+/// - Step 3 does not hold the lock, because it may write the index files of other shards.
+///
+/// See "Writes" in `docs/contributing/protocols.md` for the way of an operation to the engine, and
+/// `docs/contributing/data.md` for the files.
 public final class SegmentedShard implements ShardEngine {
-  /**
-   * Guards segment changes. Held by operations, and briefly by flushes and merges. The lock is
-   * fair, so that back-to-back operations cannot starve flushes and merges.
-   */
-  private final ReentrantLock writing = new ReentrantLock(true);
-
-  private final ShardWriter writer;
-  private final OperationApplier applier;
-  private final ShardFlusher flush;
-  private final ShardIntegrityChecker integrity;
-  private final DamagedIndexFiles damagedIndexes;
-  private final ShardOptimizer optimizer;
-  private final BackgroundIndexFileMaintainer maintenance;
-  private final ShardSpiller spiller;
   private final EngineSettings settings;
-  private final AtomicBoolean retrying = new AtomicBoolean();
-
+  private final ShardWriter writer;
+  private final ShardFlusher flusher;
+  private final ShardState state;
+  private final OperationApplier applier;
+  private final ShardOptimizer optimizer;
+  private final ShardDamageHandler damageHandler;
+  private final ShardCommitter committer;
   private final ShardCacheClient cache;
-
-  private final Consumer<StorageException> readFailures = this::reportIfDamaged;
-
-  /** Guarded by {@link #writing}. */
-  private final List<Consumer<StorageFailure>> damageListeners = new ArrayList<>();
-
-  private volatile ShardSearcher current;
+  private final ShardIndexMaintainer maintainer;
   private volatile ShardSchema schema;
-  private volatile @Nullable StorageException failed;
 
   private SegmentedShard(
-      ShardWriter writer,
-      ShardFlusher flush,
-      long operation,
-      CollectionConfig config,
-      EngineSettings settings) {
-    this.writer = writer;
-    this.flush = flush;
-    integrity = new ShardIntegrityChecker(settings.disk(), writer.folder());
-    damagedIndexes = new DamagedIndexFiles(settings.disk(), writer.folder());
+      ShardWriter writer, ShardFlusher flusher, CollectionConfig config, EngineSettings settings) {
     this.settings = settings;
-    applier = new OperationApplier(writer);
-    maintenance = new BackgroundIndexFileMaintainer(settings.memory(), settings.clock());
-    current = writer.snapshot(operation, readFailures);
+    this.writer = writer;
+    this.flusher = flusher;
+    state = new ShardState(writer, flusher.durable().operation(), this::reportIfDamaged);
     schema = writer.shardSchema();
+    applier = new OperationApplier(writer);
     optimizer =
-        new ShardOptimizer(writing, writer, settings, thresholds(config), new OptimizerOwner());
-    cache = new ShardCacheClient(settings, () -> current, this::retryIndexes);
-    spiller = new ShardSpiller(writing, settings, new SpillOwner());
-  }
-
-  private MergeThresholds thresholds(CollectionConfig config) {
-    return MergeThresholds.of(
-        config.optimizers(),
-        Runtime.getRuntime().availableProcessors(),
-        Runtime.getRuntime().maxMemory(),
-        ShardOptimizer.maxSegmentRows(settings.memory()));
-  }
-
-  /** Callbacks from the background optimizer, which run under the shard's lock. */
-  private final class OptimizerOwner implements ShardOptimizer.Owner {
-    @Override
-    public boolean hasFailed() {
-      return failed != null;
-    }
-
-    @Override
-    public ShardSearcher view() {
-      return current;
-    }
-
-    @Override
-    public void mergeFailed(StorageException failure) {
-      reportIfDamaged(failure);
-    }
-
-    @Override
-    public void segmentsChanged() {
-      current = writer.snapshot(current.operation(), readFailures);
-      cache.update();
-      var durable = flush.durable();
-      if (!writer.retired().isEmpty() && current.operation() == durable.operation()) {
-        // Flush now to delete the replaced segments' files, as no pending write will trigger it.
-        startFlush(durable.replicaState());
-      }
-    }
-  }
-
-  private final class SpillOwner implements ShardSpiller.Owner {
-    @Override
-    public List<Segment> segments() {
-      var retired = writer.retired().stream().filter(segment -> isServing() && segment.isSealed());
-      return Stream.concat(SegmentedShard.this.segments(), retired).toList();
-    }
-
-    @Override
-    public boolean isClosed() {
-      return optimizer.isClosed();
-    }
-
-    @Override
-    public void seal(Segment segment) {
-      for (var group : writer.groups()) {
-        if (!segment.isSealed() && group.segments().contains(segment)) {
-          sealAppendable(group);
-        }
-      }
-    }
-
-    @Override
-    public void spilled() {
-      finishIndexMaintenance();
-    }
-
-    @Override
-    public void spillFailed(StorageException failure) {
-      reportIfDamaged(failure);
-    }
-  }
-
-  private final class FlushOwner implements ShardFlusher.Owner {
-    @Override
-    public void lost(StorageException failure) {
-      failed = failure;
-    }
-
-    @Override
-    public void flushed(List<Segment> gone) {
-      writing.lock();
-      try {
-        writer.released(gone);
-        optimizer.resume();
-      } finally {
-        writing.unlock();
-      }
-    }
+        new ShardOptimizer(
+            state.lock(), writer, settings, thresholds(config), new OptimizerOwner());
+    damageHandler = new ShardDamageHandler(state, settings, optimizer, this::retryIndexes);
+    committer = new ShardCommitter(state, flusher, optimizer, damageHandler);
+    cache = new ShardCacheClient(settings, state::view, this::retryIndexes);
+    maintainer =
+        new ShardIndexMaintainer(state, settings, optimizer, committer, damageHandler, cache);
   }
 
   /**
@@ -193,9 +119,7 @@ public final class SegmentedShard implements ShardEngine {
    */
   public static SegmentedShard open(Path folder, CollectionConfig config, EngineSettings settings) {
     var files = ShardOpener.open(folder, config, settings);
-    var shard =
-        new SegmentedShard(
-            files.writer(), files.flush(), files.flush().durable().operation(), config, settings);
+    var shard = new SegmentedShard(files.writer(), files.flush(), config, settings);
     if (!files.isNew()) {
       shard.prepareFiles();
       shard.retryIndexes();
@@ -204,52 +128,45 @@ public final class SegmentedShard implements ShardEngine {
     return shard;
   }
 
+  /** Has the sealed segments of a shard that has just been opened loaded in the background. */
+  private void prepareFiles() {
+    var sealed = cache.sealed();
+    if (sealed.isEmpty()) {
+      return;
+    }
+    sealed.forEach(
+        view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
+    cache.update();
+    cache.runInBackground(() -> sealed.forEach(view -> view.segment().updates().index()));
+  }
+
   /**
    * Lets the shard move its indexes to files whenever memory is scarce. Not for a shard that is
    * opened only to read a snapshot, whose files must not change.
    */
   public void enableSpilling() {
-    spiller.start();
-    relieveMemory();
-  }
-
-  private void relieveMemory() {
-    spiller.throttle();
-    if (writer.indexes().hasFailures()) {
-      spiller.recover();
-    }
-  }
-
-  @Override
-  public long flushedOperation() {
-    return flush.durable().logged();
-  }
-
-  @Override
-  public byte[] replicaState() {
-    return flush.durable().replicaState();
+    maintainer.enableSpilling();
   }
 
   @Override
   public Optional<Rejection> apply(long logged, Stamp stamp, UpdateOperation update) {
-    var rejection = applyLocked(logged, stamp, update);
-    relieveMemory();
+    var rejection = state.callLocked(() -> applyLocked(logged, stamp, update));
+    maintainer.relieveMemory();
     return rejection;
   }
 
   private Optional<Rejection> applyLocked(long logged, Stamp stamp, UpdateOperation update) {
-    writing.lock();
     try {
-      long operation = logged + flush.durable().shift();
-      var before = failed;
-      if (before != null) {
-        throw new StorageException(before.failure(), before);
+      long operation = logged + flusher.durable().shift();
+      var earlier = state.failure();
+      if (earlier != null) {
+        throw new StorageException(earlier.failure(), earlier);
       }
-      if (operation <= current.operation()) {
+      if (operation <= state.view().operation()) {
         return Optional.empty(); // already applied; an actor restart replays the WAL
       }
       var rejection = applier.apply(new LoggedOperation(operation, stamp, update));
-      current = writer.snapshot(operation, readFailures);
+      state.publish(operation);
       if (SchemaOperations.changesSchema(update)) {
         schema = writer.shardSchema();
       }
@@ -257,120 +174,102 @@ public final class SegmentedShard implements ShardEngine {
       return rejection;
     } catch (StorageException e) {
       reportIfDamaged(e);
-      failed = e;
+      state.fail(e);
       throw e;
-    } finally {
-      writing.unlock();
     }
   }
 
+  /** Does nothing on a failed shard, whose tombstones are purged after it reopens. */
   @Override
   public void purgeTombstones(long hltBelow) {
-    writing.lock();
-    try {
-      if (failed != null) {
-        // The shard has failed; its tombstones are purged after it reopens.
-        return;
+    state.runLocked(() -> {
+      try {
+        if (!state.hasFailed() && writer.purgeTombstones(hltBelow, state.view().operation())) {
+          writer.writeDeletions();
+          state.publish();
+          optimizer.wake();
+        }
+      } catch (StorageException e) {
+        state.fail(e);
+        throw e;
       }
-      if (writer.purgeTombstones(hltBelow, current.operation())) {
-        writer.writeDeletions();
-        current = writer.snapshot(current.operation(), readFailures);
-        optimizer.wake();
-      }
-    } catch (StorageException e) {
-      failed = e;
-      throw e;
-    } finally {
-      writing.unlock();
+    });
+  }
+
+  @Override
+  public void revealUnindexed() {
+    if (state.view().deferred() == 0) {
+      return;
     }
+    state.runLocked(() -> {
+      if (!state.hasFailed()) {
+        writer.points().deferral().reveal(writer.points().segments());
+        state.publish();
+      }
+    });
+  }
+
+  @Override
+  public void configure(CollectionConfig config) {
+    state.runLocked(() -> {
+      writer.indexing(new VectorIndexPolicy(config));
+      state.publish();
+      optimizer.configure(thresholds(config));
+      cache.update();
+    });
+  }
+
+  private MergeThresholds thresholds(CollectionConfig config) {
+    return MergeThresholds.of(
+        config.optimizers(),
+        Runtime.getRuntime().availableProcessors(),
+        Runtime.getRuntime().maxMemory(),
+        ShardOptimizer.maxSegmentRows(settings.memory()));
   }
 
   @Override
   public CompletionStage<Void> vacuum() {
-    writing.lock();
-    try {
-      return optimizer.vacuum();
-    } finally {
-      writing.unlock();
-    }
+    return state.callLocked(optimizer::vacuum);
   }
 
   @Override
-  public ShardSearcher view() {
-    return current;
+  public void retryIndexes() {
+    settings.cache().pollInlineCopies();
+    maintainer.startIfDue();
   }
 
   @Override
-  public ShardSchema schema() {
-    return schema;
+  public CompletionStage<Long> flush(byte[] replicaState) {
+    return committer.flush(replicaState);
+  }
+
+  @Override
+  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
+    return committer.freeze(folder, replicaState);
+  }
+
+  @Override
+  public long flushedOperation() {
+    return flusher.durable().logged();
+  }
+
+  @Override
+  public byte[] replicaState() {
+    return flusher.durable().replicaState();
   }
 
   @Override
   public void onDamage(Consumer<StorageFailure> listener) {
-    writing.lock();
-    try {
-      damageListeners.add(listener);
-      var before = failed;
-      if (before != null && before.failure() instanceof StorageFailure.Corrupt damage) {
-        listener.accept(damage);
-      }
-    } finally {
-      writing.unlock();
-    }
+    damageHandler.listen(listener);
   }
 
   @Override
   public void onRepair(Consumer<VectorRepair> listener) {
-    writing.lock();
-    try {
-      writer.repairs().listen(listener);
-    } finally {
-      writing.unlock();
-    }
+    state.runLocked(() -> writer.repairs().listen(listener));
   }
 
-  /** Rebuilds a damaged index, and takes the shard out of service for any other damage. */
   private void reportIfDamaged(StorageException failure) {
-    damagedIndexes
-        .causeOf(failure.failure())
-        .ifPresentOrElse(file -> discardIndex(file, failure), () -> failIfCorrupt(failure));
-  }
-
-  private void discardIndex(Path file, StorageException damage) {
-    var owner = segments().filter(one -> one.place().folder().equals(file.getParent())).findAny();
-    if (owner.isEmpty()) {
-      return;
-    }
-    try {
-      owner.get().indexFiles().discard(DamagedIndexFiles.name(file), damage);
-    } catch (StorageException e) {
-      failIfCorrupt(e);
-      return;
-    }
-    writing.lock();
-    try {
-      optimizer.indexDiscarded(owner.get());
-    } finally {
-      writing.unlock();
-    }
-    retryIndexes();
-  }
-
-  private void failIfCorrupt(StorageException failure) {
-    writing.lock();
-    try {
-      if (failure.failure() instanceof StorageFailure.Corrupt damage && isServing()) {
-        failed = failure;
-        integrity.mark(damage);
-        damageListeners.forEach(listener -> listener.accept(damage));
-      }
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  private boolean isServing() {
-    return failed == null && !optimizer.isClosed();
+    damageHandler.report(failure);
   }
 
   /**
@@ -381,29 +280,22 @@ public final class SegmentedShard implements ShardEngine {
    * @throws StorageException if points are damaged or a file cannot be opened
    */
   void scrub(IntPredicate pace) {
-    Consumer<StorageException> failures =
-        failure -> {
-          reportIfDamaged(failure);
-          if (damagedIndexes.causeOf(failure.failure()).isEmpty()) {
-            throw failure;
-          }
-        };
-    if (ShardIntegrityChecker.scrub(this::segments, pace, failures)) {
-      ShardIntegrityChecker.scrubStructure(this::segments, pace, failures);
-    }
+    damageHandler.scrub(pace);
   }
 
-  /** Returns the current segments, or none if the shard has failed or is closed. */
-  private Stream<Segment> segments() {
-    var view = current;
-    return Stream.concat(view.segments().stream(), view.tombstones().stream())
-        .filter(_ -> isServing())
-        .map(SegmentView::segment);
+  @Override
+  public ShardSearcher view() {
+    return state.view();
+  }
+
+  @Override
+  public ShardSchema schema() {
+    return schema;
   }
 
   @Override
   public ShardInfo info() {
-    var view = current;
+    var view = state.view();
     var indexed = new LinkedHashMap<JsonPath, Long>();
     for (var segment : view.segments()) {
       for (var field : segment.indexes().schemas().keySet()) {
@@ -415,11 +307,11 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public ShardStatusAndSize summary() {
-    return info(current, 0, Map.of()).summary();
+    return info(state.view(), 0, Map.of()).summary();
   }
 
   private ShardInfo info(ShardSearcher view, long indexedVectors, Map<JsonPath, Long> indexed) {
-    var error = failed;
+    var error = state.failure();
     var fault = error == null ? optimizer.error() : error.failure().describe();
     if (fault == null) {
       fault = failedIndexes().values().stream().findFirst().orElse(null);
@@ -448,96 +340,11 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
-  public void retryIndexes() {
-    settings.cache().pollInlineCopies();
-    if (!isMaintenanceDue() || !retrying.compareAndSet(false, true)) {
-      return;
-    }
-    try {
-      settings.background().execute(this::maintainIndexes);
-    } catch (RejectedExecutionException _) {
-      // The node is shutting down.
-    }
-  }
-
-  private boolean isMaintenanceDue() {
-    return writer.indexes().isRetryDue()
-        || spiller.isRecoveryDue()
-        || optimizer.isRetryDue()
-        || BackgroundIndexFileMaintainer.isDue(current)
-        || hasUnlistedFiles();
-  }
-
-  private void maintainIndexes() {
-    try {
-      if (isServing()) {
-        if (maintenance.hasBecomeIdle(current)) {
-          sealAppendable(writer.points());
-        }
-        spiller.recover();
-        maintenance.run(current);
-        finishIndexMaintenance();
-      }
-    } catch (StorageException e) {
-      reportIfDamaged(e);
-    } finally {
-      retrying.set(false);
-    }
-  }
-
-  private void sealAppendable(WritableSegmentSet group) {
-    writing.lock();
-    try {
-      if (isServing()) {
-        group.roll();
-        current = writer.snapshot(current.operation(), readFailures);
-        optimizer.wake();
-      }
-    } catch (StorageException e) {
-      // A full disk is harmless here: no new segment was created, and the current one is intact.
-      if (!(e.failure() instanceof StorageFailure.DiskFull)) {
-        failed = e;
-      }
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  private void finishIndexMaintenance() {
-    writing.lock();
-    try {
-      if (isServing()) {
-        writer.indexes().retry(writer.points().segments());
-        cache.update(); // a segment may have been sealed, or have new index files
-        if (optimizer.isRetryDue()) {
-          optimizer.resume();
-        }
-        if (hasUnlistedFiles()) {
-          startFlush(flush.durable().replicaState());
-        }
-      }
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  /**
-   * Returns true if an extra flush is needed to record changed index files in the manifest. No
-   * extra flush is needed if unflushed operations will trigger one anyway.
-   */
-  private boolean hasUnlistedFiles() {
-    var durable = flush.durable();
-    return flush.isIdle()
-        && current.operation() == durable.operation()
-        && BackgroundIndexFileMaintainer.hasChangedSince(durable, current);
-  }
-
-  @Override
   public ShardStats stats() {
     return new ShardStats(
         optimizer.running(),
         optimizer.ended(),
-        SegmentStatsCollector.read(current),
+        SegmentStatsCollector.read(state.view()),
         writer.usage().usage(),
         optimizer.report());
   }
@@ -548,116 +355,28 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
-  public void revealUnindexed() {
-    if (current.deferred() == 0) {
-      return;
-    }
-    writing.lock();
-    try {
-      if (failed == null) {
-        writer.points().deferral().reveal(writer.points().segments());
-        current = writer.snapshot(current.operation(), readFailures);
-      }
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  @Override
-  public void configure(CollectionConfig config) {
-    writing.lock();
-    try {
-      writer.indexing(new VectorIndexPolicy(config));
-      current = writer.snapshot(current.operation(), readFailures);
-      optimizer.configure(thresholds(config));
-      cache.update();
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  /** Has the sealed segments of a shard that has just been opened loaded in the background. */
-  private void prepareFiles() {
-    var sealed = cache.sealed();
-    if (sealed.isEmpty()) {
-      return;
-    }
-    sealed.forEach(
-        view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
-    cache.update();
-    cache.runInBackground(() -> sealed.forEach(view -> view.segment().updates().index()));
-  }
-
-  @Override
-  public CompletionStage<Long> flush(byte[] replicaState) {
-    writing.lock();
-    try {
-      var before = failed;
-      if (before != null) {
-        return CompletableFuture.failedFuture(new StorageException(before.failure(), before));
-      }
-      writer.groups().forEach(WritableSegmentSet::releaseBuffers);
-      return startFlush(replicaState);
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  @Override
-  public CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
-    writing.lock();
-    try {
-      var before = failed;
-      if (before != null) {
-        return CompletableFuture.failedFuture(new StorageException(before.failure(), before));
-      }
-      var manifest = writer.manifest(current.operation(), replicaState).frozen();
-      // Verify on a thread of its own, because flushes of all shards share few threads.
-      return flush
-          .link(manifest, writer.segments(), folder, new FlushOwner())
-          .thenApplyAsync(
-              _ ->
-                  HardLinkSnapshot.complete(
-                      manifest,
-                      folder,
-                      (file, damage) -> discardIndex(writer.folder().resolve(file), damage)),
-              Thread.ofVirtual()::start);
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  private CompletableFuture<Long> startFlush(byte[] replicaState) {
-    return flush.start(
-        writer.manifest(current.operation(), replicaState),
-        writer.segments(),
-        writer.retired(),
-        new FlushOwner());
-  }
-
-  @Override
   public List<ShardComponentMemoryUsage> memoryUsage() {
-    return ShardMemoryUsageCollector.read(current);
+    return ShardMemoryUsageCollector.read(state.view());
   }
 
   @Override
   public boolean isIdle() {
-    return failed == null
+    return !state.hasFailed()
         && optimizer.isIdle()
-        && flush.isIdle()
-        && current.deferred() == 0
+        && flusher.isIdle()
+        && state.view().deferred() == 0
         && !hasBackgroundTask()
         && !writer.indexes().hasFailures()
-        && !isMaintenanceDue();
+        && !maintainer.isDue();
   }
 
   private boolean hasBackgroundTask() {
-    return retrying.get() || cache.isBusy() || spiller.isBusy();
+    return maintainer.isBusy() || cache.isBusy();
   }
 
   @Override
   public boolean isPinned() {
-    var view = current;
+    var view = state.view();
     return view.segments().stream()
         .anyMatch(one ->
             one.segment().isSealed()
@@ -666,7 +385,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public long earliestDatetime(ExpiryCutoff cutoff, Deadline deadline) {
-    return current.segments().stream()
+    return state.view().segments().stream()
         .mapToLong(view -> view.earliestDatetime(cutoff, deadline))
         .min()
         .orElse(Long.MAX_VALUE);
@@ -681,7 +400,7 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   boolean hasSealedSegments() {
-    return segments().anyMatch(Segment::isSealed);
+    return state.segments().anyMatch(Segment::isSealed);
   }
 
   Path folder() {
@@ -691,19 +410,36 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public void close() {
     cache.close();
-    spiller.close();
-    writing.lock();
-    try {
+    maintainer.close();
+    state.runLocked(() -> {
+      state.markClosed();
       optimizer.close();
-    } finally {
-      writing.unlock();
+    });
+    flusher.await(); // without the lock, which the end of a flush takes
+    state.runLocked(writer::close);
+  }
+
+  private final class OptimizerOwner implements ShardOptimizer.Owner {
+    @Override
+    public boolean hasFailed() {
+      return state.hasFailed();
     }
-    flush.await();
-    writing.lock();
-    try {
-      writer.close();
-    } finally {
-      writing.unlock();
+
+    @Override
+    public ShardSearcher view() {
+      return state.view();
+    }
+
+    @Override
+    public void mergeFailed(StorageException failure) {
+      reportIfDamaged(failure);
+    }
+
+    @Override
+    public void segmentsChanged() {
+      state.publish();
+      cache.update();
+      committer.flushIfSegmentsRetired();
     }
   }
 }

@@ -167,6 +167,7 @@ final class ShardFlusher {
   }
 
   private void replace(Manifest manifest) {
+    assert manifest.operation() >= durable.operation() : "flushes run out of order";
     new ManifestFile(settings.disk(), folder).write(manifest);
     durable = manifest;
   }

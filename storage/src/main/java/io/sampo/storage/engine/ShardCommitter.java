@@ -1,0 +1,133 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.shard.ShardSnapshotFiles;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Takes the manifests of an open shard under its lock, and has the {@link ShardFlusher} make them
+ * durable without that lock: as the shard's commit point, or as a snapshot. Thread-safe.
+ */
+final class ShardCommitter implements ShardFlusher.Owner {
+  private final ShardState state;
+  private final ShardWriter writer;
+  private final ShardFlusher flusher;
+  private final ShardOptimizer optimizer;
+  private final ShardDamageHandler damageHandler;
+
+  ShardCommitter(
+      ShardState state,
+      ShardFlusher flusher,
+      ShardOptimizer optimizer,
+      ShardDamageHandler damageHandler) {
+    this.state = state;
+    this.flusher = flusher;
+    this.optimizer = optimizer;
+    this.damageHandler = damageHandler;
+    writer = state.writer();
+  }
+
+  /** Implements {@link ShardEngine#flush}. */
+  CompletionStage<Long> flush(byte[] replicaState) {
+    return unlessFailed(() -> {
+      writer.groups().forEach(WritableSegmentSet::releaseBuffers);
+      return startFlush(replicaState);
+    });
+  }
+
+  /** Implements {@link ShardEngine#freeze}. */
+  CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState) {
+    return unlessFailed(() -> {
+      var manifest = manifest(replicaState).frozen();
+      // The links are verified on a thread of their own, because all shards share few flush
+      // threads.
+      return flusher
+          .link(manifest, writer.segments(), folder, this)
+          .thenApplyAsync(
+              _ -> HardLinkSnapshot.complete(manifest, folder, this::discardIndex),
+              Thread.ofVirtual()::start);
+    });
+  }
+
+  private void discardIndex(Path relativeFile, StorageException damage) {
+    damageHandler.discardIndex(writer.folder().resolve(relativeFile), damage);
+  }
+
+  private <T> CompletionStage<T> unlessFailed(Supplier<CompletionStage<T>> action) {
+    return state.callLocked(() -> {
+      var earlier = state.failure();
+      return earlier == null
+          ? action.get()
+          : CompletableFuture.failedFuture(new StorageException(earlier.failure(), earlier));
+    });
+  }
+
+  /**
+   * Flushes after a merge, so that the files of its sources are deleted. Unflushed operations make
+   * that unnecessary, because the replica will flush them. Requires the lock.
+   */
+  void flushIfSegmentsRetired() {
+    var durable = flusher.durable();
+    if (!writer.retired().isEmpty() && containsAllOperations(durable)) {
+      startFlush(durable.replicaState());
+    }
+  }
+
+  /** Flushes if {@link #hasUnlistedFiles}. Requires the lock. */
+  void flushIfFilesUnlisted() {
+    if (hasUnlistedFiles()) {
+      startFlush(flusher.durable().replicaState());
+    }
+  }
+
+  /**
+   * Returns true if index files differ from those in the manifest, and neither a running flush nor
+   * an unflushed operation will lead to a new manifest.
+   */
+  boolean hasUnlistedFiles() {
+    var durable = flusher.durable();
+    return flusher.isIdle()
+        && containsAllOperations(durable)
+        && BackgroundIndexFileMaintainer.hasChangedSince(durable, state.view());
+  }
+
+  private boolean containsAllOperations(Manifest manifest) {
+    return manifest.operation() == state.view().operation();
+  }
+
+  private CompletableFuture<Long> startFlush(byte[] replicaState) {
+    var segments = writer.segments();
+    var retired = writer.retired();
+    assert Collections.disjoint(segments, retired) : "a flush would delete a segment that it lists";
+    return flusher.start(manifest(replicaState), segments, retired, this);
+  }
+
+  private Manifest manifest(byte[] replicaState) {
+    assert state.lock().isHeldByCurrentThread() : "a manifest is taken without the lock";
+    long operation = state.view().operation();
+    assert flusher.durable().operation() <= operation : "the manifest is ahead of the view";
+    return writer.manifest(operation, replicaState);
+  }
+
+  @Override
+  public void lost(StorageException failure) {
+    state.fail(failure);
+  }
+
+  @Override
+  public void flushed(List<Segment> gone) {
+    state.runLocked(() -> {
+      writer.released(gone);
+      optimizer.resume();
+    });
+  }
+}

@@ -1,0 +1,181 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.WritableSegmentSet;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+
+/**
+ * Runs the upkeep of an open shard's id and payload indexes, in at most one background task.
+ * Thread-safe. A run has four steps:
+ *
+ * <ol>
+ *   <li>It seals the appendable segment if writes have paused and its indexes are large, because
+ *       only a sealed segment can have index files.
+ *   <li>The {@link ShardSpiller} builds the indexes that were denied memory as files.
+ *   <li>The {@link BackgroundIndexFileMaintainer} writes the missing files of sealed segments.
+ *   <li>Under the lock, it retries failed indexes and merges, and has new files listed in the
+ *       manifest.
+ * </ol>
+ *
+ * <p>The spiller also runs by itself when the node is short of memory, and ends with step 4.
+ */
+final class ShardIndexMaintainer implements ShardSpiller.Owner {
+  private final ShardState state;
+  private final ShardWriter writer;
+  private final EngineSettings settings;
+  private final ShardOptimizer optimizer;
+  private final ShardCommitter committer;
+  private final ShardDamageHandler damageHandler;
+  private final ShardCacheClient cache;
+  private final BackgroundIndexFileMaintainer files;
+  private final ShardSpiller spiller;
+
+  /** True while the background task is queued or runs. */
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
+
+  ShardIndexMaintainer(
+      ShardState state,
+      EngineSettings settings,
+      ShardOptimizer optimizer,
+      ShardCommitter committer,
+      ShardDamageHandler damageHandler,
+      ShardCacheClient cache) {
+    this.state = state;
+    this.settings = settings;
+    this.optimizer = optimizer;
+    this.committer = committer;
+    this.damageHandler = damageHandler;
+    this.cache = cache;
+    writer = state.writer();
+    files = new BackgroundIndexFileMaintainer(settings.memory(), settings.clock());
+    spiller = new ShardSpiller(state.lock(), settings, this);
+  }
+
+  void enableSpilling() {
+    spiller.start();
+    relieveMemory();
+  }
+
+  /** Moves indexes to files on the caller's thread, if memory is too short to wait for a run. */
+  void relieveMemory() {
+    assert !state.lock().isHeldByCurrentThread() : "index files are written under the lock";
+    spiller.throttle();
+    if (writer.indexes().hasFailures()) {
+      spiller.recover();
+    }
+  }
+
+  /** Starts a run if it has work to do, and none is scheduled. */
+  void startIfDue() {
+    if (!isDue() || !isScheduled.compareAndSet(false, true)) {
+      return;
+    }
+    try {
+      settings.background().execute(this::run);
+    } catch (RejectedExecutionException _) {
+      // The node is shutting down.
+    }
+  }
+
+  boolean isDue() {
+    return writer.indexes().isRetryDue()
+        || spiller.isRecoveryDue()
+        || optimizer.isRetryDue()
+        || BackgroundIndexFileMaintainer.isDue(state.view())
+        || committer.hasUnlistedFiles();
+  }
+
+  /** Returns true while a run or the spiller may use the shard's mapped files. */
+  boolean isBusy() {
+    return isScheduled.get() || spiller.isBusy();
+  }
+
+  private void run() {
+    try {
+      if (state.isServing()) {
+        if (files.hasBecomeIdle(state.view())) {
+          sealAppendable(writer.points());
+        }
+        spiller.recover();
+        files.run(state.view());
+        finishRun();
+      }
+    } catch (StorageException e) {
+      damageHandler.report(e);
+    } finally {
+      isScheduled.set(false);
+    }
+  }
+
+  private void sealAppendable(WritableSegmentSet group) {
+    state.runLocked(() -> {
+      try {
+        if (state.isServing()) {
+          group.roll();
+          state.publish();
+          optimizer.wake();
+        }
+      } catch (StorageException e) {
+        // A full disk is harmless here: no new segment was created, and the current one is intact.
+        if (!(e.failure() instanceof StorageFailure.DiskFull)) {
+          state.fail(e);
+        }
+      }
+    });
+  }
+
+  private void finishRun() {
+    state.runLocked(() -> {
+      if (state.isServing()) {
+        writer.indexes().retry(writer.points().segments());
+        cache.update(); // a segment may have been sealed, or have new index files
+        if (optimizer.isRetryDue()) {
+          optimizer.resume();
+        }
+        committer.flushIfFilesUnlisted();
+      }
+    });
+  }
+
+  /** Includes retired segments, which hold their memory until the next flush. */
+  @Override
+  public List<Segment> segments() {
+    var retired =
+        writer.retired().stream().filter(segment -> state.isServing() && segment.isSealed());
+    return Stream.concat(state.segments(), retired).toList();
+  }
+
+  @Override
+  public boolean isClosed() {
+    return state.isClosed();
+  }
+
+  @Override
+  public void seal(Segment segment) {
+    for (var group : writer.groups()) {
+      if (!segment.isSealed() && group.segments().contains(segment)) {
+        sealAppendable(group);
+      }
+    }
+  }
+
+  @Override
+  public void spilled() {
+    finishRun();
+  }
+
+  @Override
+  public void spillFailed(StorageException failure) {
+    damageHandler.report(failure);
+  }
+
+  void close() {
+    spiller.close();
+  }
+}

@@ -1,0 +1,117 @@
+package io.sampo.storage.engine;
+
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentView;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the parts of a {@link SegmentedShard} share: its lock, its writer, its current view, and
+ * whether it still serves. That class defines the terms and the states.
+ */
+final class ShardState {
+  /** Fair, so that back-to-back operations cannot starve flushes and merges. */
+  private final ReentrantLock lock = new ReentrantLock(true);
+
+  private final ShardWriter writer;
+  private final Consumer<StorageException> readFailures;
+  private volatile ShardSearcher view;
+  private volatile @Nullable StorageException failure;
+  private volatile boolean isClosed;
+
+  /**
+   * Publishes the first view.
+   *
+   * @param operation the last operation that the writer's segments contain
+   * @param readFailures receives the storage errors of all reads of a view
+   */
+  ShardState(ShardWriter writer, long operation, Consumer<StorageException> readFailures) {
+    this.writer = writer;
+    this.readFailures = readFailures;
+    view = writer.snapshot(operation, readFailures);
+  }
+
+  ReentrantLock lock() {
+    return lock;
+  }
+
+  void runLocked(Runnable action) {
+    lock.lock();
+    try {
+      action.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  <T> T callLocked(Supplier<T> action) {
+    lock.lock();
+    try {
+      return action.get();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Returns the writer. Only its thread-safe methods may be called without the lock. */
+  ShardWriter writer() {
+    return writer;
+  }
+
+  ShardSearcher view() {
+    return view;
+  }
+
+  /** Shows readers a change of the segments that is not an operation. Requires the lock. */
+  void publish() {
+    publish(view.operation());
+  }
+
+  /** Shows readers everything that was written up to an operation. Requires the lock. */
+  void publish(long operation) {
+    assert lock.isHeldByCurrentThread() : "a view is published without the lock";
+    assert operation >= view.operation() : "the view goes back to operation " + operation;
+    view = writer.snapshot(operation, readFailures);
+  }
+
+  /** Returns the point and tombstone segments of the view, or none unless the shard serves. */
+  Stream<Segment> segments() {
+    var current = view;
+    return Stream.concat(current.segments().stream(), current.tombstones().stream())
+        .filter(_ -> isServing())
+        .map(SegmentView::segment);
+  }
+
+  boolean isServing() {
+    return failure == null && !isClosed;
+  }
+
+  boolean hasFailed() {
+    return failure != null;
+  }
+
+  /** Returns the error that has made the shard fail, or {@code null}. */
+  @Nullable StorageException failure() {
+    return failure;
+  }
+
+  /** Makes the shard reject operations and flushes until it is reopened. Needs no lock. */
+  void fail(StorageException cause) {
+    failure = cause;
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  /** Keeps background work from changing the segments from now on. Requires the lock. */
+  void markClosed() {
+    assert lock.isHeldByCurrentThread() : "the shard is closed without the lock";
+    isClosed = true;
+  }
+}
