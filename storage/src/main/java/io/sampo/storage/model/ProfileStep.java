@@ -63,6 +63,9 @@ public interface ProfileStep {
   /** Records that the step has waited for a thread until now. */
   default void dequeue() {}
 
+  /** Adds a pause, in which other reads had their turns, to the step's wait for a thread. */
+  default void addWait(long nanos) {}
+
   /** Ends the step. Of a failure it records only the type, since messages quote clients' data. */
   default void end(@Nullable Throwable failure) {}
 

@@ -2,6 +2,8 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.scheduling.ReadPool;
+import io.sampo.storage.scheduling.ReadTask;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
@@ -42,29 +44,31 @@ final class ParallelTopKSearch {
 
   CompletionStage<List<ScoredPoint>> run(Executor executor, int parallelism) {
     var response = new CompletableFuture<List<ScoredPoint>>();
-    executor.execute(() -> {
-      try {
-        query.deadline().profile().dequeue();
-        long beganNanos = System.nanoTime();
-        query.deadline().check();
-        var views = segments.get();
-        var searchers = query.searchers(views);
-        var parts = SegmentSearchTask.of(searchers);
-        if (parts.isEmpty()) {
-          response.complete(List.of());
-          return;
-        }
-        var times = new SearchTimes(searchers, parts, beganNanos);
-        var workers = new Workers(views, times, parts, response);
-        long threads = Math.min(parallelism, 1 + countHelpers(searchers));
-        for (int i = 1; i < Math.min(threads, parts.size()); i++) {
-          executor.execute(workers::work);
-        }
-        workers.work();
-      } catch (Throwable failure) {
-        response.completeExceptionally(failure);
-      }
-    });
+    Runnable search =
+        () -> {
+          try {
+            query.deadline().profile().dequeue();
+            long beganNanos = ReadPool.workNanos();
+            query.deadline().check();
+            var views = segments.get();
+            var searchers = query.searchers(views);
+            var parts = SegmentSearchTask.of(searchers);
+            if (parts.isEmpty()) {
+              response.complete(List.of());
+              return;
+            }
+            var times = new SearchTimes(searchers, parts, beganNanos);
+            var workers = new Workers(views, times, parts, response);
+            long threads = Math.min(parallelism, 1 + countHelpers(searchers));
+            for (int i = 1; i < Math.min(threads, parts.size()); i++) {
+              query.deadline().followingUp(executor).execute(workers::work);
+            }
+            workers.work();
+          } catch (Throwable failure) {
+            response.completeExceptionally(failure);
+          }
+        };
+    query.deadline().submit(executor, ReadTask.Kind.READ, search, response::completeExceptionally);
     return response;
   }
 

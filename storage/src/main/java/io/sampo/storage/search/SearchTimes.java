@@ -2,6 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.ProfileStep;
+import io.sampo.storage.scheduling.ReadPool;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.List;
 
@@ -15,39 +16,38 @@ final class SearchTimes {
   private final long planNanos;
   private final long plannedAtNanos = System.nanoTime();
 
-  // Indexed by task, and then by searcher for the final phase. A duration of 0 means "did not run".
   private final long[] startNanos;
+
+  // Indexed by task, and then by searcher for the final phase. A duration of 0 means "did not run".
   private final long[] durationNanos;
 
-  /** Creates the times of a search whose planning began at {@code beganNanos} and ends now. */
+  /** Planning began at {@code beganNanos}, as in {@link ReadPool#workNanos}, and ends now. */
   SearchTimes(
       List<SegmentSearchStrategy> searchers, List<SegmentSearchTask> tasks, long beganNanos) {
     this.searchers = searchers;
     this.tasks = tasks;
-    planNanos = plannedAtNanos - beganNanos;
-    startNanos = new long[tasks.size() + searchers.size()];
-    durationNanos = new long[startNanos.length];
+    planNanos = ReadPool.workNanos() - beganNanos;
+    startNanos = new long[tasks.size()];
+    durationNanos = new long[tasks.size() + searchers.size()];
   }
 
   void search(int task, TopHits hits, UsageCounter tally) {
     var part = tasks.get(task);
     startNanos[task] = System.nanoTime();
+    long beganNanos = ReadPool.workNanos();
     try {
       part.searcher().search(part.from(), part.to(), hits, tally);
     } finally {
-      durationNanos[task] = System.nanoTime() - startNanos[task];
+      durationNanos[task] = ReadPool.workNanos() - beganNanos;
     }
   }
 
   /** Runs the final phase of each searcher. */
   void finish(TopHits best, UsageCounter tally) {
-    long now = System.nanoTime();
     for (int i = 0; i < searchers.size(); i++) {
-      int at = tasks.size() + i;
-      startNanos[at] = now;
+      long beganNanos = ReadPool.workNanos();
       searchers.get(i).finish(best, tally);
-      now = System.nanoTime();
-      durationNanos[at] = now - startNanos[at];
+      durationNanos[tasks.size() + i] = ReadPool.workNanos() - beganNanos;
     }
   }
 

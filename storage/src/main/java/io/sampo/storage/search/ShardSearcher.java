@@ -22,6 +22,8 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
+import io.sampo.storage.scheduling.ReadPool;
+import io.sampo.storage.scheduling.ReadTask;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.ExpiredRows;
 import io.sampo.storage.segment.PointConflictResolver;
@@ -92,8 +94,7 @@ public record ShardSearcher(
     var step = given.profile().begin(REPLICA_STEP);
     var deadline = given.within(step);
     return switch (request) {
-      case ShardReadRequest.SingleThreaded<A> direct ->
-          CompletableFuture.supplyAsync(() -> run(direct, deadline), settings.search());
+      case ShardReadRequest.SingleThreaded<A> direct -> submit(direct, deadline);
       case ShardReadRequest.Search search ->
           step.endThen(charged(deadline).search(search, deadline), request::respond);
       case ShardReadRequest.ByExamples(var search) ->
@@ -106,17 +107,37 @@ public record ShardSearcher(
     return run(request, deadline.within(deadline.profile().begin(REPLICA_STEP)));
   }
 
+  private <A> CompletionStage<A> submit(
+      ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
+    var response = new CompletableFuture<A>();
+    var kind =
+        request instanceof ShardReadRequest.LoadContent
+            ? ReadTask.Kind.CONTENT
+            : ReadTask.Kind.READ;
+    return response.completeAsync(
+        () -> run(request, deadline),
+        work ->
+            deadline.submit(
+                settings.search(),
+                kind,
+                work,
+                error -> {
+                  deadline.profile().end(error);
+                  response.completeExceptionally(error);
+                }));
+  }
+
   /** Runs a read on this thread, and ends the deadline's step. */
   private <A> A run(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
     var step = deadline.profile();
     step.dequeue();
     settings.cache().poll();
-    long startNanos = System.nanoTime();
+    long startNanos = ReadPool.workNanos();
     try {
       deadline.check();
       var view = charged(deadline).viewFor(request, deadline);
       var response = view.respond(request, deadline);
-      step.set(ProfileDetail.WORK_NANOS, System.nanoTime() - startNanos);
+      step.set(ProfileDetail.WORK_NANOS, ReadPool.workNanos() - startNanos);
       if (step.level() == ProfileStep.Level.EXPLAINED) {
         request
             .scanned()
@@ -125,7 +146,7 @@ public record ShardSearcher(
       step.end(null);
       return response;
     } catch (RuntimeException e) {
-      step.set(ProfileDetail.WORK_NANOS, System.nanoTime() - startNanos).end(e);
+      step.set(ProfileDetail.WORK_NANOS, ReadPool.workNanos() - startNanos).end(e);
       throw e;
     }
   }

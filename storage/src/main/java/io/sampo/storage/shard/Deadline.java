@@ -5,7 +5,12 @@ import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.scheduling.ReadPool;
+import io.sampo.storage.scheduling.ReadTask;
+import io.sampo.storage.scheduling.ReadTicket;
 import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param maxContentBytes a shard loads payloads and vectors up to this total size, and returns the
  *     remaining points without them
  * @param profile the step below which the read records its work
+ * @param ticket the collection and tenant in whose turns the read runs
  */
 public record Deadline(
     String operation,
@@ -26,7 +32,8 @@ public record Deadline(
     @Nullable HardwareUsageCounter usage,
     Reservation memory,
     long maxContentBytes,
-    ProfileStep profile) {
+    ProfileStep profile,
+    ReadTicket ticket) {
   /** The value of {@code maxContentBytes} that lets a read load all payloads and vectors. */
   public static final long ALL_CONTENT = Long.MAX_VALUE;
 
@@ -34,7 +41,15 @@ public record Deadline(
   private static final Duration MAX_TIMEOUT = Duration.ofDays(100 * 365);
 
   public Deadline(String operation, Duration allowed, long atNanos) {
-    this(operation, allowed, atNanos, null, Reservation.UNLIMITED, ALL_CONTENT, ProfileStep.NONE);
+    this(
+        operation,
+        allowed,
+        atNanos,
+        null,
+        Reservation.UNLIMITED,
+        ALL_CONTENT,
+        ProfileStep.NONE,
+        ReadTicket.INTERNAL);
   }
 
   public static Deadline in(String operation, Duration allowed) {
@@ -44,7 +59,8 @@ public record Deadline(
 
   /** Returns the same deadline, with {@code account} attached to record the read's I/O usage. */
   public Deadline chargedTo(@Nullable HardwareUsageCounter account) {
-    return new Deadline(operation, allowed, atNanos, account, memory, maxContentBytes, profile);
+    return new Deadline(
+        operation, allowed, atNanos, account, memory, maxContentBytes, profile, ticket);
   }
 
   /**
@@ -52,27 +68,28 @@ public record Deadline(
    * reservation to which the read charges its buffers and results.
    */
   public Deadline reserving(Reservation reservation) {
-    return new Deadline(operation, allowed, atNanos, usage, reservation, maxContentBytes, profile);
+    return new Deadline(
+        operation, allowed, atNanos, usage, reservation, maxContentBytes, profile, ticket);
   }
 
   /**
    * Returns the same deadline with a limit on the payload and vector bytes that the read may load.
    */
   public Deadline loadingAtMost(long bytes) {
-    return new Deadline(operation, allowed, atNanos, usage, memory, bytes, profile);
+    return new Deadline(operation, allowed, atNanos, usage, memory, bytes, profile, ticket);
   }
 
   /** Returns a copy that expires {@code nanos} later, to exclude a pause from the timeout. */
   public Deadline postponed(long nanos) {
     return new Deadline(
-        operation, allowed, atNanos + nanos, usage, memory, maxContentBytes, profile);
+        operation, allowed, atNanos + nanos, usage, memory, maxContentBytes, profile, ticket);
   }
 
   /** Returns the same deadline for work that is recorded below {@code step}. */
   public Deadline within(ProfileStep step) {
     return step.equals(profile)
         ? this
-        : new Deadline(operation, allowed, atNanos, usage, memory, maxContentBytes, step);
+        : new Deadline(operation, allowed, atNanos, usage, memory, maxContentBytes, step, ticket);
   }
 
   /** Returns the remaining time, which is negative after expiry. */
@@ -80,10 +97,47 @@ public record Deadline(
     return atNanos - System.nanoTime();
   }
 
-  /** Throws a timeout error if the deadline has passed. */
+  /** Returns the same deadline for a read that runs in the turns of {@code other}. */
+  public Deadline scheduledAs(ReadTicket other) {
+    return new Deadline(
+        operation, allowed, atNanos, usage, memory, maxContentBytes, profile, other);
+  }
+
+  /**
+   * Submits the read of a shard to the read threads. If they reject it, {@code onRejected} gets the
+   * error instead, possibly on this thread.
+   */
+  public void submit(
+      Executor reads, ReadTask.Kind kind, Runnable work, Consumer<RejectedException> onRejected) {
+    Consumer<ReadTask.Refusal> reject =
+        refusal -> {
+          profile.dequeue();
+          onRejected.accept(new RejectedException(refusal.rejection(timeout())));
+        };
+    reads.execute(new ReadTask(ticket, kind, atNanos, work, reject));
+  }
+
+  /** Returns an executor for further work of a read that has started, which rejects nothing. */
+  public Executor followingUp(Executor reads) {
+    return work -> reads.execute(ReadTask.followUp(ticket, work));
+  }
+
+  /**
+   * Throws a timeout error if the deadline has passed. On a read thread, it may also pause while
+   * other tenants have their turns.
+   */
   public void check() {
-    if (System.nanoTime() - atNanos > 0) {
-      throw new RejectedException(new Rejection.Timeout(operation, allowed));
+    long nowNanos = System.nanoTime();
+    if (nowNanos - atNanos > 0) {
+      throw new RejectedException(timeout());
     }
+    long pausedNanos = ReadPool.offerSlot(nowNanos);
+    if (pausedNanos > 0) {
+      profile.addWait(pausedNanos);
+    }
+  }
+
+  private Rejection timeout() {
+    return new Rejection.Timeout(operation, allowed);
   }
 }

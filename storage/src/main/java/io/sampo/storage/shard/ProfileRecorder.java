@@ -66,6 +66,7 @@ public final class ProfileRecorder {
     private final String name;
     private final long startNanos;
     private long durationNanos = -1;
+    private long pausedNanos;
     private @Nullable Fact facts;
     private @Nullable Node lastChild;
     private @Nullable Node previousSibling;
@@ -130,6 +131,13 @@ public final class ProfileRecorder {
     }
 
     @Override
+    public void addWait(long nanos) {
+      synchronized (ProfileRecorder.this) {
+        pausedNanos += nanos;
+      }
+    }
+
+    @Override
     public void end(@Nullable Throwable failure) {
       if (failure != null) {
         put(ProfileDetail.ERROR, errorType(failure));
@@ -167,6 +175,10 @@ public final class ProfileRecorder {
       var details = new EnumMap<ProfileDetail, Object>(ProfileDetail.class);
       for (var fact = facts; fact != null; fact = fact.earlier()) {
         details.putIfAbsent(fact.detail(), fact.value());
+      }
+      if (pausedNanos > 0) {
+        details.merge(
+            ProfileDetail.QUEUE_NANOS, pausedNanos, (one, other) -> (Long) one + (Long) other);
       }
       var steps = new ArrayList<Profile.Step>();
       for (var child = lastChild; child != null; child = child.previousSibling) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.storage.scheduling.ReadTask;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,7 +36,10 @@ final class IdleTimeIndexingExecutor implements Executor {
 
   /** Wraps a foreground executor so that its tasks mark the node as busy. */
   Executor watching(Executor foreground) {
-    return task -> foreground.execute(() -> work(task));
+    return task -> {
+      Runnable watched = () -> work(task);
+      foreground.execute(task instanceof ReadTask read ? read.withWork(watched) : watched);
+    };
   }
 
   private void work(Runnable task) {

@@ -470,7 +470,8 @@ public final class LocalNode {
         NodeExecutors.start(
             settings.get(StorageKeys.SEARCH_THREADS),
             settings.backgroundThreads(),
-            settings.buildThreads());
+            settings.buildThreads(),
+            settings.metrics()::readWaited);
     settings.metrics().watch(executors, settings.memory());
     var node =
         MetadataBootstrap.start(

@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.runtime.ChainedExecutor;
+import io.sampo.storage.scheduling.ReadPool;
 import io.sampo.storage.system.ThreadPriority;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +11,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 
 /**
  * The node's thread pools, separated by workload so that none starves another: reads and searches,
@@ -18,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * files, steps of restores and resharding, samples of recall, and probes of the disk.
  */
 record NodeExecutors(
-    ThreadPoolExecutor reads,
+    ReadPool reads,
     ExecutorService management,
     ExecutorService smallApplies,
     ExecutorService applies,
@@ -50,9 +52,14 @@ record NodeExecutors(
 
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
-  static NodeExecutors start(int readThreads, int backgroundThreads, int buildThreads) {
+  static NodeExecutors start(
+      int readThreads, int backgroundThreads, int buildThreads, LongConsumer readWaits) {
     return start(
-        Runtime.getRuntime().availableProcessors(), readThreads, backgroundThreads, buildThreads);
+        Runtime.getRuntime().availableProcessors(),
+        readThreads,
+        backgroundThreads,
+        buildThreads,
+        readWaits);
   }
 
   /**
@@ -61,7 +68,11 @@ record NodeExecutors(
    * reordering any shard's tasks.
    */
   static NodeExecutors start(
-      int processors, int readThreads, int backgroundThreads, int buildThreads) {
+      int processors,
+      int readThreads,
+      int backgroundThreads,
+      int buildThreads,
+      LongConsumer readWaits) {
     // At least two, so that one shard proceeds while another waits for a page from the disk.
     int shardThreads = Math.max(2, processors);
     var flushes = pool("flushes", Math.clamp(processors / 2, 1, MAX_FLUSH_THREADS));
@@ -69,7 +80,7 @@ record NodeExecutors(
     // demand by an optimizer thread would run at low priority.
     flushes.prestartAllCoreThreads();
     return new NodeExecutors(
-        pool("reads", readThreads),
+        new ReadPool(readThreads, readWaits),
         pool("management", MANAGEMENT_THREADS),
         new ChainedExecutor("sampo-small-applies", shardThreads),
         pool("applies", shardThreads, ThreadPriority.BULK),
@@ -112,15 +123,6 @@ record NodeExecutors(
         pool("restores", 1, ThreadPriority.BULK).getThreadFactory());
   }
 
-  int readsQueued() {
-    return reads.getQueue().size();
-  }
-
-  /** Returns the approximate number of threads that are running a read. */
-  int readsRunning() {
-    return reads.getActiveCount();
-  }
-
   /**
    * Stops all thread pools and discards their queued tasks. Call it only after all users of the
    * pools have stopped.
@@ -143,10 +145,10 @@ record NodeExecutors(
             smallApplies,
             applies,
             flushes,
-            management,
-            reads);
+            management);
     all.forEach(ExecutorService::shutdownNow);
     try {
+      reads.stop(SHUTDOWN_TIMEOUT);
       for (var pool : all) {
         pool.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       }

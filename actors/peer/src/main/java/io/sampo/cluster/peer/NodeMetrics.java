@@ -9,9 +9,11 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.MemoryMetrics;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import kamon.metric.Counter;
 import kamon.metric.Gauge;
 import kamon.metric.MetricBuilding;
+import kamon.metric.Timer;
 
 /** A node's Kamon instruments. Recording takes no lock and does not allocate. */
 public final class NodeMetrics {
@@ -28,6 +30,8 @@ public final class NodeMetrics {
   private final Gauge replicasOpen;
   private final Gauge replicasClosed;
   private final Counter replicaClosings;
+  private final Counter readsRejected;
+  private final Timer readWaits;
   private final List<Runnable> samplers = new CopyOnWriteArrayList<>();
   private long reportedClosings;
 
@@ -78,6 +82,18 @@ public final class NodeMetrics {
         kamon
             .gauge("sampo_reads_running", "Threads that are running a read or search.")
             .withoutTags();
+    readsRejected =
+        kamon
+            .counter(
+                "sampo_reads_rejected_total",
+                "Reads of a shard that could not start in time, or found the queue full.")
+            .withoutTags();
+    readWaits =
+        kamon
+            .timer(
+                "sampo_read_wait_seconds",
+                "Time for which a read of a shard was queued, or paused for other tenants.")
+            .withoutTags();
   }
 
   JournalMetrics journal() {
@@ -108,11 +124,18 @@ public final class NodeMetrics {
     expiredPoints.increment(points);
   }
 
+  void readWaited(long nanos) {
+    readWaits.record(nanos);
+  }
+
   void watch(NodeExecutors threads, MemoryBudget budget) {
     samplers.add(new MemoryMetrics(kamon, budget)::refresh);
+    var reported = new AtomicLong();
     samplers.add(() -> {
-      readsQueued.update(threads.readsQueued());
-      readsRunning.update(threads.readsRunning());
+      var counts = threads.reads().counts();
+      readsQueued.update(counts.waiting());
+      readsRunning.update(counts.running());
+      readsRejected.increment(counts.rejected() - reported.getAndSet(counts.rejected()));
     });
   }
 

@@ -60,7 +60,7 @@ record PeerRequestHandlers(
             new PointStreamPacer(
                 throttle,
                 settings.scheduler(),
-                hasFewProcessors ? executors.reads()::getCompletedTaskCount : () -> 0));
+                hasFewProcessors ? () -> executors.reads().counts().completed() : () -> 0));
     ShardServer.start(
         network,
         replicas,

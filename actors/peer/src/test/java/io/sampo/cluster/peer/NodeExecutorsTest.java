@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadPoolExecutor;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class NodeExecutorsTest {
   /** Index of the nice value among the fields after the name in {@code /proc/PID/stat}. */
   private static final int NICE_FIELD = 16;
 
-  private final NodeExecutors executors = NodeExecutors.start(1, 1, 2);
+  private final NodeExecutors executors = NodeExecutors.start(1, 1, 2, _ -> {});
 
   @AfterEach
   void stop() {
@@ -31,14 +32,16 @@ class NodeExecutorsTest {
     return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD]);
   }
 
-  private static int nice(ExecutorService pool) throws Exception {
-    return pool.submit(() -> nice()).get();
+  private static int nice(Executor pool) throws Exception {
+    var task = new FutureTask<>(() -> nice());
+    pool.execute(task);
+    return task.get();
   }
 
   @ParameterizedTest
   @CsvSource({"1, 2, 1", "2, 2, 1", "8, 8, 4", "64, 64, 8"})
   void applyAndFlushPoolsFollowTheProcessors(int processors, int applies, int flushes) {
-    var sized = NodeExecutors.start(processors, 1, 1, 1);
+    var sized = NodeExecutors.start(processors, 1, 1, 1, _ -> {});
     sized.stop();
 
     assertThat(((ThreadPoolExecutor) sized.applies()).getCorePoolSize()).isEqualTo(applies);

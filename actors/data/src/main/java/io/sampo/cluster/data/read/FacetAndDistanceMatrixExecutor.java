@@ -67,7 +67,12 @@ final class FacetAndDistanceMatrixExecutor {
                   new ShardReadRequest.Facet(request.key(), filter, Integer.MAX_VALUE, page),
                   deadline.reserving(memory)));
     }
-    return new FacetMerger(sources, MAX_FACET_VALUES, request.limit(), deadline.memory(), reads)
+    return new FacetMerger(
+            sources,
+            MAX_FACET_VALUES,
+            request.limit(),
+            deadline.memory(),
+            deadline.followingUp(reads))
         .run();
   }
 
@@ -110,7 +115,7 @@ final class FacetAndDistanceMatrixExecutor {
                         points, using, distance, request.limit(), deadline.memory()),
                     0,
                     read),
-            reads);
+            deadline.followingUp(reads));
   }
 
   private ResultPage<DistanceMatrix> page(
@@ -121,7 +126,9 @@ final class FacetAndDistanceMatrixExecutor {
         matrix,
         next == distances.size()
             ? null
-            : () -> CompletableFuture.supplyAsync(() -> page(distances, next, read), reads));
+            : () ->
+                CompletableFuture.supplyAsync(
+                    () -> page(distances, next, read), read.deadline().followingUp(reads)));
   }
 
   private static Filter filter(@Nullable Filter filter) {

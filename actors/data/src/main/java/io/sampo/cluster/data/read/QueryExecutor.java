@@ -96,7 +96,8 @@ final class QueryExecutor {
       QueryBatchRequest batch,
       ReadOptions options,
       StreamingReadResourceTracker read) {
-    return QueryBatch.run(this, routes.of(collection), batch, options, read, reads);
+    return QueryBatch.run(
+        this, routes.of(collection), batch, options, read, read.deadline().followingUp(reads));
   }
 
   /** Rejects a grouped nearest-neighbor query on a vector that does not exist. */
@@ -205,7 +206,9 @@ final class QueryExecutor {
                 HitPayloadAndVectorLoader.all(
                     new RankedHits(hits, new RankedHits.Source(shards, compared)),
                     shards.deadline()))
-            .thenApplyAsync(hits -> diversity.choose(hits, limit, shards.deadline()), reads)
+            .thenApplyAsync(
+                hits -> diversity.choose(hits, limit, shards.deadline()),
+                shards.deadline().followingUp(reads))
             .thenApply(hits -> hits.stream().map(ScoredPoint::bare).toList());
       }
       case QueryStage.Rerank(_, var reranker, var limit) -> {

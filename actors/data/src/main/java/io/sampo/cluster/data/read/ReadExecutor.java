@@ -11,6 +11,7 @@ import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.scheduling.ReadTicket;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
@@ -76,8 +77,9 @@ public final class ReadExecutor {
 
   /** The client has seen no page yet, so a resharding during a later one can repeat the read. */
   public <R> CompletionStage<R> read(String collection, PointRead<R> request, ReadOptions options) {
+    var ticket = ticket(collection, request, options);
     var plan = plan(collection, request, options, Integer.MAX_VALUE);
-    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options));
+    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket));
     Supplier<CompletionStage<R>> whole =
         () ->
             plan.start()
@@ -88,8 +90,9 @@ public final class ReadExecutor {
 
   public <R> CompletionStage<ResultPage<R>> readPages(
       String collection, PointRead<R> request, ReadOptions options) {
+    var ticket = ticket(collection, request, options);
     var plan = plan(collection, request, options, SCROLL_STEP);
-    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options));
+    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket));
     Supplier<CompletionStage<ResultPage<R>>> first = () -> plan.start().apply(read);
     return (plan.retriesItself() ? first.get() : retrier.pages(collection, first))
         .thenCompose(read::stream);
@@ -139,7 +142,8 @@ public final class ReadExecutor {
           case FacetRequest facet ->
               onePage(
                   "Facet", read -> aggregations.facet(collection, facet, options, read.deadline()));
-          case PointRead.Count count -> onePage("Count", _ -> count(collection, count, options));
+          case PointRead.Count count ->
+              onePage("Count", read -> count(collection, count, options, read.deadline().ticket()));
         };
     return (Plan<R>) plan;
   }
@@ -155,20 +159,33 @@ public final class ReadExecutor {
 
   /** Each attempt of a count has the whole timeout. */
   private CompletionStage<Long> count(
-      String collection, PointRead.Count request, ReadOptions options) {
+      String collection, PointRead.Count request, ReadOptions options, ReadTicket ticket) {
     var count =
         new ShardReadRequest.Count(
             Objects.requireNonNullElse(request.filter(), Filter.ALL), request.exact());
     return ScatterGather.over(routes.of(collection).readers(request.shardKey(), options), options)
-        .ask(_ -> count, (_, points) -> points, deadline("Count", options))
+        .ask(_ -> count, (_, points) -> points, deadline("Count", options, ticket))
         .thenApply(counts -> counts.stream().mapToLong(Long::longValue).sum());
   }
 
-  private Deadline deadline(String operation, ReadOptions options) {
+  /** A read of a collection that does not exist fails before it needs a turn. */
+  private ReadTicket ticket(String collection, PointRead<?> request, ReadOptions options) {
+    var entry = routes.find(collection).orElse(null);
+    if (entry == null) {
+      return ReadTicket.INTERNAL;
+    }
+    var rights = options.context().rights();
+    return ReadTicket.ofClient(
+        entry.uuid(),
+        entry.isKeyed() ? ReadTenant.of(collection, request, rights) : ReadTicket.NO_TENANT);
+  }
+
+  private Deadline deadline(String operation, ReadOptions options, ReadTicket ticket) {
     var context = options.context();
     return Deadline.in(operation, Objects.requireNonNullElse(options.timeout(), searchTimeout))
         .chargedTo(context.usage())
         .reserving(context.memory())
-        .within(context.profile());
+        .within(context.profile())
+        .scheduledAs(ticket);
   }
 }

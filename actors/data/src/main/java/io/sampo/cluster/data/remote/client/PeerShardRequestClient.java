@@ -10,6 +10,7 @@ import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.TenantCodec;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.routing.Handover;
 import io.sampo.cluster.data.routing.NoResponseException;
@@ -36,6 +37,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.scheduling.ReadTicket;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.nio.ByteBuffer;
@@ -220,9 +222,14 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   private CompletionStage<ShardResponse> send(
       PeerId peer,
-      byte[] body,
+      byte[] request,
       RemoteReadLimits limits,
       BiFunction<Long, byte[], CompletionStage<byte[]>> transmit) {
+    var body =
+        limits.tenant() != ReadTicket.NO_TENANT
+                && protocolOf(peer) >= PeerProtocolVersions.RELEASE_0_5
+            ? TenantCodec.write(request, limits.tenant())
+            : request;
     var memory = limits.memory();
     memory.grow(body.length);
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());

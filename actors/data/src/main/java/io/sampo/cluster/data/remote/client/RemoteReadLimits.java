@@ -3,6 +3,7 @@ package io.sampo.cluster.data.remote.client;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.scheduling.ReadTicket;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import org.jspecify.annotations.Nullable;
@@ -14,23 +15,27 @@ import org.jspecify.annotations.Nullable;
  * @param maxItems the maximum number of points or values in the response
  * @param memory the reservation that is charged for the request and the response
  * @param profile the step below which the call is recorded
+ * @param tenant the tenant in whose turns the peer runs the read
  */
 record RemoteReadLimits(
-    long maxContentBytes, int maxItems, Reservation memory, ProfileStep profile) {
+    long maxContentBytes, int maxItems, Reservation memory, ProfileStep profile, long tenant) {
   static final RemoteReadLimits NONE =
-      new RemoteReadLimits(Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED, ProfileStep.NONE);
+      new RemoteReadLimits(
+          Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED, ProfileStep.NONE, ReadTicket.NO_TENANT);
 
   static RemoteReadLimits of(ShardReadRequest<?> read, Deadline deadline) {
     return new RemoteReadLimits(
         deadline.maxContentBytes(),
         MessageHeapEstimator.maxItems(read),
         deadline.memory(),
-        deadline.profile());
+        deadline.profile(),
+        deadline.ticket().tenant());
   }
 
   /** Returns no limits, for a call that is recorded below {@code step}. */
   static RemoteReadLimits unlimited(ProfileStep step) {
-    return new RemoteReadLimits(NONE.maxContentBytes, NONE.maxItems, NONE.memory, step);
+    return new RemoteReadLimits(
+        NONE.maxContentBytes, NONE.maxItems, NONE.memory, step, NONE.tenant);
   }
 
   /** Returns the limit on payload and vector bytes in the response, or {@code null} if none. */

@@ -13,8 +13,11 @@ import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.scheduling.ReadPool;
+import io.sampo.storage.scheduling.ReadTicket;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
+import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.util.HashMap;
 import java.util.List;
@@ -25,22 +28,37 @@ import java.util.concurrent.Executor;
 
 /**
  * Serves the {@link ReadRequest}s of other peers. Searches may start on any thread; all other reads
- * run on the calling thread.
+ * run on the calling thread, unless they have to wait for their turn.
  *
  * @param reads continues a read that had to wait for its replica
  */
 record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   CompletionStage<ShardResponse> handle(
-      RequestEnvelope envelope, ReadRequest<?> request, Reservation memory, ProfileStep step) {
+      RequestEnvelope envelope,
+      ReadRequest<?> request,
+      long tenant,
+      Reservation memory,
+      ProfileStep step) {
     boolean isWarmUp = envelope.operation().equals(RemoteShardClient.WARM_UP);
     var deadline =
         Deadline.in(envelope.operation(), envelope.timeout())
             .chargedTo(isWarmUp ? NoOpHardwareUsageCounter.INSTANCE : null)
             .reserving(memory)
             .within(step)
+            .scheduledAs(ticket(envelope, request, tenant))
             .loadingAtMost(
                 Objects.requireNonNullElse(envelope.maxContentBytes(), Deadline.ALL_CONTENT));
     return handle(replicas.get(envelope.replica()), request, deadline);
+  }
+
+  /** Updates, transfers and repairs must not fail because clients overload this peer. */
+  private static ReadTicket ticket(RequestEnvelope envelope, ReadRequest<?> request, long tenant) {
+    boolean isInternal =
+        request instanceof ReadRequest.Matching
+            || request instanceof ReadRequest.GetDigest
+            || request instanceof ReadRequest.StatesAmong
+            || (request instanceof ReadRequest.States states && states.stampsOf() == null);
+    return isInternal ? ReadTicket.INTERNAL : ReadTicket.ofPeer(envelope.collection(), tenant);
   }
 
   private CompletionStage<ShardResponse> handle(
@@ -112,11 +130,8 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       case ReadRequest.States r -> {
         // Bypass the request memory budget, so that memory pressure cannot fail a shard transfer.
         var unreserved = deadline.reserving(Reservation.UNLIMITED);
-        yield r.respondNow(
-            replica
-                .reads()
-                .data()
-                .readSync(new ShardReadRequest.ReadPointStates(r.after(), r.limit()), unreserved));
+        var states = new ShardReadRequest.ReadPointStates(r.after(), r.limit());
+        yield r.respond(readInTurn(replica.reads().data(), states, unreserved));
       }
       case ReadRequest.StatesAmong r ->
           r.respond(
@@ -125,8 +140,8 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
                   new ShardReadRequest.ReadPointStates(r.after(), r.limit(), r.among()),
                   deadline));
       case ReadRequest.GetDigest r ->
-          r.respondNow(
-              replica.reads().data().readSync(new ShardReadRequest.ComputeDigest(), deadline));
+          r.respond(
+              readInTurn(replica.reads().data(), new ShardReadRequest.ComputeDigest(), deadline));
       case ReadRequest.GetStats r -> r.respondNow(ReplicaStatusAndCounts.of(replica.stats()));
       case ReadRequest.GetVisibility r -> r.respondNow(replica.reads().data().visibility());
       case ReadRequest.Metered r -> {
@@ -177,7 +192,14 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
             .orElseThrow(() -> ReplicaNotServingException.of(replica));
     return read instanceof ShardReadRequest.SingleThreaded<A> direct
             && (replica.isResident() || replica.damage().isPresent())
-        ? CompletableFuture.completedFuture(view.readSync(direct, deadline))
+        ? readInTurn(view, direct, deadline)
+        : view.read(read, deadline);
+  }
+
+  private static <A> CompletionStage<A> readInTurn(
+      LocalShardReader view, ShardReadRequest.SingleThreaded<A> read, Deadline deadline) {
+    return ReadPool.tryContinueAs(deadline.ticket())
+        ? CompletableFuture.completedFuture(view.readSync(read, deadline))
         : view.read(read, deadline);
   }
 }

@@ -11,6 +11,7 @@ import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.SearchCodec;
 import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.TenantCodec;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.remote.codec.WriteCodec;
 import io.sampo.cluster.data.routing.PointsMovedException;
@@ -135,7 +136,9 @@ public final class ShardServer {
                 : response);
   }
 
-  private CompletionStage<byte[]> respond(byte[] body, ProfileStep step) {
+  private CompletionStage<byte[]> respond(byte[] message, ProfileStep step) {
+    long tenant = TenantCodec.readTenant(message);
+    var body = TenantCodec.readRequest(message);
     var received = CompletableFuture.completedFuture(body);
     // Searches and upserts continue on their own executors, so a thread hop here would only add
     // latency.
@@ -146,11 +149,11 @@ public final class ShardServer {
     var memory = ChildMemoryReservation.buffered(reservation);
     var response =
         inline
-            ? received.thenCompose(_ -> dispatch(body, memory, step))
+            ? received.thenCompose(_ -> dispatch(body, tenant, memory, step))
             : received.thenComposeAsync(
                 _ -> {
                   step.dequeue();
-                  return dispatch(body, memory, step);
+                  return dispatch(body, tenant, memory, step);
                 },
                 executor(body));
     return step.endAfter(response)
@@ -182,13 +185,13 @@ public final class ShardServer {
   }
 
   private CompletionStage<ShardResponse> dispatch(
-      byte[] body, Reservation memory, ProfileStep step) {
+      byte[] body, long tenant, Reservation memory, ProfileStep step) {
     var envelope = ShardCodec.read(body, RequestEnvelope.class);
-    return describeTimeout(envelope, handle(envelope, body.length, memory, step));
+    return describeTimeout(envelope, handle(envelope, body.length, tenant, memory, step));
   }
 
   private CompletionStage<ShardResponse> handle(
-      RequestEnvelope envelope, int bytes, Reservation memory, ProfileStep step) {
+      RequestEnvelope envelope, int bytes, long tenant, Reservation memory, ProfileStep step) {
     return switch (envelope.ask()) {
       case ReadRequest<?> request -> {
         // Skip the memory reservation for small requests. They may run on a network thread, which
@@ -196,7 +199,7 @@ public final class ShardServer {
         if (bytes > MAX_INLINE_SEARCH_BYTES) {
           memory.grow(MessageHeapEstimator.ofRequest(bytes));
         }
-        yield readHandler.handle(envelope, request, memory, step);
+        yield readHandler.handle(envelope, request, tenant, memory, step);
       }
       case ReplicationRequest<?> request ->
           replicationHandler.handle(envelope.replica(), request, envelope.timeout(), step);
