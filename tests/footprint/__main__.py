@@ -13,11 +13,12 @@ from node import HOME
 
 from . import results
 from .arguments import (
+    SELECTABLE,
     baseline,
     executable,
     json_object,
-    kind_words,
     library,
+    name_words,
     parts,
     positive,
     positive_count,
@@ -25,10 +26,9 @@ from .arguments import (
     storage,
     tenant_count,
 )
-from .catalog import KINDS, select
+from .catalog import select
 from .data import Dataset
-from .filters import FILTERS
-from .libraries import LIBRARIES, library_curve
+from .libraries import LIBRARIES
 from .limits import LIMITS
 from .runner import Column, measure
 from .scenario import PARTS, Options, Scenario
@@ -46,11 +46,11 @@ def make_parser() -> argparse.ArgumentParser:
     add_rival("--rival", type=rival, metavar="NAME=EXECUTABLE", help="a server to compare with")
     add_rival("--baseline", type=baseline, metavar="LAUNCHER", help="a rival named 'baseline'")
     add_library = partial(add, action="append", dest="libraries", metavar="|".join(LIBRARIES))
-    add_library("--library", type=library, help="a library to compare with in `curve`")
+    add_library("--library", type=library, help="a library to compare with")
     add("--launcher", type=executable, default=HOME / "bin/sampo", help="replaces this build")
     add("--name", default="this build", help="the name of this build in tables and plots")
     add("--json", type=Path, metavar="FILE", help="adds the results, for ./dev bench report")
-    add("--only", type=kind_words, metavar="WORD,...", help="selects kinds or filters by name")
+    add("--only", type=name_words, metavar="WORD,...", help="selects parts of a scenario by name")
     add("--skip", type=parts, metavar="PART,...", help=f"any of {', '.join(PARTS)}")
     add("--settings", type=json_object, metavar="JSON", help="more settings of the collection")
     add("--tenants", type=tenant_count, metavar="N", help="the number of collections or keys")
@@ -74,9 +74,10 @@ def main() -> None:
     executables = dict([(arguments.name, arguments.launcher), *arguments.rivals])
     if len(executables) <= len(arguments.rivals) or executables.keys() & arguments.libraries:
         parser.error("two servers have the same name")
-    if arguments.libraries and "curve" not in arguments.scenarios:
-        parser.error("--library needs the scenario `curve`")
-    for name, names in (("kinds", KINDS), ("growth", KINDS), ("filters", FILTERS)):
+    for name in arguments.libraries:
+        if LIBRARIES[name].scenario not in arguments.scenarios:
+            parser.error(f"--library {name} needs the scenario `{LIBRARIES[name].scenario}`")
+    for name, names in SELECTABLE.items():
         if name in arguments.scenarios and not select(arguments.only, names):
             parser.error(f"--only selects nothing of `{name}`")
     if arguments.storage and arguments.settings:
@@ -104,8 +105,9 @@ def main() -> None:
             return Column(executable, lambda server: scenario(server, data, options))
 
         found = {each: bind(SCENARIOS[name], path) for each, path in executables.items()}
-        for each in arguments.libraries if name == "curve" else ():
-            found[each] = bind(library_curve, Path(sys.executable))
+        for each in arguments.libraries:
+            if LIBRARIES[each].scenario == name:
+                found[each] = bind(LIBRARIES[each].run, Path(sys.executable))
         return found
 
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))  # Stops the servers too.

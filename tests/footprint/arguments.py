@@ -4,14 +4,27 @@ import argparse
 import json
 import math
 import os
+from collections.abc import Iterable
 from importlib.util import find_spec
 from pathlib import Path
 
 from .catalog import KINDS, select
 from .filters import FILTERS
+from .layouts import CLUSTER_LAYOUTS, NODE_LAYOUTS
 from .libraries import LIBRARIES
+from .neighbours import CASES
 from .rest import Json
 from .scenario import PARTS
+
+# By scenario, the names among which `--only` selects.
+SELECTABLE: dict[str, Iterable[str]] = {
+    "kinds": KINDS,
+    "growth": KINDS,
+    "filters": FILTERS,
+    "shards": NODE_LAYOUTS,
+    "replicas": CLUSTER_LAYOUTS,
+    "neighbours": CASES,
+}
 
 
 def executable(text: str) -> Path:
@@ -34,9 +47,8 @@ def baseline(text: str) -> tuple[str, Path]:
 def library(text: str) -> str:
     if text not in LIBRARIES:
         raise argparse.ArgumentTypeError(f"the libraries are {', '.join(LIBRARIES)}")
-    module, package, _ = LIBRARIES[text]
-    if not find_spec(module):
-        raise argparse.ArgumentTypeError(f"{text} needs `pip install {package}`")
+    if not find_spec(LIBRARIES[text].module):
+        raise argparse.ArgumentTypeError(f"{text} needs `pip install {LIBRARIES[text].package}`")
     return text
 
 
@@ -46,13 +58,11 @@ def storage(text: str) -> str:
     return text
 
 
-def kind_words(text: str) -> tuple[str, ...]:
+def name_words(text: str) -> tuple[str, ...]:
     words = tuple(word.strip() for word in text.split(","))
     for word in words:
-        if not word or not select((word,), [*KINDS, *FILTERS]):
-            raise argparse.ArgumentTypeError(
-                f"no kind of request or filter has '{word}' in its name"
-            )
+        if not word or not any(select((word,), names) for names in SELECTABLE.values()):
+            raise argparse.ArgumentTypeError(f"no part of a scenario has '{word}' in its name")
     return words
 
 

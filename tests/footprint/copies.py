@@ -112,7 +112,7 @@ def archive(server: Server, _: Dataset, options: Options) -> Steps:
         wait_until(lambda: not archived or is_archived_until(datetime.fromtimestamp(0, UTC)), 0.05)
 
     def cpu_without_compilers() -> float:
-        return server.cpu_seconds() - server.thread_cpu_seconds("C1 Compiler", "C2 Compiler")
+        return server.cpu_seconds() - server.compiler_cpu_seconds()
 
     def write(points: Any, archived: bool) -> float:
         """Returns the CPU time until the points are stored, indexed and archived."""

@@ -1,14 +1,16 @@
-"""Libraries as rivals in `curve`. They search in this process, on one thread."""
+"""Libraries as rivals in `curve` and `sparse`. They search in this process, on one thread."""
 
 import time
 from collections.abc import Callable
+from functools import partial
 from importlib import import_module
 from typing import Any, NamedTuple
 
 from .curve import at_equal_recall
 from .data import Dataset, Matrix, normalized
-from .scenario import Options, Steps, Turn
+from .scenario import Options, Scenario, Steps, Turn
 from .server import Server
+from .sparse import edge_sparse
 from .workload import Searches
 
 # Takes queries, a limit and a beam. Returns a row of ids for each query, padded with -1.
@@ -35,26 +37,16 @@ def build_hnsw(faiss: Any, vectors: Matrix) -> Index:
     return search
 
 
-class Library(NamedTuple):
-    module: str
-    package: str
-    build: Callable[[Any, Matrix], Index]
-
-
-LIBRARIES = {
-    "SymphonyQG": Library("rabitqlib", "rabitqlib", build_symphony),
-    "faiss": Library("faiss", "faiss-cpu", build_hnsw),
-}
-
-
-def library_curve(column: Server, data: Dataset, _options: Options) -> Steps:
+def library_curve(
+    build: Callable[[Any, Matrix], Index], column: Server, data: Dataset, _options: Options
+) -> Steps:
     """The server only names the library and carries its identity. It never starts."""
     library = LIBRARIES[column.name]
     module = import_module(library.module)
     column.identity = {"title": library.package, "version": module.__version__}
     vectors = normalized(data.vectors)
     cpu = time.process_time()
-    index = library.build(module, vectors)
+    index = build(module, vectors)
     yield "load and index: CPU s", time.process_time() - cpu
     yield Turn()
 
@@ -65,3 +57,23 @@ def library_curve(column: Server, data: Dataset, _options: Options) -> Steps:
         return Searches([ids[ids >= 0].tolist() for ids in rows], [], 1000 * cpu / len(rows))
 
     yield from at_equal_recall(search, data)
+
+
+class Library(NamedTuple):
+    module: str
+    package: str
+    scenario: str
+    run: Scenario
+
+
+LIBRARIES = {
+    "SymphonyQG": Library(
+        "rabitqlib", "rabitqlib", "curve", partial(library_curve, build_symphony)
+    ),
+    "faiss": Library("faiss", "faiss-cpu", "curve", partial(library_curve, build_hnsw)),
+    "qdrant-edge": Library("qdrant_edge", "qdrant-edge-py", "sparse", edge_sparse),
+}
+
+
+def libraries_of(scenario: str) -> list[str]:
+    return [name for name, library in LIBRARIES.items() if library.scenario == scenario]

@@ -42,10 +42,14 @@ def start_loaded(server: Server, data: Dataset, options: Options) -> Steps:
 def kept(name: str, data: Dataset, options: Options) -> Path:
     """Each server, size of data and choice of settings has a directory of its own."""
     assert options.keep
-    parts = [re.sub(r"[^\w.]", "-", name), "x".join(map(str, data.vectors.shape))]
+    parts = [safe_name(name), "x".join(map(str, data.vectors.shape))]
     if options.settings:
         parts.append(f"{zlib.crc32(json.dumps(options.settings, sort_keys=True).encode()):08x}")
     return Path(options.keep, "-".join(parts))
+
+
+def safe_name(name: str) -> str:
+    return re.sub(r"[^\w.]", "-", name)
 
 
 def load(server: Server, data: Dataset, options: Options) -> Steps:

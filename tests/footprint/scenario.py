@@ -16,6 +16,7 @@ PARTS = (
     *("warm", "throughput", "curve", "rest", "restart", "recall", "idle"),
     *("lag", "switchovers", "cut"),
     *("filtered", "on_disk"),
+    *("searches", "writes"),
 )
 
 

@@ -15,9 +15,11 @@ from .data import Dataset
 from .expiry import expiry, expiry_disk
 from .filters import filters
 from .kinds import growth, kinds
+from .layouts import replicas, shards
 from .life import life, throughput, wide
 from .multivectors import multivectors
 from .narrow import narrow
+from .neighbours import neighbours
 from .phases import REST_SECONDS, SETTLE_SECONDS, cost, idle, load, memory, rest
 from .preloaded import start_loaded
 from .recall import recall
@@ -25,9 +27,11 @@ from .reshard import reshard
 from .scarce import scarce
 from .scenario import Options, Scenario, Steps, Turn
 from .server import Server
+from .sparse import sparse
 from .standby import standby
 from .tenants import reopen, tenant_collections, tenant_keys
 from .traffic import Traffic
+from .trickle import trickle
 from .workload import (
     NAME,
     PATH,
@@ -194,8 +198,8 @@ def bm25(server: Server, data: Dataset, _options: Options) -> Steps:
     def hybrid(row: int) -> dict[str, Any]:
         words = api.Query(nearest=api.VectorInput(document=documents[row * 97 % len(documents)]))
         dense = api.PrefetchQuery(query=nearest(data.queries[row]), limit=20)
-        sparse = api.PrefetchQuery(query=words, using="bm25", limit=20)
-        return {"prefetch": [dense, sparse], "query": api.Query(fusion=api.Fusion.RRF)}
+        lexical = api.PrefetchQuery(query=words, using="bm25", limit=20)
+        return {"prefetch": [dense, lexical], "query": api.Query(fusion=api.Fusion.RRF)}
 
     queries = [hybrid(row) for row in range(len(data.queries))]
     rounds = [send_queries(server, queries, 1).cpu_ms_each for _ in range(12)]
@@ -236,6 +240,7 @@ SCENARIOS: dict[str, Scenario] = {
         *(many, fields, bm25, narrow, churn, multivectors),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),
+        *(shards, replicas, neighbours, trickle, sparse),
         *(cluster, failover, election, restart, edits, keys, reshard, standby),
     )
 }

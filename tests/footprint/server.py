@@ -142,6 +142,9 @@ class Server:
                     nanos += int((thread / "schedstat").read_text().split()[0])
         return nanos / 1e9
 
+    def compiler_cpu_seconds(self) -> float:
+        return self.thread_cpu_seconds("C1 Compiler", "C2 Compiler")
+
     def live_heap_mb(self) -> float:
         """The size of a JVM's objects after a full collection."""
         jcmd = self._proc("exe").resolve().with_name("jcmd")

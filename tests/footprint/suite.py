@@ -15,7 +15,7 @@ from node import HOME
 from . import holder, results
 from .arguments import executable, library, positive
 from .data import Dataset
-from .libraries import LIBRARIES
+from .libraries import libraries_of
 from .results import Run, Suite
 
 RESULTS = HOME / "docs/benchmarks.json"
@@ -32,7 +32,7 @@ class Part(NamedTuple):
 PARTS = {
     "life": Part(),
     "kinds": Part(),
-    "curve": Part(options=tuple(f"--library={name}" for name in LIBRARIES)),
+    "curve": Part(options=tuple(f"--library={name}" for name in libraries_of("curve"))),
     "cluster": Part(),
     "saturate": Part("passages"),
     "filters": Part("passages"),
@@ -101,7 +101,7 @@ def main() -> None:
     arguments = parser.parse_args()
     suite = Suite({"Machine": describe_machine(), f"{RIVAL}'s build": arguments.qdrant_build})
     try:
-        for name in LIBRARIES:
+        for name in libraries_of("curve"):
             library(name)
         Dataset.read(arguments.wordnet).wordnet_payloads()
         Dataset.read(arguments.passages)

@@ -63,12 +63,18 @@ def upsert_points(
 
 
 def upload(
-    server: Server, data: Dataset, name: str = NAME, fill: Callable[[Any, int], None] | None = None
+    server: Server,
+    data: Dataset,
+    name: str = NAME,
+    fill: Callable[[Any, int], None] | None = None,
+    shard_key: str | None = None,
 ) -> None:
     """Upserts all points in two streams."""
 
     def send(first: int) -> None:
         request = upsert_points(data, slice(first, first + BATCH), name, fill)
+        if shard_key:
+            request.shard_key_selector.shard_keys.add(keyword=shard_key)
         points.Upsert(request, timeout=TIMEOUT_SECONDS)
 
     with connect(server) as channel, ThreadPoolExecutor(2) as pool:

@@ -1,47 +1,78 @@
-"""Saturates a server with POST requests from `wrk`."""
+"""Saturates servers with requests from `wrk`."""
 
 import json
 import subprocess
+import tempfile
 from collections.abc import Iterable
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 from typing import NamedTuple
 
 from .rest import Json, RequestError
 from .server import Server
 
+TIMEOUT_SECONDS = 30
 SCRIPT = """
-local all, sent = {}, 0
+local all, threads, sent = {}, {}, 0
 local headers = {["Content-Type"] = "application/json"}
-function init()
+rejected = 0
+function setup(thread) table.insert(threads, thread) end
+function init(arguments)
   for body in io.lines("bodies") do
-    table.insert(all, wrk.format("POST", nil, headers, body))
+    table.insert(all, wrk.format(arguments[1], nil, headers, body))
   end
 end
 function request() sent = sent + 1; return all[1 + sent % #all] end
 function done(summary, latency)
   local e = summary.errors
   local errors = e.connect + e.read + e.write + e.status + e.timeout
-  print(summary.requests, summary.duration, latency:percentile(99), errors)
+  local p99, rejections = latency:percentile(99), threads[1]:get("rejected")
+  print(summary.requests - rejections, summary.duration, p99, errors - rejections, rejections)
 end
 """
+# With this function, wrk copies every response, so it is defined only where it is needed.
+COUNT_REJECTIONS = "function response(status) if status == 429 then rejected = rejected + 1 end end"
 
 
 class Saturation(NamedTuple):
+    """Only the p99 includes the rejected requests."""
+
     per_second: float
     p99_ms: float
     requests: int
+    rejected: int
 
 
 class Wrk:
-    def __init__(self, server: Server, path: str, bodies: Iterable[Json], clients: int) -> None:
-        self._folder = server.folder
-        self._command = ["wrk", server.url + path, "-t1", f"-c{clients}", "--timeout=30s"]
+    def __init__(
+        self,
+        server: Server,
+        path: str,
+        bodies: Iterable[Json],
+        clients: int,
+        method: str = "POST",
+        allow_429: bool = False,
+    ) -> None:
+        self._folder = Path(tempfile.mkdtemp(prefix="wrk", dir=server.folder))
+        options = ["-t1", f"-c{clients}", f"--timeout={TIMEOUT_SECONDS}s"]
+        self._arguments = [*options, server.url + path, "--", method]
         (self._folder / "bodies").write_text("".join(f"{json.dumps(body)}\n" for body in bodies))
-        (self._folder / "post.lua").write_text(SCRIPT)
+        (self._folder / "send.lua").write_text(SCRIPT + (COUNT_REJECTIONS if allow_429 else ""))
 
     def run(self, seconds: float) -> Saturation:
-        command = [*self._command, "-s", "post.lua", f"-d{max(1, round(seconds))}s"]
+        command = ["wrk", "-s", "send.lua", f"-d{max(1, round(seconds))}s", *self._arguments]
         report = subprocess.check_output(command, cwd=self._folder, text=True, timeout=seconds + 60)
-        requests, micros, p99_micros, errors = map(float, report.splitlines()[-1].split())
+        requests, micros, p99_micros, errors, rejected = map(int, report.splitlines()[-1].split())
+        if not (errors or requests) and seconds < TIMEOUT_SECONDS:
+            return self.run(2 * max(1, seconds))  # A cold server has not answered yet.
         if errors or not requests:
             raise RequestError(report)
-        return Saturation(1e6 * requests / micros, p99_micros / 1000, int(requests))
+        return Saturation(1e6 * requests / micros, p99_micros / 1000, requests, rejected)
+
+
+def run_together(clients: list[Wrk], seconds: float) -> Saturation:
+    """Returns the sums, and the worst p99."""
+    with ThreadPoolExecutor(len(clients)) as pool:
+        runs = pool.map(lambda each: each.run(seconds), clients)
+        rates, p99s, requests, rejected = zip(*runs, strict=True)
+    return Saturation(sum(rates), max(p99s), sum(requests), sum(rejected))

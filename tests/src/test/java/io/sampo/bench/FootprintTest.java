@@ -60,7 +60,12 @@ class FootprintTest {
         "archive",
         "election",
         "restart",
-        "reshard"
+        "reshard",
+        "shards",
+        "replicas",
+        "neighbours",
+        "trickle",
+        "sparse"
       })
   void smallTrialReportsFigures(String scenario) throws Exception {
     var run = trial(scenario, "--points=1000", "--tenants=10");

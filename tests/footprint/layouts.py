@@ -1,0 +1,170 @@
+"""What shards and replicas add to the cost of a request, once the JIT compilers are idle."""
+
+import math
+from statistics import median
+from typing import Any, NamedTuple
+
+from .catalog import select
+from .data import HITS, MAX_HITS, Dataset, rounded
+from .peers import form
+from .phases import cpu_seconds, idle
+from .rest import Json
+from .scenario import Options, Steps, Turn
+from .server import Server
+from .workload import await_index, create, upload
+from .wrk import Saturation, Wrk, run_together
+
+# By their names, which are shards x replicas.
+NODE_LAYOUTS = {"1x1": (1, 1), "12x1": (12, 1)}
+CLUSTER_LAYOUTS = {"3x2": (3, 2), "12x2": (12, 2), "3x3": (3, 3)}
+WRITTEN_LAYOUT = "3x3"
+
+CLIENTS = 16
+QUERIES = 500
+RECALL_QUERIES = 300
+FIRST_WINDOW_SECONDS = 15
+WINDOW_SECONDS = 4
+MAX_WINDOWS = 16
+IDLE_COMPILER_SHARE = 0.05  # Of the servers' CPU time in a window.
+ROUNDS = 3
+ROUND_SECONDS = 3
+IDLE_AFTER_SECONDS = 30
+
+
+class Window(NamedTuple):
+    """A period of saturation. CPU times are sums over the peers."""
+
+    served: Saturation
+    cpu_seconds: float
+    compiler_seconds: float
+
+    @property
+    def cpu_ms_each(self) -> float:
+        return 1000 * (self.cpu_seconds - self.compiler_seconds) / self.served.requests
+
+    @property
+    def compiler_share(self) -> float:
+        return self.compiler_seconds / self.cpu_seconds
+
+
+class Load:
+    """Clients that are spread over the peers, each of which gets other bodies."""
+
+    def __init__(self, peers: list[Server], method: str, path: str, bodies: list[Json]) -> None:
+        self._peers = peers
+        each = math.ceil(CLIENTS / len(peers))
+        self._clients = [
+            Wrk(peer, path, bodies[number :: len(peers)], each, method)
+            for number, peer in enumerate(peers)
+        ]
+
+    def run(self, seconds: float) -> Window:
+        cpu, compilers = cpu_seconds(self._peers), self._compiler_seconds()
+        served = run_together(self._clients, seconds)
+        return Window(served, cpu_seconds(self._peers) - cpu, self._compiler_seconds() - compilers)
+
+    def warm_up(self, window_seconds: float, options: Options) -> list[Window]:
+        """Runs until the compilers were idle for a window, or the windows are used up."""
+        windows: list[Window] = []
+        for _ in range(options.repeats(MAX_WINDOWS)):
+            windows.append(self.run(options.scaled(window_seconds)))
+            if windows[-1].compiler_share < IDLE_COMPILER_SHARE:
+                break
+        return windows
+
+    def _compiler_seconds(self) -> float:
+        return sum(peer.compiler_cpu_seconds() for peer in self._peers)
+
+
+def shards(server: Server, data: Dataset, options: Options) -> Steps:
+    server.start()
+    names = select(options.only, NODE_LAYOUTS)
+    for name in names:
+        yield from load([server], data, options, name)
+    yield from searches([server], data, options, names)
+
+
+def replicas(server: Server, data: Dataset, options: Options) -> Steps:
+    peers = form(server)
+    names = select(options.only, CLUSTER_LAYOUTS)
+    for name in names:
+        yield from load(peers, data, options, name)
+    if options.includes("searches"):
+        yield from searches(peers, data, options, names)
+    if options.includes("writes"):
+        yield from writes(peers, data, options)
+    if options.includes("idle"):
+        yield Turn(options.scaled(IDLE_AFTER_SECONDS))
+        yield from idle(peers, options.scaled(10))
+
+
+def create_layout(server: Server, data: Dataset, options: Options, name: str, layout: str) -> None:
+    shard_number, factor = (NODE_LAYOUTS | CLUSTER_LAYOUTS)[layout]
+    settings = {"shard_number": shard_number, "replication_factor": factor} | options.settings
+    create(server, data, name, **settings)
+
+
+def load(peers: list[Server], data: Dataset, options: Options, name: str) -> Steps:
+    def fill(point: Any, row: int) -> None:
+        point.payload["n"].integer_value = row
+        point.payload["tag"].string_value = f"tag {row % 100}"
+
+    cpu = cpu_seconds(peers)
+    create_layout(peers[0], data, options, name, name)
+    upload(peers[0], data.head(len(data.vectors)), name, fill)
+    await_index(peers[0], name)
+    for peer in peers[1:]:
+        await_index(peer, name, green_seconds=0)
+    yield f"{name}, load and index: CPU s", cpu_seconds(peers) - cpu
+
+
+def searches(peers: list[Server], data: Dataset, options: Options, names: list[str]) -> Steps:
+    """The first row follows the load at once, so its warm-up shows whether new peers stall."""
+    queries = [rounded(query) for query in data.queries[:QUERIES]]
+    loads: dict[str, Load] = {}
+    for name in names:
+        for limit in (HITS, MAX_HITS):
+            label, path = f"{name}, top {limit}", f"/collections/{name}/points/query"
+            bodies = [{"query": query, "limit": limit, "with_payload": True} for query in queries]
+            loads[label] = Load(peers, "POST", path, bodies)
+            if len(loads) == 1:
+                yield from after_load(loads[label].warm_up(FIRST_WINDOW_SECONDS, options))
+            else:
+                loads[label].warm_up(WINDOW_SECONDS, options)
+            found = (peers[0].call("POST", path, body) for body in bodies[:RECALL_QUERIES])
+            ids = [[point["id"] for point in result["points"]] for result in found]
+            yield f"{label}: recall", data.recall(ids, limit)
+    yield from measure(loads, options)
+
+
+def after_load(windows: list[Window]) -> Steps:
+    p99s = [window.served.p99_ms for window in windows]
+    yield "after the load: windows until the compilers are idle", len(windows)
+    yield "after the load: p99 ms of the worst window", max(p99s)
+    yield "after the load: p99 ms of the last window", p99s[-1]
+
+
+def writes(peers: list[Server], data: Dataset, options: Options) -> Steps:
+    """Overwrites single points in a collection of their own."""
+    create_layout(peers[0], data, options, "written", WRITTEN_LAYOUT)
+    bodies = [
+        {"points": [{"id": row, "vector": rounded(vector), "payload": {"n": row}}]}
+        for row, vector in enumerate(data.queries)
+    ]
+    upserts = Load(peers, "PUT", "/collections/written/points?wait=true", bodies)
+    upserts.warm_up(WINDOW_SECONDS, options)
+    yield from measure({f"{WRITTEN_LAYOUT}, upsert 1": upserts}, options)
+
+
+def measure(loads: dict[str, Load], options: Options) -> Steps:
+    rounds: dict[str, list[Window]] = {label: [] for label in loads}
+    for _ in range(options.repeats(ROUNDS)):
+        for label, each in loads.items():
+            yield Turn()
+            rounds[label].append(each.run(options.scaled(ROUND_SECONDS)))
+    for label, windows in rounds.items():
+        yield f"{label}: CPU ms", median(window.cpu_ms_each for window in windows)
+        yield f"{label}: per second", median(window.served.per_second for window in windows)
+        yield f"{label}: p99 ms", median(window.served.p99_ms for window in windows)
+        yield f"{label}: % compiling", 100 * median(window.compiler_share for window in windows)
+    yield Turn()
