@@ -51,6 +51,8 @@ service:
   memory_budget_percent: 80
   # How long an idle REST connection stays open; at least 120. Exceed your load balancer's value.
   http_keep_alive_timeout_sec: 120
+  # Age by which a REST or gRPC client is asked to reconnect, to reach new peers. 0 means never.
+  max_connection_age_sec: 0
   # Allows cross-origin requests from browsers.
   enable_cors: true
   # Serves the dashboard at `/dashboard`.

@@ -26,6 +26,9 @@ configSecret: ""
 config:
   logger:
     format: json
+  # Asks clients to reconnect, so that the Service spreads them over new pods.
+  # service:
+  #   max_connection_age_sec: 300
 
 # Added to the container's environment and to the server's command line.
 env: []

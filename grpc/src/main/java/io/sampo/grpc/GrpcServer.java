@@ -4,6 +4,7 @@ import io.grpc.ServiceDescriptor;
 import io.sampo.cluster.api.NodeApi;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.cluster.listener.ConnectionAges;
 import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.call.GrpcRouter;
@@ -79,7 +80,11 @@ public final class GrpcServer {
     var security = settings.clientSecurity();
     long headerBytes = settings.memory().limitBytes() / HEADER_MEMORY_DIVISOR;
     return new Http2Transport(
-            system, headerBytes, security.audit().isKept(), router.compose(BearerScheme::normalize))
+            system,
+            headerBytes,
+            security.audit().isKept(),
+            new ConnectionAges(settings.maxConnectionAge()),
+            router.compose(BearerScheme::normalize))
         .bind(settings.host(), settings.port(), security.tls());
   }
 

@@ -2,6 +2,7 @@ package io.sampo.grpc;
 
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.storage.memory.MemoryBudget;
+import java.time.Duration;
 
 /**
  * The settings of the gRPC server.
@@ -12,6 +13,7 @@ import io.sampo.storage.memory.MemoryBudget;
  * @param commit the 40-digit commit hash that HealthCheck returns
  * @param maxMessageBytes the request size limit, before and after decompression
  * @param maxCalls the limit on concurrent unary calls; further calls are rejected
+ * @param maxConnectionAge the age by which a client is asked to reconnect, or zero for none
  * @param memory the budget that calls reserve from
  * @param clientSecurity the TLS, authentication and audit settings
  */
@@ -23,6 +25,7 @@ public record GrpcSettings(
     String commit,
     int maxMessageBytes,
     int maxCalls,
+    Duration maxConnectionAge,
     MemoryBudget memory,
     ClientSecuritySettings clientSecurity) {
 
@@ -44,7 +47,7 @@ public record GrpcSettings(
     }
   }
 
-  /** Returns settings with the default limit on concurrent calls. */
+  /** Returns settings with the default limit on concurrent calls, and no maximum age. */
   public static GrpcSettings of(
       String host,
       int port,
@@ -62,7 +65,13 @@ public record GrpcSettings(
         commit,
         maxMessageBytes,
         DEFAULT_MAX_CALLS,
+        Duration.ZERO,
         memory,
         clientSecurity);
+  }
+
+  public GrpcSettings withMaxConnectionAge(Duration age) {
+    return new GrpcSettings(
+        host, port, title, version, commit, maxMessageBytes, maxCalls, age, memory, clientSecurity);
   }
 }

@@ -9,6 +9,7 @@ import static io.sampo.grpc.RawHttp2Client.RST_STREAM;
 import static io.sampo.grpc.RawHttp2Client.SETTINGS;
 import static io.sampo.grpc.RawHttp2Client.field;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -32,6 +33,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
+import java.io.EOFException;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
@@ -89,11 +91,16 @@ class GrpcConnectionTest {
   void start() throws IOException {
     log.start();
     ROOT.addAppender(log);
+    start(Duration.ZERO);
+  }
+
+  private void start(Duration maxAge) throws IOException {
     server =
         GrpcServer.start(
                 SYSTEM,
                 GrpcSettings.of(
-                    "127.0.0.1", 0, "t", "1", "a", 4 << 20, memory, ClientSecuritySettings.OPEN),
+                        "127.0.0.1", 0, "t", "1", "a", 4 << 20, memory, ClientSecuritySettings.OPEN)
+                    .withMaxConnectionAge(maxAge),
                 System::nanoTime,
                 PartialNodeApi.of(
                     new NoCollections(),
@@ -307,6 +314,30 @@ class GrpcConnectionTest {
     client.await(DATA, stream);
     client.await(HEADERS, stream);
     terminated.get();
+  }
+
+  @Test
+  void anOldConnectionClosesOnlyAfterTheClientHasReadAllResponses() throws Exception {
+    client.close();
+    server.unbind();
+    start(Duration.ofMillis(1));
+    result = new CompletableFuture<>();
+    assertThat(client.await(RawHttp2Client.GOAWAY, 0).getInt()).isEqualTo(Integer.MAX_VALUE);
+    var firstPing = client.await(RawHttp2Client.PING, 0).array();
+
+    int inTransit = sendUpsert();
+    client.write(RawHttp2Client.PING, RawHttp2Client.ACK, 0, firstPing);
+    await(() -> updates.get() == 1);
+    result.complete(DONE);
+
+    client.await(DATA, inTransit);
+    client.await(HEADERS, inTransit);
+    var secondPing = client.await(RawHttp2Client.PING, 0).array();
+    client.write(RawHttp2Client.PING, RawHttp2Client.ACK, 0, secondPing);
+    var last = client.await(RawHttp2Client.GOAWAY, 0);
+    assertThat(last.getInt()).isEqualTo(inTransit);
+    assertThat(last.getInt()).as("error code").isZero();
+    assertThatThrownBy(() -> client.await(DATA, 0)).isInstanceOf(EOFException.class);
   }
 
   /** Cancels uploads or lets them expire, beside one call that fails if the connection closes. */

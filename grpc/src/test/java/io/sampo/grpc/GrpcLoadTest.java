@@ -71,6 +71,7 @@ class GrpcLoadTest {
                     "a",
                     MAX_MESSAGE_BYTES,
                     MAX_CALLS,
+                    Duration.ZERO,
                     memory,
                     ClientSecuritySettings.OPEN),
                 System::nanoTime,

@@ -24,6 +24,7 @@ final class RawHttp2Client implements AutoCloseable {
   static final int WINDOW_UPDATE = 8;
   static final int CONTINUATION = 9;
   static final int END_STREAM = 1;
+  static final int ACK = 1;
   static final int END_HEADERS = 4;
   static final int PADDED = 8;
 

@@ -1,5 +1,6 @@
 package io.sampo.http;
 
+import io.sampo.cluster.listener.ConnectionAges;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -18,7 +19,9 @@ import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 /**
  * A stream stage that closes idle HTTP connections. Unlike Pekko's idle timeout, it does not fire
  * while a request is being processed. During shutdown it adds {@code Connection: close} to
- * responses, so that clients do not send a request on a connection that is about to close.
+ * responses, so that clients do not send a request on a connection that is about to close. It does
+ * the same on a connection that has reached its maximum age, which is never closed without a
+ * response.
  */
 final class IdleConnectionTimeout
     extends GraphStage<BidiShape<HttpRequest, HttpRequest, HttpResponse, HttpResponse>> {
@@ -30,12 +33,14 @@ final class IdleConnectionTimeout
   private final Outlet<HttpResponse> toClient = Outlet.create("to-client");
   private final Duration limit;
   private final BooleanSupplier keepAlive;
+  private final ConnectionAges ages;
 
   /**
    * Creates the idle timeout stage. Once {@code keepAlive} returns false, the connection is closed
    * after its next response.
    */
-  IdleConnectionTimeout(Duration limit, BooleanSupplier keepAlive) {
+  IdleConnectionTimeout(Duration limit, BooleanSupplier keepAlive, ConnectionAges ages) {
+    this.ages = ages;
     this.limit = limit;
     this.keepAlive = keepAlive;
   }
@@ -53,6 +58,9 @@ final class IdleConnectionTimeout
   private final class Logic extends TimerGraphStageLogic {
     private static final String SILENCE = "silence";
 
+    private static final String AGE = "age";
+
+    private boolean isOld;
     private int inFlight;
     private long idleSinceNanos = System.nanoTime();
 
@@ -94,7 +102,9 @@ final class IdleConnectionTimeout
               inFlight--;
               idleSinceNanos = System.nanoTime();
               var response = grab(fromHandler);
-              push(toClient, keepAlive.getAsBoolean() ? response : response.addHeader(LAST));
+              // Pipelined requests that have already started must get their responses.
+              boolean isLast = !keepAlive.getAsBoolean() || (isOld && inFlight == 0);
+              push(toClient, isLast ? response.addHeader(LAST) : response);
             }
 
             @Override
@@ -120,10 +130,15 @@ final class IdleConnectionTimeout
     @Override
     public void preStart() {
       scheduleOnce(SILENCE, limit);
+      ages.next().ifPresent(age -> scheduleOnce(AGE, age));
     }
 
     @Override
     public void onTimer(Object timer) {
+      if (timer.equals(AGE)) {
+        isOld = true;
+        return;
+      }
       // The timer checks for activity, which is cheaper than restarting it for every request.
       var left = inFlight > 0 ? limit : limit.minusNanos(System.nanoTime() - idleSinceNanos);
       if (left.isPositive()) {

@@ -5,6 +5,7 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.listener.ConnectionAges;
 import io.sampo.http.routes.ArchiveRoutes;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ChangeRoutes;
@@ -58,7 +59,14 @@ public final class RestServer {
       RestSettings settings,
       NodeApi api,
       Optional<StaticAssetProvider> dashboard) {
-    return bind(system, settings, routes(settings, api), dashboard, api.telemetry().rest());
+    var maxAge = settings.config().get(ServiceKeys.MAX_CONNECTION_AGE);
+    return bind(
+        system,
+        settings,
+        routes(settings, api),
+        dashboard,
+        api.telemetry().rest(),
+        new ConnectionAges(maxAge));
   }
 
   static List<Route> routes(RestSettings settings, NodeApi api) {
@@ -92,7 +100,13 @@ public final class RestServer {
       ActorSystem<?> system, RestSettings settings, NodeApi api) {
     var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), api.cluster()));
     routes.add(TelemetryRoutes.metricsOnly(api.telemetry(), metricsPrefix(settings)));
-    return bind(system, settings, routes, Optional.empty(), api.telemetry().rest());
+    return bind(
+        system,
+        settings,
+        routes,
+        Optional.empty(),
+        api.telemetry().rest(),
+        ConnectionAges.UNLIMITED);
   }
 
   /**
@@ -104,7 +118,13 @@ public final class RestServer {
       RestSettings settings,
       PointsApi points,
       ResponseMetricsRecorder responses) {
-    return bind(system, settings, PointRoutes.of(points), Optional.empty(), responses);
+    return bind(
+        system,
+        settings,
+        PointRoutes.of(points),
+        Optional.empty(),
+        responses,
+        ConnectionAges.UNLIMITED);
   }
 
   private static CompletionStage<ServerBinding> bind(
@@ -112,7 +132,8 @@ public final class RestServer {
       RestSettings settings,
       List<Route> routes,
       Optional<StaticAssetProvider> dashboard,
-      ResponseMetricsRecorder responses) {
+      ResponseMetricsRecorder responses,
+      ConnectionAges ages) {
     var bodies = new RequestBodyReader(settings, Materializer.createMaterializer(system));
     var blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
     var files = dashboard.map(content -> new StaticAssetResponder(content, blocking));
@@ -122,7 +143,8 @@ public final class RestServer {
         system,
         settings,
         serverSettings(system, settings),
-        BidiFlow.fromGraph(new IdleConnectionTimeout(settings.keepAlive(), settings.serving()))
+        BidiFlow.fromGraph(
+                new IdleConnectionTimeout(settings.keepAlive(), settings.serving(), ages))
             .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
   }
 

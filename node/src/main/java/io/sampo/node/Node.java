@@ -213,7 +213,8 @@ final class Node {
       var grpc =
           GrpcServer.start(
               system,
-              ModuleSettingsFactory.grpc(settings, memory, host, port, security),
+              ModuleSettingsFactory.grpc(settings, memory, host, port, security)
+                  .withMaxConnectionAge(settings.get(ServiceKeys.MAX_CONNECTION_AGE)),
               System::nanoTime,
               api,
               telemetry.grpc(),

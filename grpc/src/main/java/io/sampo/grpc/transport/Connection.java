@@ -1,5 +1,6 @@
 package io.sampo.grpc.transport;
 
+import io.sampo.cluster.listener.ConnectionAges;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -47,12 +48,13 @@ final class Connection {
       FrameLimits frameLimits,
       HeaderLimits headerLimits,
       ShutdownNotice shutdown,
+      ConnectionAges ages,
       int slots,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     this.handler = handler;
     freeSlots = slots;
     streams = new StreamTable(frameLimits, headerLimits, this::advance);
-    relay = new FrameRelay(streams, shutdown);
+    relay = new FrameRelay(streams, shutdown, ages);
   }
 
   FrameRelay relay() {

@@ -1,10 +1,12 @@
 package io.sampo.grpc.transport;
 
+import io.sampo.cluster.listener.ConnectionAges;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.http.impl.engine.http2.FrameEvent;
 import org.apache.pekko.http.impl.engine.http2.FrameEvent.GoAwayFrame;
+import org.apache.pekko.http.impl.engine.http2.FrameEvent.PingFrame;
 import org.apache.pekko.http.impl.engine.http2.Http2Compliance.Http2ProtocolException;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.BidiShape;
@@ -14,6 +16,7 @@ import org.apache.pekko.stream.stage.AbstractInHandler;
 import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +24,16 @@ import org.slf4j.LoggerFactory;
 /**
  * The stage that passes the frames between a client and Pekko's demultiplexer through a {@link
  * StreamTable}. After any error it sends GOAWAY and closes the connection. It runs only once.
+ *
+ * <p>A connection that has reached its maximum age ends without failing a call:
+ *
+ * <ol>
+ *   <li>A GOAWAY tells the client to start its calls elsewhere. Those that arrive still run.
+ *   <li>When no stream is open, the stage sends a PING. Its acknowledgement shows that the client
+ *       has read every response, and that its earlier calls have arrived.
+ *   <li>If one of them came after the PING, step 2 is repeated. Otherwise a second GOAWAY names the
+ *       last call, so that the client may repeat any later one, and the connection closes.
+ * </ol>
  */
 final class FrameRelay
     extends GraphStage<BidiShape<FrameEvent, FrameEvent, FrameEvent, FrameEvent>> {
@@ -32,15 +45,20 @@ final class FrameRelay
   /** Pekko's error messages may quote a whole frame. */
   private static final int MAX_REASON_BYTES = 200;
 
+  private static final ByteString LAST_PING = ByteString.fromString("max. age");
+  private static final int NO_PING = -1;
+
   private final Inlet<FrameEvent> fromServer = Inlet.create("from-server");
   private final Outlet<FrameEvent> toClient = Outlet.create("to-client");
   private final Inlet<FrameEvent> fromClient = Inlet.create("from-client");
   private final Outlet<FrameEvent> toServer = Outlet.create("to-server");
   private final StreamTable streams;
   private final ShutdownNotice shutdown;
+  private final ConnectionAges ages;
   private final CompletableFuture<Executor> executor = new CompletableFuture<>();
 
-  FrameRelay(StreamTable streams, ShutdownNotice shutdown) {
+  FrameRelay(StreamTable streams, ShutdownNotice shutdown, ConnectionAges ages) {
+    this.ages = ages;
     this.shutdown = shutdown;
     this.streams = streams;
   }
@@ -60,12 +78,17 @@ final class FrameRelay
     return new Logic();
   }
 
-  private final class Logic extends GraphStageLogic {
+  private final class Logic extends TimerGraphStageLogic {
     /** Whether Pekko has sent its SETTINGS, which must precede all other frames. */
     private boolean started;
 
     private boolean closing;
     private boolean hasSentGoAway;
+    private boolean isOld;
+
+    /** The id of the last stream at the time of the PING that awaits its acknowledgement. */
+    private int pingedAfter = NO_PING;
+
     private final Runnable onShutdown = this::wakeUp;
 
     Logic() {
@@ -116,7 +139,14 @@ final class FrameRelay
           });
       executor.complete(callback::invoke);
       shutdown.subscribe(onShutdown);
+      ages.next().ifPresent(age -> scheduleOnce("age", age));
       pull(fromServer);
+    }
+
+    @Override
+    public void onTimer(Object timer) {
+      isOld = true;
+      pump();
     }
 
     @Override
@@ -131,6 +161,14 @@ final class FrameRelay
     }
 
     private void receive(FrameEvent frame) {
+      if (frame instanceof PingFrame ping && ping.ack() && ping.data().equals(LAST_PING)) {
+        if (pingedAfter == streams.lastStreamId()) {
+          goAway(pingedAfter);
+          close();
+        }
+        pingedAfter = NO_PING;
+        return;
+      }
       try {
         var forwarded = streams.receive(frame);
         if (forwarded != null) {
@@ -149,6 +187,10 @@ final class FrameRelay
           && !goAway.errorCode().equals(Http2Error.NO_ERROR.code())) {
         close();
       }
+    }
+
+    private void goAway(int lastStreamId) {
+      send(new GoAwayFrame(lastStreamId, Http2Error.NO_ERROR.code(), ByteString.emptyByteString()));
     }
 
     private void abort(Throwable failure) {
@@ -170,11 +212,13 @@ final class FrameRelay
 
     /** Sends a queued frame if the client can take it, and requests the frames that have room. */
     private void pump() {
-      if (started && !hasSentGoAway && shutdown.isGiven()) {
+      if (started && !hasSentGoAway && (isOld || shutdown.isGiven())) {
         // RFC 9113, 6.8: the client starts no more calls here, but those in transit still run.
-        send(
-            new GoAwayFrame(
-                Integer.MAX_VALUE, Http2Error.NO_ERROR.code(), ByteString.emptyByteString()));
+        goAway(Integer.MAX_VALUE);
+      }
+      if (started && isOld && !closing && pingedAfter == NO_PING && streams.isEmpty()) {
+        pingedAfter = streams.lastStreamId();
+        send(new PingFrame(/* ack= */ false, LAST_PING));
       }
       var frame = started && isAvailable(toClient) ? streams.pollOutput() : null;
       if (frame != null) {

@@ -1,6 +1,7 @@
 package io.sampo.grpc.transport;
 
 import io.sampo.cluster.listener.ClientListener;
+import io.sampo.cluster.listener.ConnectionAges;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,6 +53,7 @@ public final class Http2Transport {
   private final ActorSystem<?> system;
   private final ServerSettings settings;
   private final HeaderLimits headerLimits;
+  private final ConnectionAges ages;
   private final ShutdownNotice shutdown = new ShutdownNotice();
   private final Function<HttpRequest, CompletionStage<HttpResponse>> handler;
 
@@ -77,8 +79,10 @@ public final class Http2Transport {
       ActorSystem<?> system,
       long headerBytes,
       boolean remoteAddress,
+      ConnectionAges ages,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     this.system = system;
+    this.ages = ages;
     this.handler = handler;
     settings = createSettings(system, remoteAddress);
     headerLimits = new HeaderLimits(headerBytes);
@@ -134,6 +138,7 @@ public final class Http2Transport {
             frameLimits,
             headerLimits,
             shutdown,
+            ages,
             settings.http2Settings().maxConcurrentStreams(),
             this::dispatch);
     // The connection bounds the calls. Backpressure would only fill an unbounded queue in Pekko.

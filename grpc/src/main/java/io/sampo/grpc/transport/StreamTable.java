@@ -85,6 +85,10 @@ final class StreamTable {
     return output.size();
   }
 
+  boolean isEmpty() {
+    return streams.isEmpty();
+  }
+
   int lastStreamId() {
     return lastStreamId;
   }

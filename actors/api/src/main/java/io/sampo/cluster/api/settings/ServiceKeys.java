@@ -56,6 +56,8 @@ public final class ServiceKeys {
       KEYS.declare("service.enable_snapshot_url_recovery", FLAG, true);
   public static final ConfigKey<Duration> HTTP_KEEP_ALIVE =
       KEYS.declare("service.http_keep_alive_timeout_sec", seconds(0, 86_400), 120);
+  public static final ConfigKey<Duration> MAX_CONNECTION_AGE =
+      KEYS.declare("service.max_connection_age_sec", seconds(0, 86_400), 0);
 
   private ServiceKeys() {}
 }
