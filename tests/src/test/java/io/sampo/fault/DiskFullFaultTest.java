@@ -173,6 +173,11 @@ class DiskFullFaultTest {
             () -> states(full).stream().allMatch("Active"::equals));
         assertThat(count(full)).isEqualTo(2 * BATCH);
       }
+      cluster.awaitAgreement(LIMIT);
+      for (var peer : cluster.peers()) {
+        assertThat(peer.call("GET", "/collections", "", LIMIT).findValuesAsText("name"))
+            .containsExactlyInAnyOrder("c", "beside0", "beside1", "beside2");
+      }
     }
   }
 }
