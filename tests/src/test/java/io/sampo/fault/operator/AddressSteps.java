@@ -1,6 +1,10 @@
 package io.sampo.fault.operator;
 
+import io.sampo.fault.operator.Violation.Kind;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 
 /** The steps that give peers other IP addresses and host names. */
 final class AddressSteps {
@@ -42,10 +46,42 @@ final class AddressSteps {
     }
     deployment.publishNames();
     deployment.resetScripts();
+    var bootstraps = new HashMap<Machine, Machine>();
     if (deployment.size() > 1) {
-      moved.forEach(machine -> machine.bootstrapFrom(scene.anyOther(machine)));
+      moved.forEach(machine -> bootstraps.put(machine, scene.anyOther(machine)));
     }
+    bootstraps.forEach(Machine::bootstrapFrom);
     deployment.start(moved);
+    if (!connectsAll(bootstraps)) {
+      giveAllOneBootstrap(scene);
+    }
     scene.check();
+  }
+
+  /** Returns false if the moved peers form groups that know no address of each other. */
+  private static boolean connectsAll(Map<Machine, Machine> bootstraps) {
+    var reached = new HashSet<>(bootstraps.keySet().stream().limit(1).toList());
+    for (int pass = 0; pass < bootstraps.size(); pass++) {
+      bootstraps.forEach((machine, bootstrap) -> {
+        if (reached.contains(machine) || reached.contains(bootstrap)) {
+          reached.addAll(List.of(machine, bootstrap));
+        }
+      });
+    }
+    return reached.containsAll(bootstraps.keySet());
+  }
+
+  /** Follows the advice that a peer logs while it cannot register its new URI. */
+  private static void giveAllOneBootstrap(Scene scene) {
+    var deployment = scene.deployment();
+    Patience.LONG.require(
+        Kind.STUCK,
+        "no peer says how the moved peers find each other",
+        () ->
+            deployment.machines().stream()
+                .anyMatch(machine -> machine.peer.logs("give them the same --bootstrap")));
+    deployment.resetScripts();
+    deployment.machines().forEach(scene::stop);
+    deployment.start(deployment.machines());
   }
 }

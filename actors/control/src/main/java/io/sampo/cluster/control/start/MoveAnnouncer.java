@@ -93,8 +93,9 @@ public final class MoveAnnouncer {
     if (attempt % ATTEMPTS_PER_WARNING == 0) {
       LOG.warn(
           "This peer is not ready until its cluster has registered its new URI {}. Start a majority"
-              + " of the peers, and name another's URI as --bootstrap if they have all moved. To go"
-              + " on without them, restart it with --reinit and without --bootstrap",
+              + " of the peers. If they have all moved, give them the same --bootstrap: the new URI"
+              + " of one of them. To go on without them, restart it with --reinit and without"
+              + " --bootstrap",
           uri);
     }
     var self =

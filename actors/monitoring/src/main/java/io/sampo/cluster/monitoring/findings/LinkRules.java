@@ -214,7 +214,8 @@ final class LinkRules {
           case UNRESOLVED ->
               new Text(
                   "has a name that does not resolve on %s: %s".formatted(others, reason),
-                  "Repair the DNS record or its --uri, and start the peer if it is stopped"
+                  "Repair the DNS record or its --uri, and start the peer if it is stopped. If it has a"
+                      + " new --uri, give it a ready peer as --bootstrap"
                       + orDrain(peer));
           case STRANGER ->
               new Text(
