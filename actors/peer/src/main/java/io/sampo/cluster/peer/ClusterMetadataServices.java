@@ -5,17 +5,8 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.backup.BackupFoundation;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
-import io.sampo.cluster.control.coordinator.Coordinator;
-import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.coordinator.RelayingCoordinatorClient;
-import io.sampo.cluster.control.formation.ControlPlane;
-import io.sampo.cluster.control.formation.Heartbeat;
-import io.sampo.cluster.control.formation.HeartbeatExchange;
-import io.sampo.cluster.control.formation.HeartbeatSender;
-import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.job.CollectionJob;
-import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.AdmissionService;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.LocalPeerRemovalDetector;
@@ -24,13 +15,8 @@ import io.sampo.cluster.control.membership.MembershipService;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.membership.ReadinessCheck;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.Lineage;
-import io.sampo.cluster.control.metadata.PeerRaftTransport;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
-import io.sampo.cluster.control.metadata.RaftProposalForwarder;
-import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.control.start.MoveAnnouncer;
 import io.sampo.cluster.control.start.RivalWatch;
 import io.sampo.cluster.data.feed.FeedPeer;
@@ -57,19 +43,13 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerClient;
-import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.hosting.ReplicaRegistry;
-import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import io.sampo.transfer.files.TransferRateLimiter;
 import java.time.Duration;
@@ -79,229 +59,153 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's metadata services in distributed mode: networked Raft, heartbeats, membership, and the
- * Pekko cluster that hosts the coordinator.
+ * A node's metadata services in distributed mode. It builds them in layers on the {@link
+ * MemberParts}: {@link OtherPeers} reaches the peers, {@link ControlPlaneWiring} changes metadata
+ * through them, {@link RecoveryAndBalancerWiring} places replicas, and {@link HeartbeatLoop}
+ * reports this peer's health. Last come the services that admit and remove members.
  */
 final class ClusterMetadataServices implements MetadataServices {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMetadataServices.class);
-  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(4);
 
+  private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
+
+  private final MemberParts parts;
+  private final LocalNode.Settings settings;
   private final RaftGroup group;
   private final ClusterStateHolder metadata;
-  private final MetadataCommandClient commands;
-  private final PeerLivenessTracker liveness;
-  private final ControlPlane<Coordinator.Command> control;
-  private final RegisteredPeers registered;
-  private final HeartbeatExchange heartbeats;
-  private final HeartbeatSender heartbeatSender;
-  private final MembershipService membership;
-  private final MoveAnnouncer move;
-  private final LocalNode.Settings settings;
-  private final PeerId self;
-  private final NodeExecutors executors;
   private final PeerNetwork network;
-  private final PeerRaftTransport transport;
-  private final RaftProposalClient log;
-  private final boolean joined;
-  private final PeerRemovedMarkerFile removal;
-  private final RemoteCallMetricsRecorder calls;
-  private final ClusterProtocolVersionCheck readers;
-  private final TransferRateLimiter throttle;
-  private final LocalHealth health;
-  private final HealthMonitor monitor;
+  private final OtherPeers others;
   private final HeartbeatMembershipView peers;
   private final MemberReporter reporter;
-  private final PeerDirectory directory;
-
-  /** Its messages are small and urgent, so they are decoded on the thread that receives them. */
-  private final PeerClient controlCalls;
-
+  private final TransferRateLimiter throttle;
+  private final RemoteCallMetricsRecorder calls;
   private final PeerShardRequestClient remote;
+  private final ControlPlaneWiring control;
   private final PeerStatusService status;
   private final RecoveryDemand demand;
-  private final RecoveryAndBalancerWiring care;
-  private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+  private final RecoveryAndBalancerWiring placement;
+  private final MoveAnnouncer move;
+  private final HeartbeatLoop heartbeats;
+  private final MembershipService membership;
   private final CompletionStage<Void> superseded;
   private volatile boolean removed;
 
   /** Starts heartbeats and membership on a running Raft group. */
-  ClusterMetadataServices(
-      DistributedModeSettings setup,
-      LocalNode.Settings settings,
-      MembershipStarter.Started started,
-      MembershipStarter.Contacts contacts,
-      RaftGroup group,
-      ClusterStateHolder metadata,
-      PeerNetwork network,
-      PeerLivenessTracker liveness,
-      PeerRaftTransport transport,
-      PeerRemovedMarkerFile removal,
-      LocalHealth health,
-      NodeExecutors executors) {
-    var lineage = started.membership().lineage();
-    this.group = group;
-    this.metadata = metadata;
-    this.settings = settings;
-    this.self = started.membership().member().peer();
-    this.liveness = liveness;
-    this.health = health;
-    this.network = network;
-    this.transport = transport;
-    this.executors = executors;
-    this.joined = started.joined();
-    this.removal = removal;
-    this.removed = removal.isSet();
-    this.readers = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
-    network.follow(new RegisteredAddresses(metadata));
-    requireHelloIfAllSendIt();
-    this.registered = new RegisteredPeers(self, metadata, network);
-    this.heartbeats = new HeartbeatExchange(liveness, registered);
-    this.throttle =
+  ClusterMetadataServices(MemberParts parts) {
+    this.parts = parts;
+    settings = parts.settings();
+    group = parts.group();
+    metadata = parts.metadata();
+    network = parts.network();
+    removed = parts.removal().isSet();
+
+    others = new OtherPeers(parts, () -> removed);
+    peers = others.view();
+    reporter = new MemberReporter(peers);
+    throttle =
         new TransferRateLimiter(
             settings.get(ClusterKeys.TRANSFER_BYTES_PER_SECOND), settings.nanoTime());
-    this.calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
-    this.peers =
-        new HeartbeatMembershipView(
-            self,
-            group,
-            metadata,
-            liveness,
-            network,
-            health::get,
-            () -> removed,
-            settings.clock(),
-            settings.scheduler());
-    this.reporter = new MemberReporter(peers);
-    this.directory =
-        new PeerDirectory(
-            self,
-            peers::known,
-            this::isHeard,
-            peer -> metadata.state().peers().of(peer).map(PeerRegistry.Peer::member));
-    this.controlCalls = PeerClient.over(network, directory, Runnable::run);
-    this.remote = new PeerShardRequestClient(network, metadata, calls);
-    network.onMessage(PeerRpcService.RAFT, group::receive);
-    RaftProposalForwarder.serve(controlCalls, group);
-    this.log =
-        new RaftProposalClient(
-            group, this::propose, settings.scheduler(), settings.metrics().raft());
-    this.control =
-        new ControlPlane<>(
-            new ControlPlane.Dependencies(
-                () -> setup.controlSystems().apply(network.controlPortGuard()),
-                group,
-                new RaftBackedPekkoMembershipStore(group, metadata, log),
-                liveness,
-                peers::mustNotCoordinate,
-                () -> belongsInControlCluster() && peers.allows(PeerUse.READY, self),
-                settings.scheduler(),
-                settings.metrics()::controlPlaneRestarted));
-    this.commands =
-        new MetadataCommandClient(
-            group,
-            RelayingCoordinatorClient.start(
-                controlCalls, this::coordinate, control::isIn, control::relayPeer),
-            readers,
-            metadata.catalog(),
-            self,
-            settings.clock(),
-            settings.uuids(),
-            settings.scheduler());
-    this.status =
-        new PeerStatusService(
-            new PeerStatusService.Dependencies(
-                group,
-                metadata,
-                controlCalls,
-                self,
-                setup.version(),
-                settings.diskBudget(),
-                settings.clock(),
-                settings.nanoTime()));
-    this.monitor =
-        new HealthMonitor(
-            new HealthMonitor.Dependencies(
-                health,
-                peers,
-                liveness,
-                group,
-                metadata,
-                network,
-                status,
-                settings.get(ClusterKeys.SILENCE_LIMIT)),
-            settings.scheduler().nanoTime());
-    this.demand = RecoveryDemand.start(controlCalls, this::controlPeers, settings.nanoTime());
-    this.care =
-        new RecoveryAndBalancerWiring(
-            self,
-            settings,
-            group,
-            metadata,
-            liveness,
-            peers,
-            demand,
-            command -> commands.execute(command, PROPOSAL_TIMEOUT),
-            () -> status.replicaLoads(PROPOSAL_TIMEOUT),
-            status::disks,
-            executors.management());
-    this.move =
-        new MoveAnnouncer(
-            new MoveAnnouncer.Dependencies(
-                group,
-                metadata,
-                lineage,
-                setup.flags(),
-                setup.version(),
-                contacts.survey(),
-                contacts.joins(),
-                settings.scheduler()));
-    this.heartbeatSender =
-        HeartbeatSender.start(
-            network, heartbeats, this::beat, settings.clock(), settings.nanoTime());
-    // Send a heartbeat early: creating a collection waits until all peers report that they know it.
-    // Relayed heartbeats keep their pace, so that a burst of changes does not multiply them.
-    metadata
-        .catalog()
-        .listenToCollections(_ -> {
-          if (!isRelayed()) {
-            heartbeatSender.soon();
-          }
-        });
-    this.membership =
-        MembershipService.start(
-            new MembershipService.Dependencies(
-                group,
-                metadata,
-                new MembershipChangePlanner(
-                    settings.get(ClusterKeys.MAX_VOTERS),
-                    settings.get(ClusterKeys.SILENCE_LIMIT),
-                    settings.nanoTime()),
-                readers::store));
-    startAdmission(lineage);
-    contacts.survey().serveRunning(group, metadata, lineage);
+    calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
+    remote = new PeerShardRequestClient(network, metadata, calls);
+
+    control = new ControlPlaneWiring(parts, others);
+    status = newStatusService();
+    demand =
+        RecoveryDemand.start(others.controlCalls(), control::controlPeers, settings.nanoTime());
+    placement = newPlacement();
+    move = newMoveAnnouncer();
+    heartbeats = new HeartbeatLoop(parts, others, control.controlPlane(), status, move);
+
+    membership = startMembership();
+    startAdmission();
+    parts.contacts().survey().serveRunning(group, metadata, parts.lineage());
     move.start();
+    startRivalWatch();
+    superseded = network.whenSuperseded().thenAccept(this::stepAside);
+  }
+
+  private PeerStatusService newStatusService() {
+    return new PeerStatusService(
+        new PeerStatusService.Dependencies(
+            group,
+            metadata,
+            others.controlCalls(),
+            parts.self(),
+            parts.setup().version(),
+            settings.diskBudget(),
+            settings.clock(),
+            settings.nanoTime()));
+  }
+
+  private RecoveryAndBalancerWiring newPlacement() {
+    return new RecoveryAndBalancerWiring(
+        parts.self(),
+        settings,
+        group,
+        metadata,
+        parts.liveness(),
+        peers,
+        demand,
+        command -> commands().execute(command, PROPOSAL_TIMEOUT),
+        () -> status.replicaLoads(PROPOSAL_TIMEOUT),
+        status::disks,
+        parts.executors().management());
+  }
+
+  private MoveAnnouncer newMoveAnnouncer() {
+    return new MoveAnnouncer(
+        new MoveAnnouncer.Dependencies(
+            group,
+            metadata,
+            parts.lineage(),
+            parts.setup().flags(),
+            parts.setup().version(),
+            parts.contacts().survey(),
+            parts.contacts().joins(),
+            settings.scheduler()));
+  }
+
+  private MembershipService startMembership() {
+    var planner =
+        new MembershipChangePlanner(
+            settings.get(ClusterKeys.MAX_VOTERS),
+            settings.get(ClusterKeys.SILENCE_LIMIT),
+            settings.nanoTime());
+    return MembershipService.start(
+        new MembershipService.Dependencies(group, metadata, planner, others.versions()::store));
+  }
+
+  private void startAdmission() {
+    AdmissionService.start(
+        new AdmissionService.Dependencies(
+            group,
+            control.log(),
+            commands(),
+            metadata,
+            others.controlCalls(),
+            parts.lineage(),
+            others::isHeard,
+            member -> network.liveRunOf(member.value()),
+            placement::replace),
+        parts.executors().joins());
+  }
+
+  private void startRivalWatch() {
     RivalWatch.start(
         new RivalWatch.Dependencies(
             group,
             metadata,
-            lineage,
-            setup.uri(),
-            contacts.survey(),
+            parts.lineage(),
+            parts.setup().uri(),
+            parts.contacts().survey(),
             settings.scheduler(),
             this::withdraw));
-    this.superseded = network.whenSuperseded().thenAccept(this::stepAside);
-  }
-
-  private boolean isHeard(PeerId peer) {
-    return peers.allows(PeerUse.CALL, peer);
   }
 
   /** Returns true if a peer runs, but refuses this process and so leaves it without a cluster. */
@@ -311,24 +215,11 @@ final class ClusterMetadataServices implements MetadataServices {
         || (group.view().leader().isEmpty() && member.filter(peers::rejects).isPresent());
   }
 
-  private void startAdmission(Lineage lineage) {
-    AdmissionService.start(
-        new AdmissionService.Dependencies(
-            group,
-            log,
-            commands,
-            metadata,
-            controlCalls,
-            lineage,
-            this::isHeard,
-            member -> network.liveRunOf(member.value()),
-            care::replace),
-        executors.joins());
-  }
-
-  /** Registers this peer in the log, retrying until it is committed. */
+  /** Registers this peer in the control.log(), retrying until it is committed. */
   void announce(PeerRegistry.Peer peer) {
-    log.submit(new RaftLogOperation.Announce(peer), PROPOSAL_TIMEOUT)
+    control
+        .log()
+        .submit(new RaftLogOperation.Announce(peer), PROPOSAL_TIMEOUT)
         .whenComplete((_, failure) -> {
           if (failure != null) {
             announce(peer);
@@ -338,7 +229,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public boolean isAwake() {
-    return liveness.isAwake(settings.scheduler().nanoTime());
+    return parts.liveness().isAwake(settings.scheduler().nanoTime());
   }
 
   @Override
@@ -360,7 +251,7 @@ final class ClusterMetadataServices implements MetadataServices {
   public Optional<RemoteFileDownloader> files() {
     var files =
         new PatientFileClient(
-            new PeerFileClient(remote), this::activePeers, this::isHeard, settings.scheduler());
+            new PeerFileClient(remote), this::activePeers, others::isHeard, settings.scheduler());
     return Optional.of(new RemoteFileDownloader(files, throttle));
   }
 
@@ -382,38 +273,44 @@ final class ClusterMetadataServices implements MetadataServices {
   public Supplier<CompletionStage<Map<PeerId, PeerUsage>>> share(
       NodeQuotaEnforcer own, Executor executor) {
     var exchange =
-        new PeerQuotaUsageService(controlCalls, metadata.catalog(), peers, settings.scheduler());
+        new PeerQuotaUsageService(
+            others.controlCalls(), metadata.catalog(), peers, settings.scheduler());
     exchange.serve(own, executor);
     return exchange::askAll;
   }
 
   @Override
   public Optional<PeerId> coordinatorHost() {
-    var host = belongsInControlCluster() ? control.singletonHost() : heartbeats.coordinator();
+    var host =
+        control.belongsInControlCluster()
+            ? control.controlPlane().singletonHost()
+            : heartbeats.reportedCoordinator();
     return host.map(MemberId::peer);
   }
 
   @Override
   public void observePeers(Consumer<PeerLivenessSnapshot> observer) {
-    liveness.onBeat(() -> {
-      // Skip this right after startup or a process pause, when all other peers seem down.
-      if (!liveness.hasJustResumed(settings.scheduler().nanoTime())) {
-        observer.accept(
-            new PeerLivenessSnapshot(
-                peers.known(),
-                peers.allowing(PeerUse.CALL),
-                group.view().leader().map(MemberId::peer)));
-      }
-    });
+    parts
+        .liveness()
+        .onBeat(() -> {
+          // Skip this right after startup or a process pause, when all other peers seem down.
+          if (!parts.liveness().hasJustResumed(settings.scheduler().nanoTime())) {
+            observer.accept(
+                new PeerLivenessSnapshot(
+                    peers.known(),
+                    peers.allowing(PeerUse.CALL),
+                    group.view().leader().map(MemberId::peer)));
+          }
+        });
   }
 
   @Override
   public List<CollectionJob> newPlacementJobs() {
     return List.of(
-        RecoveryScheduler.supervised(care.recoveries()),
+        RecoveryScheduler.supervised(placement.recoveries()),
         ReshardingJob.supervised(
             new PeerReshardingClient(
-                remote, metadata.catalog(), commands, peers, settings.scheduler())));
+                remote, metadata.catalog(), commands(), peers, settings.scheduler())));
   }
 
   @Override
@@ -421,21 +318,21 @@ final class ClusterMetadataServices implements MetadataServices {
     var launcher =
         new ControlPlaneActorLauncher(
             metadata,
-            log,
+            control.log(),
             remote,
-            commands,
+            commands(),
             peers,
             supervisors,
-            care.balancer()::act,
-            care::isAvailable,
-            readers,
+            placement.balancer()::act,
+            placement::isAvailable,
+            others.versions(),
             settings);
-    control.start(launcher::start);
+    control.controlPlane().start(launcher::start);
   }
 
   @Override
   public PeerClient newPeerClient(PeerId self, Executor executor) {
-    return PeerClient.over(network, directory, executor);
+    return others.newClient(executor);
   }
 
   @Override
@@ -445,22 +342,23 @@ final class ClusterMetadataServices implements MetadataServices {
             network,
             metadata.catalog(),
             remote,
-            client(self, executors.gathers()),
+            client(parts.self(), parts.executors().gathers()),
             throttle,
-            new ReplicaDivergenceReporter(self, issues, settings.metrics()::foundDifference),
+            new ReplicaDivergenceReporter(
+                parts.self(), issues, settings.metrics()::foundDifference),
             settings,
-            executors)
+            parts.executors())
         .start(data, updates, feed);
     var replication = data.replication();
-    liveness.onStall(replication.caughtUp()::markAllStale);
-    liveness.onBeat(replication.partitionHealing()::check);
+    parts.liveness().onStall(replication.caughtUp()::markAllStale);
+    parts.liveness().onBeat(replication.partitionHealing()::check);
     group.listen(view -> {
       if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
         replication.caughtUp().markAllStale();
       }
     });
-    status.serve(data.registry(), executors.management());
-    care.balancer().start();
+    status.serve(data.registry(), parts.executors().management());
+    placement.balancer().start();
     LocalPeerRemovalDetector.start(group, metadata, status, settings.scheduler(), this::leave);
   }
 
@@ -475,30 +373,30 @@ final class ClusterMetadataServices implements MetadataServices {
                 group,
                 metadata,
                 status,
-                self,
+                parts.self(),
                 replicas,
                 peers,
                 this::keepsOut,
-                joined,
+                parts.started().joined(),
                 move::isPending,
                 settings.scheduler()));
     return new DistributedClusterApi(
         new DistributedClusterApi.Dependencies(
-            self,
+            parts.self(),
             group,
             metadata,
-            commands,
+            commands(),
             status,
             readiness,
             report,
-            care.balancer(),
+            placement.balancer(),
             new PeerRemover(
                 group,
-                log,
+                control.log(),
                 metadata,
-                commands,
-                care.balancer(),
-                care::voters,
+                commands(),
+                placement.balancer(),
+                placement::voters,
                 peers::isRemoved,
                 settings.scheduler()),
             new TransferProgressTracker(
@@ -506,9 +404,9 @@ final class ClusterMetadataServices implements MetadataServices {
                 replicas,
                 replicas(),
                 new PeerFileClient(remote),
-                self,
+                parts.self(),
                 settings.scheduler()),
-            transport::failures,
+            parts.transport()::failures,
             BackupFoundation::ownsKey));
   }
 
@@ -516,7 +414,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private void leave() {
     withdraw();
     // The marker comes last, because the disk may fail. Without it, a restarted peer asks again.
-    removal.set();
+    parts.removal().set();
   }
 
   /** Stops taking part in the cluster, and rejects requests for points from now on. */
@@ -524,7 +422,7 @@ final class ClusterMetadataServices implements MetadataServices {
     removed = true;
     membership.close();
     group.stop();
-    CompletableFuture.runAsync(control::close);
+    CompletableFuture.runAsync(control.controlPlane()::close);
   }
 
   /** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */
@@ -535,7 +433,7 @@ final class ClusterMetadataServices implements MetadataServices {
             + " the one that the cluster uses; to add this one as a new peer, empty its storage",
         reason);
     group.stop();
-    CompletableFuture.runAsync(control::close);
+    CompletableFuture.runAsync(control.controlPlane()::close);
   }
 
   @Override
@@ -543,66 +441,14 @@ final class ClusterMetadataServices implements MetadataServices {
     return superseded;
   }
 
-  private void requireHelloIfAllSendIt() {
-    network.requireHello(readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_5));
-  }
-
-  private boolean isRelayed() {
-    return HeartbeatExchange.isRelayed(registered.count());
-  }
-
-  private boolean belongsInControlCluster() {
-    return !isRelayed() || group.view().votes();
-  }
-
-  /** Returns the peers that belong in the control cluster. */
-  private List<PeerId> controlPeers() {
-    return isRelayed() ? peers.voters() : peers.known();
-  }
-
   @Override
   public void requestRecovery(ReplicaId shard) {
     demand.report(shard);
   }
 
-  private void beat() {
-    long now = settings.scheduler().nanoTime();
-    liveness.tick(now);
-    boolean isRelayed = isRelayed();
-    network.onHeartbeat(isRelayed);
-    requireHelloIfAllSendIt();
-    var view = group.view();
-    var own = heartbeat(view, monitor.check(view, now));
-    heartbeats.beat(own, view, isRelayed ? control.singletonHost() : Optional.empty(), now);
-    // A restarted peer that finds no leader serves the metadata that it has stored.
-    if (!caughtUp.isDone()
-        && !network.isContested()
-        && !move.isPending()
-        && (peers.isUpToDate() || !(joined || own.led() || liveness.hasJustResumed(now)))) {
-      caughtUp.completeAsync(() -> null, executors.gathers());
-    }
-  }
-
   @Override
   public CompletionStage<?> awaitMetadata() {
-    if (caughtUp.isDone()) {
-      return caughtUp;
-    }
-    var why = new Rejection.ShardUnavailable("this peer has not yet received the metadata");
-    var error = CompletableFuture.failedFuture(new RejectedException(why));
-    var timeout = settings.scheduler().pause(CATCH_UP_WAIT).thenCompose(_ -> error);
-    return CompletableFuture.anyOf(caughtUp, timeout);
-  }
-
-  private Heartbeat heartbeat(RaftMemberStatus view, PeerHealth.Report report) {
-    return new Heartbeat(
-        view.self(),
-        settings.clock().instant().toEpochMilli(),
-        TimeUnit.NANOSECONDS.toMillis(settings.scheduler().nanoTime() - view.tickNanos()),
-        view.condition() instanceof RaftMemberStatus.Condition.Working && view.leader().isPresent(),
-        metadata.catalog().state().index(),
-        control.announced(),
-        report);
+    return heartbeats.awaitMetadata();
   }
 
   @Override
@@ -612,12 +458,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public LocalHealth health() {
-    return health;
-  }
-
-  private CompletionStage<RaftGroup.Applied> propose(
-      MemberId leader, byte[] operation, Duration limit) {
-    return RaftProposalForwarder.ask(controlCalls, leader, operation, limit);
+    return parts.health();
   }
 
   @Override
@@ -632,7 +473,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public MetadataCommandClient commands() {
-    return commands;
+    return control.commands();
   }
 
   @Override
@@ -651,10 +492,10 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public CompletionStage<Void> handOver() {
-    return monitor
+    return heartbeats
         .transferLeadership()
         .handleAsync((_, _) -> { // if the transfer failed, an election replaces this leader
-          control.leave();
+          control.controlPlane().leave();
           return null;
         });
   }
@@ -662,23 +503,9 @@ final class ClusterMetadataServices implements MetadataServices {
   @Override
   public CompletionStage<Void> stop() {
     membership.close();
-    heartbeatSender.close();
-    return CompletableFuture.runAsync(control::close)
+    heartbeats.close();
+    return CompletableFuture.runAsync(control.controlPlane()::close)
         .thenCompose(_ -> group.stop())
         .thenRun(network::close);
-  }
-
-  /**
-   * Sends a request to the coordinator through Pekko's cluster singleton proxy. Fails at once
-   * during a failover, so that the caller does not wait for a lost request.
-   */
-  private CompletionStage<Coordinator.Response> coordinate(
-      CoordinatorRequest request, Duration limit) {
-    return control
-        .hosted()
-        .filter(_ -> !control.isSingletonLost())
-        .map(hosted -> request.ask(hosted.singleton(), hosted.system(), limit))
-        .orElseGet(
-            () -> CompletableFuture.failedFuture(new IllegalStateException("no coordinator")));
   }
 }

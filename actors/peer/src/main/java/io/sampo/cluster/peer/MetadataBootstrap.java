@@ -166,18 +166,19 @@ final class MetadataBootstrap {
             : startRaft(membership, raft, transport, metadata);
     var plane =
         new ClusterMetadataServices(
-            setup,
-            settings,
-            started,
-            contacts,
-            group,
-            metadata,
-            network,
-            liveness,
-            transport,
-            volume.removal(),
-            newHealth(executors),
-            executors);
+            new MemberParts(
+                setup,
+                settings,
+                started,
+                contacts,
+                group,
+                metadata,
+                network,
+                liveness,
+                transport,
+                volume.removal(),
+                newHealth(executors),
+                executors));
     if (!isRemoved && membership.isSole()) {
       register(setup, membership, plane);
     }
