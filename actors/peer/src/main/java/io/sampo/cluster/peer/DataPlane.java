@@ -24,7 +24,6 @@ import io.sampo.cluster.data.hosting.UnusedDataFinder;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.actor.ReadPolicy;
 import io.sampo.shard.actor.ReplicaSettings;
@@ -114,7 +113,7 @@ final class DataPlane {
         new HistoryRetention(catalog::state, archivers::unarchivedSince, clock, settings.clock());
     JournalExtension.install(
         system, retention::sinceMillis, plane.health().watching(settings.metrics().journal()));
-    schemas = new CatalogSchemas(catalog, this::mayCompareVectors, settings.scheduler());
+    schemas = new CatalogSchemas(catalog, () -> plane.peers().isUpToDate(), settings.scheduler());
     registry = new ReplicaRegistry(settings.scheduler(), settings.memory(), schemas);
     IncarnationFence.start(catalog, registry, self);
     settings.metrics().watch(registry);
@@ -329,11 +328,6 @@ final class DataPlane {
     return peers.isUpToDate()
         && peers.health(self).metadata() == PeerHealth.Metadata.CURRENT
         && !peers.isRemoved();
-  }
-
-  private boolean mayCompareVectors() {
-    return plane.peers().isUpToDate()
-        && plane.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
   }
 
   /** Flushes and closes all shards. */

@@ -463,7 +463,7 @@ class PeerNetworkTest {
     log.start();
     logger.addAppender(log);
     try {
-      for (int protocol : new int[] {0, 9, 10}) {
+      for (int protocol : new int[] {0, 9, 10, 11}) {
         try (var socket = connectAs(protocol)) {
           assertThat(socket.getInputStream().read()).isNegative();
         }
@@ -475,7 +475,7 @@ class PeerNetworkTest {
     assertThat(log.list)
         .map(ILoggingEvent::getFormattedMessage)
         .anyMatch(line ->
-            line.matches("Peer old:6335 .* Upgrade all peers to 0.3.0 first, or stop all peers.*"));
+            line.matches("Peer old:6335 .* Upgrade all peers to 0.4.0 first, or stop all peers.*"));
   }
 
   /** The first release sends no echo, so its response is the first frame on the connection. */

@@ -70,6 +70,6 @@ class ForkStepRunnerTest {
     var change =
         CatalogStateMachine.decide(state, command, Long.MAX_VALUE)
             .change(new UUID(0, state.index()));
-    return CatalogStateMachine.evolve(state, VectorVersionRules.record(state, change, true));
+    return CatalogStateMachine.evolve(state, VectorVersionRules.record(state, change));
   }
 }

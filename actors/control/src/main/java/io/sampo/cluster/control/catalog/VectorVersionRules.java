@@ -9,34 +9,22 @@ import java.util.ArrayList;
 public final class VectorVersionRules {
   private VectorVersionRules() {}
 
-  /**
-   * Returns the change with a new version in each event that adds or deletes a vector.
-   *
-   * @param allUpgraded false while a peer runs 0.3.0, which would lose the versions
-   */
-  public static CatalogChange record(
-      CatalogState state, CatalogChange change, boolean allUpgraded) {
+  /** Returns the change with a new version in each event that adds or deletes a vector. */
+  public static CatalogChange record(CatalogState state, CatalogChange change) {
     if (change.events().stream().noneMatch(CollectionReconfigured.class::isInstance)) {
       return change;
     }
     var events = new ArrayList<CatalogEvent>();
     var now = state;
     for (var event : change.events()) {
-      events.add(
-          event instanceof CollectionReconfigured changed
-              ? record(now, changed, allUpgraded)
-              : event);
+      events.add(event instanceof CollectionReconfigured changed ? record(now, changed) : event);
       now = CatalogStateMachine.evolve(now, events.getLast());
     }
     return new CatalogChange(change.command(), events, change.outcome());
   }
 
-  private static CatalogEvent record(
-      CatalogState state, CollectionReconfigured event, boolean allUpgraded) {
+  private static CatalogEvent record(CatalogState state, CollectionReconfigured event) {
     var before = CatalogStateMachine.entry(state, event.collection()).config();
-    if (!allUpgraded && !before.versions().hasChanges()) {
-      return event;
-    }
     var versions =
         before
             .versions()

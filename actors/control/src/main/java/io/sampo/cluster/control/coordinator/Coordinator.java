@@ -11,7 +11,6 @@ import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.catalog.ShardKeyPlacementRules;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.time.Duration;
@@ -252,9 +251,7 @@ public final class Coordinator
     decision = ShardKeyPlacementRules.record(state, command, decision);
     var change =
         VectorVersionRules.record(
-            state,
-            ReshardingReplicaStateRules.align(state, decision).change(request.id()),
-            readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
+            state, ReshardingReplicaStateRules.align(state, decision).change(request.id()));
     return MetadataChangeLimits.rejection(state, command, change)
         .map(rejection ->
             new CatalogChange(request.id(), List.of(), new CommandOutcome(false, rejection)))

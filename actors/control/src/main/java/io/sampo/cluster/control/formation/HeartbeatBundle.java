@@ -16,7 +16,8 @@ import java.util.Optional;
  *
  * @param subscribes true if the receiver should relay heartbeats from and to the sender
  * @param coordinator the host of the coordinator, if the sender is in the control cluster
- * @param relayed the relayed heartbeats, if the receiver is of 0.3.0, which ignores later fields
+ * @param relayed the relayed heartbeats in full. Only a peer of 0.4.0 sends them, until it knows
+ *     the receiver's release.
  * @param knownTable the id of a table that the sender has, from which it can be sent changes
  * @param changes the relayed heartbeats as changes of a {@link HeartbeatTable}, or no bytes
  */

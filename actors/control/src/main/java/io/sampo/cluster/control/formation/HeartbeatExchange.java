@@ -3,7 +3,6 @@ package io.sampo.cluster.control.formation;
 import io.sampo.cluster.control.formation.PeerClockSkewTracker.Clock;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -153,19 +152,13 @@ public final class HeartbeatExchange {
     others.stream()
         .filter(member -> !relays.contains(member) && !subscribes(member))
         .filter(member -> isolated || needsDirect(member, raft, nowNanos))
-        .forEach(to -> peers.send(to, (isOld(to) ? own : own.withoutAddress()).toBytes()));
+        .forEach(to -> peers.send(to, (isKnown(to) ? own.withoutAddress() : own).toBytes()));
   }
 
-  /** Sends the bundle with the table's changes in place of its heartbeats, except to 0.3.0. */
+  /** Sends the bundle with the table's changes in place of its heartbeats. */
   private void relay(List<MemberId> receivers, HeartbeatBundle bundle, HeartbeatTable table) {
     var changesByBase = new HashMap<HeartbeatTable, ByteBuffer>();
-    byte[] whole = null;
     for (var to : receivers) {
-      if (isOld(to)) {
-        whole = whole == null ? bundle.toBytes() : whole;
-        peers.send(to, whole);
-        continue;
-      }
       var last = contacts.get(to);
       var known = last == null || last.tables().isEmpty() ? healthy : last.tables().getFirst();
       var named =
@@ -207,7 +200,7 @@ public final class HeartbeatExchange {
    */
   private boolean needsDirect(MemberId member, RaftMemberStatus raft, long nowNanos) {
     return (raft.leads() && !raft.steady().contains(member))
-        || (peers.protocolOf(member).isEmpty()
+        || (!isKnown(member)
             && (raft.voters().contains(member)
                 || liveness.heartbeat(member, nowNanos).isPresent()));
   }
@@ -228,7 +221,8 @@ public final class HeartbeatExchange {
     return members.stream().flatMap(member -> liveness.toRelay(member, nowNanos).stream()).toList();
   }
 
-  private boolean isOld(MemberId member) {
-    return peers.protocolOf(member).orElse(0) < PeerProtocolVersions.RELEASE_0_4;
+  /** Returns true once this process has had a connection with the member. */
+  private boolean isKnown(MemberId member) {
+    return peers.protocolOf(member).isPresent();
   }
 }

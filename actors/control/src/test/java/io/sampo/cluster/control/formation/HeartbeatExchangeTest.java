@@ -26,35 +26,42 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs the exchanges of a cluster in virtual time, and compares tables with whole heartbeats. */
+/** Runs the exchanges of a cluster in virtual time. */
 class HeartbeatExchangeTest {
   private static final int SIZE = 14;
   private static final int PERIOD_MILLIS = 250;
   private static final int SEEDS = 3;
 
-  enum Builds {
-    ALL_NEW,
-    ALL_OLD,
-    MIXED
-  }
-
+  /**
+   * A change, and the mean milliseconds in which all peers learned of it when relays sent every
+   * heartbeat in full: on a sound network, and on one that loses, repeats or delays a tenth.
+   */
   enum Event {
-    LEARNER_CHANGES(cluster -> cluster.last().cold = true),
-    CATALOG_CHANGES(cluster -> cluster.peers.forEach(peer -> peer.index++)),
-    LEARNER_DIES(cluster -> cluster.last().runs = false),
-    LEARNER_RESTARTS(cluster -> cluster.restart(cluster.last())),
-    VOTER_RESTARTS(cluster -> cluster.restart(cluster.peers.getFirst())),
-    TWO_VOTERS_DIE(cluster -> cluster.peers.subList(0, 2).forEach(peer -> peer.runs = false)),
-    VOTERS_CHANGE(cluster -> {
-      cluster.voters = cluster.ids(3, 8);
-      cluster.last().cold = true;
-    }),
-    PEER_JOINS(cluster -> cluster.add(false));
+    LEARNER_CHANGES(376, 483, cluster -> cluster.last().cold = true),
+    CATALOG_CHANGES(433, 893, cluster -> cluster.peers.forEach(peer -> peer.index++)),
+    LEARNER_DIES(2160, 2166, cluster -> cluster.last().runs = false),
+    LEARNER_RESTARTS(230, 230, cluster -> cluster.restart(cluster.last())),
+    VOTER_RESTARTS(193, 303, cluster -> cluster.restart(cluster.peers.getFirst())),
+    TWO_VOTERS_DIE(
+        2110, 2116, cluster -> cluster.peers.subList(0, 2).forEach(peer -> peer.runs = false)),
+    VOTERS_CHANGE(
+        413,
+        723,
+        cluster -> {
+          cluster.voters = cluster.ids(3, 8);
+          cluster.last().cold = true;
+        }),
+    PEER_JOINS(126, 256, Cluster::add);
+
+    private final long soundMillis;
+    private final long faultyMillis;
 
     @SuppressWarnings("ImmutableEnumChecker") // the actions have no state
     private final Consumer<Cluster> action;
 
-    Event(Consumer<Cluster> action) {
+    Event(long soundMillis, long faultyMillis, Consumer<Cluster> action) {
+      this.soundMillis = soundMillis;
+      this.faultyMillis = faultyMillis;
       this.action = action;
     }
   }
@@ -62,20 +69,37 @@ class HeartbeatExchangeTest {
   @ParameterizedTest
   @EnumSource
   void convergesAsQuicklyAsWithWholeHeartbeats(Event event) {
-    for (double faults : new double[] {0, 0.1}) {
-      long whole = meanMillisToConverge(event, Builds.ALL_OLD, faults);
-      for (var builds : List.of(Builds.ALL_NEW, Builds.MIXED)) {
-        assertThat(meanMillisToConverge(event, builds, faults))
-            .as("with faults of %s", faults)
-            .isLessThanOrEqualTo(whole + (faults == 0 ? PERIOD_MILLIS / 4 : PERIOD_MILLIS));
-      }
-    }
+    assertThat(meanMillisToConverge(event, 0))
+        .isLessThanOrEqualTo(event.soundMillis + PERIOD_MILLIS / 4);
+    assertThat(meanMillisToConverge(event, 0.1))
+        .isLessThanOrEqualTo(event.faultyMillis + PERIOD_MILLIS);
   }
 
-  private static long meanMillisToConverge(Event event, Builds builds, double faults) {
+  @Test
+  void heartbeatsThatRelease040RelaysInFullAreRecorded() {
+    var cluster = new Cluster(1);
+    var relay = cluster.peers.getFirst().sent.getLast();
+    var stranger =
+        new Heartbeat(
+            new MemberId(7),
+            relay.clockMillis(),
+            0,
+            true,
+            5,
+            Optional.empty(),
+            PeerHealth.Report.NORMAL);
+    var relayed = List.of(new HeartbeatBundle.Relayed(stranger, 0));
+
+    cluster.last().receive(new HeartbeatBundle(relay, false, Optional.empty(), relayed).toBytes());
+
+    assertThat(cluster.last().liveness.heartbeat(stranger.from(), cluster.nanos()))
+        .contains(stranger);
+  }
+
+  private static long meanMillisToConverge(Event event, double faults) {
     long sum = 0;
     for (int seed = 0; seed < SEEDS; seed++) {
-      var cluster = new Cluster(seed, builds);
+      var cluster = new Cluster(seed);
       cluster.faults = faults;
       event.action.accept(cluster);
       long start = cluster.now;
@@ -90,7 +114,7 @@ class HeartbeatExchangeTest {
 
   @Test
   void lostRepeatedAndReorderedMessagesMakeNobodySeemDown() {
-    var cluster = new Cluster(1, Builds.ALL_NEW);
+    var cluster = new Cluster(1);
     cluster.faults = 0.2;
     for (int round = 0; round < 400; round++) {
       cluster.peers.get(round % SIZE).cold ^= true;
@@ -101,7 +125,7 @@ class HeartbeatExchangeTest {
 
   @Test
   void aLearnerSeesThatOnePeerIsAheadAndOneBehind() {
-    var cluster = new Cluster(1, Builds.ALL_NEW);
+    var cluster = new Cluster(1);
     cluster.peers.get(10).index = 9;
     cluster.peers.get(11).index = 3;
     cluster.run(3 * PERIOD_MILLIS);
@@ -121,7 +145,7 @@ class HeartbeatExchangeTest {
 
   @Test
   void aVoterGetsTheLearnersHeartbeatsUnrounded() {
-    var cluster = new Cluster(1, Builds.ALL_NEW);
+    var cluster = new Cluster(1);
     cluster.peers.forEach(peer -> peer.index = peer.id.value());
     cluster.run(3 * PERIOD_MILLIS);
 
@@ -133,7 +157,7 @@ class HeartbeatExchangeTest {
 
   @Test
   void clocksAreFollowedAndNeverSeemBehind() {
-    var cluster = new Cluster(1, Builds.ALL_NEW);
+    var cluster = new Cluster(1);
     cluster.peers.forEach(peer -> peer.skewMillis = cluster.random.nextInt(-60_000, 60_000));
     cluster.run(11_000); // a clock that is set back is followed after two windows
     assertThat(cluster.all(Peer::knowsClockOf)).isTrue();
@@ -151,7 +175,7 @@ class HeartbeatExchangeTest {
 
   @Test
   void whatHasNotChangedIsNotSentAgain() {
-    var cluster = new Cluster(1, Builds.ALL_NEW);
+    var cluster = new Cluster(1);
     cluster.run(PERIOD_MILLIS);
     int usualBytes = cluster.last().receivedBytes;
 
@@ -175,17 +199,15 @@ class HeartbeatExchangeTest {
     double faults;
     long now;
 
-    Cluster(long seed, Builds builds) {
+    Cluster(long seed) {
       random = new Random(seed);
-      IntStream.range(0, SIZE)
-          .forEach(number ->
-              add(builds == Builds.ALL_OLD || (builds == Builds.MIXED && number % 2 == 0)));
+      IntStream.range(0, SIZE).forEach(_ -> add());
       voters = ids(0, 5);
       run(1_000);
     }
 
-    void add(boolean old) {
-      var peer = new Peer(this, new MemberId(random.nextLong(1, 1L << 53)), old);
+    void add() {
+      var peer = new Peer(this, new MemberId(random.nextLong(1, 1L << 53)));
       peers.add(peer);
       byId.put(peer.id, peer);
       after(1 + random.nextInt(PERIOD_MILLIS), peer::beat);
@@ -234,11 +256,9 @@ class HeartbeatExchangeTest {
     }
   }
 
-  /** An old peer, like one of 0.3.0, sends only whole heartbeats and must get only those. */
   private static final class Peer implements HeartbeatExchange.Peers {
     final Cluster cluster;
     final MemberId id;
-    final boolean old;
     final List<Heartbeat> sent = new ArrayList<>();
     PeerLivenessTracker liveness;
     HeartbeatExchange exchange;
@@ -248,10 +268,9 @@ class HeartbeatExchangeTest {
     long skewMillis;
     int receivedBytes;
 
-    Peer(Cluster cluster, MemberId id, boolean old) {
+    Peer(Cluster cluster, MemberId id) {
       this.cluster = cluster;
       this.id = id;
-      this.old = old;
       start();
     }
 
@@ -337,9 +356,7 @@ class HeartbeatExchangeTest {
 
     @Override
     public Optional<Integer> protocolOf(MemberId member) {
-      boolean either = old || cluster.peer(member).old;
-      return Optional.of(
-          either ? PeerProtocolVersions.MIN_SUPPORTED : PeerProtocolVersions.CURRENT);
+      return Optional.of(PeerProtocolVersions.CURRENT);
     }
 
     @Override
@@ -354,9 +371,6 @@ class HeartbeatExchangeTest {
     }
 
     private void receive(byte[] message) {
-      if (old && HeartbeatBundle.isBundle(message)) {
-        assertThat(HeartbeatBundle.read(message).orElseThrow().changes().remaining()).isZero();
-      }
       if (runs) {
         receivedBytes = message.length;
         assertThat(exchange.receive(message, cluster.nanos(), clockMillis())).isPresent();

@@ -41,7 +41,6 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
-import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
@@ -106,7 +105,6 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   private final ShardReadinessWaiter shards;
   private final ShardKeyManager keys;
   private final CatalogPropagation propagation;
-  private final LegacySchemaWriter legacy;
 
   public CatalogBackedCollectionsApi(Dependencies dependencies) {
     this.dependencies = dependencies;
@@ -114,11 +112,9 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         new ShardReadinessWaiter(
             dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
     this.propagation = new CatalogPropagation(dependencies.catalog(), dependencies.peers());
-    this.legacy = new LegacySchemaWriter(dependencies.routes(), dependencies.commands());
     this.keys =
         new ShardKeyManager(
             dependencies.catalog(),
-            legacy,
             dependencies.commands(),
             dependencies.peers(),
             shards,
@@ -438,20 +434,13 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       String collection, JsonPath field, FieldSchema schema, WriteOptions options) {
     checkRoom(collection);
     return changeSchema(
-        collection,
-        new CatalogCommand.CreateIndex(collection, field, schema),
-        new UpdateOperation.CreateFieldIndex(field, schema),
-        options);
+        collection, new CatalogCommand.CreateIndex(collection, field, schema), options);
   }
 
   @Override
   public CompletionStage<UpdateResult> deleteFieldIndex(
       String collection, JsonPath field, WriteOptions options) {
-    return changeSchema(
-        collection,
-        new CatalogCommand.DropIndex(collection, field),
-        new UpdateOperation.DeleteFieldIndex(field),
-        options);
+    return changeSchema(collection, new CatalogCommand.DropIndex(collection, field), options);
   }
 
   @Override
@@ -459,20 +448,13 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       String collection, String name, NewVector vector, WriteOptions options) {
     checkRoom(collection);
     return changeSchema(
-        collection,
-        new CatalogCommand.CreateVector(collection, name, vector),
-        new UpdateOperation.CreateVectorName(name, vector),
-        options);
+        collection, new CatalogCommand.CreateVector(collection, name, vector), options);
   }
 
   @Override
   public CompletionStage<UpdateResult> deleteVectorName(
       String collection, String name, WriteOptions options) {
-    return changeSchema(
-        collection,
-        new CatalogCommand.DropVector(collection, name),
-        new UpdateOperation.DeleteVectorName(name),
-        options);
+    return changeSchema(collection, new CatalogCommand.DropVector(collection, name), options);
   }
 
   /** Throws if a quota or a full disk rules out a new index or vector. */
@@ -483,19 +465,11 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   /**
    * Commits a change of the vectors or payload indexes, which the replicas then find themselves.
-   *
-   * @param operation the same change for a peer of 0.3.0
    */
   private CompletionStage<UpdateResult> changeSchema(
-      String collection, CatalogCommand command, UpdateOperation operation, WriteOptions options) {
+      String collection, CatalogCommand command, WriteOptions options) {
     return propagation
         .after(dependencies.commands().execute(command, null), options.timeout())
-        .thenCompose(_ ->
-            about(
-                collection,
-                entry ->
-                    legacy
-                        .write(entry, entry.shardIds(), List.of(operation), options)
-                        .thenCompose(_ -> dependencies.schemas().await(entry, options))));
+        .thenCompose(_ -> about(collection, entry -> dependencies.schemas().await(entry, options)));
   }
 }

@@ -8,13 +8,10 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.runtime.Scheduler;
-import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
-import io.sampo.storage.model.UpdateOperation;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
@@ -33,7 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 record ShardKeyManager(
     Catalog catalog,
-    LegacySchemaWriter legacy,
     MetadataCommandClient commands,
     ClusterMembershipView peers,
     ShardReadinessWaiter shards,
@@ -97,18 +93,16 @@ record ShardKeyManager(
   }
 
   /**
-   * Waits until the new shard key's replicas are open, have their payload indexes, and are known to
-   * all peers. A timeout is only logged, because these steps finish in the background.
+   * Waits until the new shard key's replicas are open and known to all peers. A timeout is only
+   * logged, because these steps finish in the background.
    */
   private CompletionStage<Void> finished(
       CollectionEntry collection,
       NewShardKey wanted,
       ShardReadinessWaiter.Group group,
       Supplier<Duration> left) {
-    var indexed =
-        shards.opened(group).thenCompose(_ -> index(collection.uuid(), wanted.key(), left.get()));
     return shards
-        .propagatedAfter(indexed, left)
+        .propagatedAfter(shards.opened(group), left)
         .toCompletableFuture()
         .copy()
         .orTimeout(left.get().toMillis(), TimeUnit.MILLISECONDS)
@@ -120,25 +114,6 @@ record ShardKeyManager(
               failure.toString());
           return null;
         });
-  }
-
-  /** Gives replicas of 0.3.0 the collection's payload indexes, if they already accept writes. */
-  private CompletionStage<?> index(UUID collection, ShardKey key, Duration limit) {
-    var entry = catalog.state().collection(collection).orElse(null);
-    if (entry == null) {
-      return CompletableFuture.completedFuture(null);
-    }
-    return legacy.write(
-        entry,
-        entry.key(key).stream()
-            .flatMap(made -> made.shardIds().stream())
-            .filter(entry::hasActive)
-            .toList(),
-        entry.indexes().entrySet().stream()
-            .<UpdateOperation>map(index ->
-                new UpdateOperation.CreateFieldIndex(JsonPath.of(index.getKey()), index.getValue()))
-            .toList(),
-        new WriteOptions(true, WriteOptions.Ordering.WEAK, limit));
   }
 
   CompletionStage<Boolean> delete(String collection, ShardKey key, @Nullable Duration timeout) {

@@ -32,7 +32,7 @@ public final class CatalogSchemas implements SchemaSource {
       CollectionParams params, Map<String, FieldSchema> indexes, ShardSchema schema) {}
 
   private final Catalog catalog;
-  private final BooleanSupplier isUpgraded;
+  private final BooleanSupplier isUpToDate;
   private final Scheduler scheduler;
   private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
 
@@ -44,17 +44,18 @@ public final class CatalogSchemas implements SchemaSource {
   /**
    * Creates the source, which compares only vectors that have versions.
    *
-   * @param isUpgraded true if no peer runs 0.3.0, and this peer's catalog is current
+   * @param isUpToDate true if this peer's catalog is current
    */
-  public CatalogSchemas(Catalog catalog, BooleanSupplier isUpgraded, Scheduler scheduler) {
+  public CatalogSchemas(Catalog catalog, BooleanSupplier isUpToDate, Scheduler scheduler) {
     this.catalog = catalog;
-    this.isUpgraded = isUpgraded;
+    this.isUpToDate = isUpToDate;
     this.scheduler = scheduler;
   }
 
   /**
-   * Completes when the vectors that have no versions yet are compared too. While a peer runs 0.3.0,
-   * a new vector can reach a shard before it reaches the catalog.
+   * Completes when the vectors that have no versions yet are compared too. That waits for a current
+   * catalog: without a version, a replica cannot tell that a stored catalog is older than its own
+   * vectors.
    */
   public CompletionStage<Void> startComparingAll() {
     var started = new CompletableFuture<Void>();
@@ -63,7 +64,7 @@ public final class CatalogSchemas implements SchemaSource {
   }
 
   private void poll(CompletableFuture<Void> started) {
-    if (isUpgraded.getAsBoolean()) {
+    if (isUpToDate.getAsBoolean()) {
       comparesAll = true;
       started.complete(null);
     } else if (!closed) {

@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
  * @param giver the forwarding peer, whose clock defines the deadline
  * @param endMillis the deadline in epoch milliseconds
  * @param epoch the shard's epoch on the sender, which has chosen the receiver as the leader; {@code
- *     null} from a 0.3.0 peer that has not reached all others, and the receiver then routes the
- *     write itself
+ *     null} only in a message of a release before 0.4.0, which is rejected
  * @param previous the leader of an earlier attempt that may have started, or {@code null}
  */
 public record Handover(

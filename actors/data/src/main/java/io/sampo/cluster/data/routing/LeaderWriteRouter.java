@@ -55,9 +55,6 @@ final class LeaderWriteRouter {
    */
   private static final Duration LEADER_WAIT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** The time within which healthy peers learn of a committed catalog change. */
-  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(1);
-
   /** A deadline that has not passed this long after its timeout is on a clock that was set back. */
   private static final Duration MAX_CLOCK_DRIFT = Duration.ofSeconds(5);
 
@@ -68,7 +65,6 @@ final class LeaderWriteRouter {
   private final ShardWriteRequest write;
   private final WriteOptions options;
   private final LocalWrite localWrite;
-  private final int hops;
   private final Optional<Handover> handover;
   private final long startNanos;
 
@@ -98,7 +94,6 @@ final class LeaderWriteRouter {
   /**
    * Prepares a write without starting it.
    *
-   * @param hops how many more times the write may be forwarded
    * @param handover the terms of the peer that forwarded it; empty for this peer's own write
    */
   LeaderWriteRouter(
@@ -106,14 +101,12 @@ final class LeaderWriteRouter {
       ShardRouter.Dependencies dependencies,
       ShardWriteRequest write,
       WriteOptions options,
-      int hops,
       Optional<Handover> handover) {
     this.id = id;
     this.dependencies = dependencies;
     this.write = write;
     this.options = options;
     this.localWrite = new LocalWrite(id, dependencies, write, options);
-    this.hops = hops;
     this.handover = handover;
     this.startNanos = dependencies.scheduler().nanoTime();
   }
@@ -150,17 +143,29 @@ final class LeaderWriteRouter {
     if (!dependencies.gate().admits(id, write)) {
       return CompletableFuture.failedFuture(new PointsMovedException());
     }
-    var chosen = handover.orElse(null);
-    if (chosen != null && chosen.epoch() != null) {
-      seenEpoch = chosen.epoch();
-      previous = chosen.previous();
-      return localLeader()
-          .map(this::lead)
-          .orElseGet(() ->
-              isDamaged() && !dependencies.sets().hasOthers(id)
-                  ? failDamaged()
-                  : reject(notLeading()));
+    return handover.map(this::leadForwarded).orElseGet(this::startRound);
+  }
+
+  /** Leads a write whose sender has chosen this peer. If that fails, the sender chooses again. */
+  private CompletionStage<UpdateResult> leadForwarded(Handover terms) {
+    var epoch = terms.epoch();
+    if (epoch == null) {
+      return reject(
+          new Rejection.Internal(
+              "peer %s runs a release older than 0.4.0".formatted(terms.giver())));
     }
+    seenEpoch = epoch;
+    previous = terms.previous();
+    return localLeader()
+        .map(this::lead)
+        .orElseGet(() ->
+            isDamaged() && !dependencies.sets().hasOthers(id)
+                ? failDamaged()
+                : reject(notLeading()));
+  }
+
+  /** Lists the candidates by the current catalog and health, and tries the first. */
+  private CompletionStage<UpdateResult> startRound() {
     var set = dependencies.sets().of(id);
     var order =
         ReplicaRoutingAndConsistencyRules.leaders(
@@ -219,22 +224,9 @@ final class LeaderWriteRouter {
   }
 
   private CompletionStage<UpdateResult> tryLeader(WriteLeaderCandidateQueue leaders) {
-    if (handover.filter(this::hasExpired).isPresent()) {
-      return reject(new Rejection.ShardUnavailable("the write came too late"));
-    }
-    if (leaders.first().equals(dependencies.sets().self())) {
-      return leadLocally(leaders);
-    }
-    if (hops == 0 && hasMovedAway()) {
-      return reject(
-          new Rejection.ShardUnavailable("the replica of shard " + id.shard() + " has moved away"));
-    }
-    if (hops == 0) {
-      // Peers disagree only until both have applied the latest catalog change.
-      return retryLater(
-          new Rejection.Internal("the peers do not agree on who leads shard " + id.shard()));
-    }
-    return forward(leaders);
+    return leaders.first().equals(dependencies.sets().self())
+        ? leadLocally(leaders)
+        : forward(leaders);
   }
 
   private CompletionStage<UpdateResult> forward(WriteLeaderCandidateQueue leaders) {
@@ -245,7 +237,7 @@ final class LeaderWriteRouter {
     var usual = patient ? leaderWaitTimeout() : START_TIMEOUT;
     var startTimeout = extendedTimeout.orElse(usual);
     deadlineNanos = dependencies.scheduler().nanoTime() + startTimeout.toNanos();
-    var terms = handover.orElseGet(() -> newHandover(startTimeout));
+    var terms = newHandover(startTimeout);
     return dependencies
         .others()
         .write(
@@ -253,8 +245,7 @@ final class LeaderWriteRouter {
             id,
             write,
             options,
-            hops - 1,
-            Optional.of(terms),
+            terms,
             FORWARD_TIMEOUT,
             patient ? leaderWaitTimeout() : Duration.ZERO)
         .exceptionallyCompose(
@@ -365,7 +356,6 @@ final class LeaderWriteRouter {
     boolean isMisjudged =
         failure == Failure.REMOTE_NOT_SERVING && dependencies.peers().hasClockSteppedBack();
     if (failure == Failure.REMOTE_NOT_SERVING
-        && handover.isEmpty()
         && (hasExpired(terms) || isMisjudged)
         && mayExtend(startTimeout)) {
       failure = Failure.REMOTE_LATE;
@@ -383,11 +373,7 @@ final class LeaderWriteRouter {
       rememberAttempt(leaders.first());
       mayHaveRun = mayHaveRun || !isTooFewInSync(error);
     }
-    // A peer that routes the write itself may have passed it on to one that does not respond.
-    boolean mayStart =
-        lost == null
-            ? terms.epoch() == null && leaders.hasNext() && failure != Failure.PERMANENT
-            : lost.mayHaveArrived();
+    boolean mayStart = lost != null && lost.mayHaveArrived();
     if (isMisjudged && !mayStart) {
       return dependencies
           .scheduler()
@@ -458,16 +444,6 @@ final class LeaderWriteRouter {
     return state.mayLeadWrites() ? LeaderState.ACTIVE : LeaderState.INACTIVE;
   }
 
-  /**
-   * Returns true if this peer's replica has been removed, so that the forwarding peer must send the
-   * write elsewhere. With medium or strong ordering, returns true only after that peer has had time
-   * to learn of the removal.
-   */
-  private boolean hasMovedAway() {
-    return stateOf(dependencies.sets().self()) == LeaderState.REMOVED
-        && (options.ordering() == Ordering.WEAK || hasWaited(PROPAGATION_TIMEOUT));
-  }
-
   private boolean hasWaited(Duration time) {
     return dependencies.scheduler().nanoTime() - startNanos > time.toNanos();
   }
@@ -501,8 +477,7 @@ final class LeaderWriteRouter {
     // This peer's clock may be set while it waits, so its own deadline is also checked by the
     // timer.
     boolean expired =
-        lateNanos > MAX_CLOCK_DRIFT.toNanos()
-            || (hasExpired(terms) && (lateNanos >= 0 || handover.isPresent()));
+        lateNanos > MAX_CLOCK_DRIFT.toNanos() || (hasExpired(terms) && lateNanos >= 0);
     return expired
         ? CompletableFuture.completedFuture(null)
         : dependencies.scheduler().pause(RETRY_DELAY).thenCompose(_ -> awaitExpiry(terms));

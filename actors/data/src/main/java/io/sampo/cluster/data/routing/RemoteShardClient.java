@@ -13,7 +13,6 @@ import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,15 +28,12 @@ public interface RemoteShardClient {
   /** Fetches the sequence number up to which a replica's writes are visible to reads. */
   CompletionStage<WriteVisibilityWatermark> visibility(PeerId peer, ReplicaId replica);
 
-  /**
-   * Fetches a peer's {@link SchemaProgress} once it has the catalog index. A peer of 0.3.0 counts
-   * as up to date.
-   */
+  /** Fetches a peer's {@link SchemaProgress} once it has the catalog index. */
   default CompletionStage<Long> schemaProgress(PeerId peer, UUID collection, long index) {
     return CompletableFuture.completedFuture(0L);
   }
 
-  /** Fetches a replica's receipts of one request. A peer of 0.3.0 returns those of all. */
+  /** Fetches a replica's receipts of one request. */
   default CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, RequestId of) {
     throw new IllegalStateException("there are no other peers");
   }
@@ -53,7 +49,6 @@ public interface RemoteShardClient {
    * Forwards a write to {@code peer}, which acts as the leader: it applies the write and replicates
    * it.
    *
-   * @param hops how many more times the write may be forwarded
    * @param handover the deadline by which the peer must start the write
    * @param limit the request timeout
    * @param maxSilence how long to wait for a silent peer, if longer than the failure detector would
@@ -63,8 +58,7 @@ public interface RemoteShardClient {
       ReplicaId replica,
       ShardWriteRequest write,
       WriteOptions options,
-      int hops,
-      Optional<Handover> handover,
+      Handover handover,
       Duration limit,
       Duration maxSilence);
 
@@ -92,8 +86,7 @@ public interface RemoteShardClient {
           ReplicaId replica,
           ShardWriteRequest write,
           WriteOptions options,
-          int hops,
-          Optional<Handover> handover,
+          Handover handover,
           Duration limit,
           Duration maxSilence) {
         return CompletableFuture.failedFuture(elsewhere(peer, replica));

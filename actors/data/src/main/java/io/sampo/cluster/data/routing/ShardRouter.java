@@ -39,12 +39,6 @@ import org.jspecify.annotations.Nullable;
 /** Routes reads and writes for one shard to its local or remote replicas. */
 public final class ShardRouter {
   /**
-   * The maximum number of times that a write is forwarded between peers. It prevents loops while
-   * peers disagree about replica states.
-   */
-  private static final int MAX_HOPS = 3;
-
-  /**
    * The collaborators shared by all routers of a peer.
    *
    * @param here looks up a local replica, including damaged ones
@@ -352,23 +346,20 @@ public final class ShardRouter {
 
   /** Routes a write to a leader replica, which replicates it to the others. */
   public CompletableFuture<UpdateResult> write(ShardWriteRequest write, WriteOptions options) {
-    return write(write, options, MAX_HOPS, Optional.empty());
+    return write(write, options, Optional.empty());
   }
 
   /** Routes a write again, whose earlier attempt may have run on this shard or on another one. */
   public CompletableFuture<UpdateResult> retry(ShardWriteRequest write, WriteOptions options) {
-    return new LeaderWriteRouter(id, dependencies, write, options, MAX_HOPS, Optional.empty())
+    return new LeaderWriteRouter(id, dependencies, write, options, Optional.empty())
         .retry()
         .toCompletableFuture();
   }
 
-  /**
-   * Routes a write to a leader replica. The write may be forwarded at most {@code hops} more times,
-   * and must start before the deadline {@code handover}.
-   */
+  /** Leads a write that has a {@code handover}, and routes any other to a leader replica. */
   public CompletableFuture<UpdateResult> write(
-      ShardWriteRequest write, WriteOptions options, int hops, Optional<Handover> handover) {
-    return new LeaderWriteRouter(id, dependencies, write, options, hops, handover)
+      ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
+    return new LeaderWriteRouter(id, dependencies, write, options, handover)
         .run()
         .toCompletableFuture();
   }

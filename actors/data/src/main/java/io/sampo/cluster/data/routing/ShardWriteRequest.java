@@ -18,8 +18,7 @@ public sealed interface ShardWriteRequest {
    *
    * @param ring the hash ring version used to split the update, see {@link
    *     io.sampo.cluster.control.catalog.CollectionEntry#ring}; {@code null} means 0
-   * @param id the identity that all attempts share; {@code null} from a 0.3.0 peer that has not
-   *     reached all others
+   * @param id the identity that all attempts share; {@code null} if it has none
    * @param target the shard key that the client named, if this shard belongs to its fallback
    */
   record Points(
@@ -39,7 +38,10 @@ public sealed interface ShardWriteRequest {
     }
   }
 
-  /** A schema change, which every shard receives. */
+  /**
+   * A change of the vectors or payload indexes. Only a peer of 0.4.0 sends it, while it does not
+   * know the release of every other peer.
+   */
   record Schema(UpdateOperation operation) implements ShardWriteRequest {}
 
   /**

@@ -29,23 +29,16 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
     this.replicas = replicas;
   }
 
-  /**
-   * Routes a write to a leader replica. The write may be forwarded at most {@code hops} more times,
-   * and must start before the deadline {@code handover}.
-   */
+  /** Leads a write that has a {@code handover}, and routes any other to a leader replica. */
   public CompletionStage<UpdateResult> write(
-      ReplicaId id,
-      ShardWriteRequest write,
-      WriteOptions options,
-      int hops,
-      Optional<Handover> handover) {
+      ReplicaId id, ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
     if (!(write instanceof ShardWriteRequest.Points)) {
-      return routes.router(id).write(write, options, hops, handover);
+      return routes.router(id).write(write, options, handover);
     }
     return replicas
         .backlog()
         .admit(id.collection(), options.timeout())
-        .thenCompose(_ -> routes.router(id).write(write, options, hops, handover));
+        .thenCompose(_ -> routes.router(id).write(write, options, handover));
   }
 
   @Override

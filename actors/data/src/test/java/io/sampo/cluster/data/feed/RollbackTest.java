@@ -101,7 +101,7 @@ class RollbackTest {
     var change =
         new CatalogChange(
             new UUID(0, state.index()), decision.events(), new CommandOutcome(true, null));
-    state = CatalogStateMachine.evolve(state, VectorVersionRules.record(state, change, true));
+    state = CatalogStateMachine.evolve(state, VectorVersionRules.record(state, change));
   }
 
   private void replaceShard(int shard) {

@@ -199,7 +199,7 @@ class ReshardingWriteFenceTest {
         CatalogStateMachine.decide(state, new CatalogCommand.DropVector("c", ""), Long.MAX_VALUE);
     catalog.publish(
         CatalogStateMachine.evolve(
-            state, VectorVersionRules.record(state, decision.change(new UUID(3, 4)), true)));
+            state, VectorVersionRules.record(state, decision.change(new UUID(3, 4)))));
 
     assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
     assertThat(

@@ -63,9 +63,6 @@ class ShardRouterTest {
   /** A timeout shorter than the default write timeout. */
   private static final Duration SOON = Duration.ofSeconds(4);
 
-  /** Hop budget of a write that must not be forwarded again. */
-  private static final int NO_HOPS = 0;
-
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private static final ReadOptions OF_ALL =
@@ -146,8 +143,7 @@ class ShardRouterTest {
         ReplicaId replica,
         ShardWriteRequest write,
         WriteOptions options,
-        int hops,
-        Optional<Handover> handover,
+        Handover handover,
         Duration limit,
         Duration maxSilence) {
       handedTo.add(peer);
@@ -486,33 +482,36 @@ class ShardRouterTest {
   }
 
   @Test
-  void aWriteWithoutHopsLeftWaitsForALeader() {
+  void aForwardedWriteIsNeverForwardedAgain() {
     catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
     own.leads = true;
 
-    var write = router.write(NOTHING, WriteOptions.WAIT, NO_HOPS, Optional.empty());
-    assertThat(write).isNotDone();
-    catalog.publish(state(3, ACTIVE, DEAD, DEAD));
+    var write = router.write(NOTHING, WriteOptions.WAIT, handover(0L));
 
     assertThat(write)
-        .succeedsWithin(Duration.ofSeconds(20))
-        .isEqualTo(new UpdateResult(1L, UpdateResult.Status.COMPLETED));
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .havingCause()
+        .matches(ReplicaNotServingException::matches);
+    assertThat(own.operations).isZero();
     assertThat(handedTo).isEmpty();
   }
 
   @Test
-  void aWriteWithoutHopsLeftWaitsNoLongerThanItsTimeout() {
-    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
-    var hasty = new WriteOptions(true, WriteOptions.Ordering.WEAK, Duration.ofMillis(1));
+  void aWriteThatAReleaseWithoutEpochsHasForwardedIsRejected() {
+    own.leads = true;
 
-    var write = router.write(NOTHING, hasty, NO_HOPS, Optional.empty());
+    var write = router.write(NOTHING, WriteOptions.WAIT, handover(null));
 
-    assertThatThrownBy(() -> write.get(SOON.toMillis(), TimeUnit.MILLISECONDS))
-        .cause()
-        .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("the peers do not agree on who leads shard 0");
+    assertThat(write)
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .withMessageContaining("peer 0 runs a release older than 0.4.0");
     assertThat(own.operations).isZero();
-    assertThat(handedTo).isEmpty();
+  }
+
+  private static Optional<Handover> handover(@Nullable Long epoch) {
+    return Optional.of(new Handover(new PeerId(0), Long.MAX_VALUE, epoch, null));
   }
 
   @ParameterizedTest

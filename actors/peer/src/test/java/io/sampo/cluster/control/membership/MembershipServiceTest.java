@@ -224,7 +224,7 @@ class MembershipServiceTest {
     assertThat(metadata.state().peers()).isEqualTo(admitted.peers());
   }
 
-  /** Sends the request of 0.3.0 and returns the error. */
+  /** Sends the request of a release before 0.4.0 and returns the error. */
   private @Nullable String joinAsEarlierRelease(long peer, String uri) {
     var request =
         new MembershipMessages.JoinRequest(
@@ -233,7 +233,7 @@ class MembershipServiceTest {
             "1.19.0",
             null,
             new UUID(7, peer),
-            PeerProtocolVersions.MIN_SUPPORTED,
+            PeerProtocolVersions.RELEASE_0_4 - 1,
             null,
             null);
     var reply =

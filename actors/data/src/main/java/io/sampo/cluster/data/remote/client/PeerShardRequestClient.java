@@ -43,7 +43,6 @@ import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -86,14 +85,12 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public CompletionStage<Long> schemaProgress(PeerId peer, UUID collection, long index) {
-    return protocolOf(peer) < PeerProtocolVersions.RELEASE_0_4
-        ? RemoteShardClient.super.schemaProgress(peer, collection, index)
-        : ask(
-            peer,
-            new ReplicaId(collection, new ShardId(0)),
-            new ReplicationRequest.GetSchemaProgress(index),
-            "Info",
-            STATS_TIMEOUT);
+    return ask(
+        peer,
+        new ReplicaId(collection, new ShardId(0)),
+        new ReplicationRequest.GetSchemaProgress(index),
+        "Info",
+        STATS_TIMEOUT);
   }
 
   @Override
@@ -128,23 +125,18 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       ReplicaId replica,
       ShardWriteRequest write,
       WriteOptions options,
-      int hops,
-      Optional<Handover> handover,
+      Handover handover,
       Duration limit,
       Duration maxSilence) {
     var timeout = options.timeout();
     var request =
         new ReplicationRequest.Write(
-            write instanceof ShardWriteRequest.Points points
-                    && points.target() != null
-                    && protocolOf(peer) < PeerProtocolVersions.RELEASE_0_4
-                ? points.withTarget(null)
-                : write,
+            write,
             options.await(),
             options.ordering(),
             timeout == null ? null : timeout.toMillis(),
-            hops,
-            handover.orElse(null));
+            0,
+            handover);
     var running = calls.update(peer, replica);
     var body = encode(replica, request, "Update", limit, RemoteReadLimits.NONE);
     return send(

@@ -99,11 +99,7 @@ record ReplicationHandler(
             request.ordering(),
             timeout == null ? null : Duration.ofMillis(timeout));
     return updates.write(
-        id,
-        request.write(),
-        options.within(step),
-        request.hops(),
-        Optional.ofNullable(request.handover()));
+        id, request.write(), options.within(step), Optional.ofNullable(request.handover()));
   }
 
   /** A Partial replica must be open, because the resharding activates it next. */

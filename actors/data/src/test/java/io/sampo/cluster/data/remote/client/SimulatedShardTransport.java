@@ -130,15 +130,14 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
           ReplicaId replica,
           ShardWriteRequest write,
           WriteOptions options,
-          int hops,
-          Optional<Handover> handover,
+          Handover handover,
           Duration limit,
           Duration maxSilence) {
         return network
             .<UpdateResult>ask(
                 peer,
                 1,
-                end -> List.of(end.write(replica, write, options, hops, handover)),
+                end -> List.of(end.write(replica, write, options, Optional.of(handover))),
                 limit,
                 maxSilence,
                 true)

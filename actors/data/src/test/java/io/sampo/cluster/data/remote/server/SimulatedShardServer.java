@@ -121,13 +121,9 @@ public final class SimulatedShardServer {
 
   /** Handles a write forwarded by another peer. */
   public CompletionStage<UpdateResult> write(
-      ReplicaId id,
-      ShardWriteRequest write,
-      WriteOptions options,
-      int hops,
-      Optional<Handover> handover) {
+      ReplicaId id, ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
     return CompletableFuture.completedFuture(write)
-        .thenComposeAsync(it -> updates.write(id, it, options, hops, handover), process);
+        .thenComposeAsync(it -> updates.write(id, it, options, handover), process);
   }
 
   public ReplicationBatchResults take(ReplicationCodec.Batch batch) {
