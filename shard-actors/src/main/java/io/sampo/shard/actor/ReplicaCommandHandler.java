@@ -200,6 +200,8 @@ public final class ReplicaCommandHandler {
   }
 
   Step handle(ReplicaFsmState current, Command command) {
+    assert live || command instanceof Command.Reconcile || command instanceof Command.RestartEmpty
+        : "a command is handled before the replica is live";
     var state = newest(current);
     return switch (command) {
       case Command.Drain _ ->
@@ -262,11 +264,17 @@ public final class ReplicaCommandHandler {
       updates.wakeIfPending();
       return Step.NONE;
     }
+    assert persisting == null : "two batches are logged at once";
+    assert group.lastOperation() == state.lastOperation() + events.size()
+        : "the sequence numbers of a batch have a gap";
     persisting = group;
-    return new Step.Persist(events, _ -> logged(group));
+    return new Step.Persist(events, after -> logged(group, after));
   }
 
-  private void logged(GroupCommitBatch group) {
+  private void logged(GroupCommitBatch group, ReplicaFsmState after) {
+    assert after.lastOperation() == group.lastOperation()
+            && after.latestHlt() == group.lastState().latestHlt()
+        : "the WAL has led to another state than the batch";
     persisting = null;
     replica.logged(group.lastState());
     group.logged(worker);

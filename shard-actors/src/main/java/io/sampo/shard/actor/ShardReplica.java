@@ -36,10 +36,58 @@ import org.apache.pekko.persistence.typed.javadsl.Recovery;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The persistent actor of one shard replica. It replays the WAL, checks it against the segments,
- * and runs {@link ReplicaCommandHandler}.
- */
+/// The persistent actor of one shard replica, and the only writer of its WAL. This class binds the
+/// replica to Pekko Persistence, and {@link ReplicaCommandHandler} handles its commands.
+///
+/// ## Terms
+///
+/// - An *event* is an entry of the WAL: an operation, or a change of the replica's own state. Its
+///   *sequence number* is its position there, and differs between the replicas of a shard.
+/// - The *FSM state* ({@link ReplicaFsmState}) is what the events add up to, apart from the points:
+///   the last sequence number, the version vector, the receipts and the {@link ReplicaState}.
+/// - An event is *logged* once it is in the WAL, *applied* once reads see it, and *flushed* once
+///   the segments hold it durably. Each flush stores the FSM state with the segments, so the actor
+///   needs no snapshots.
+///
+/// ## States of the actor
+///
+/// These are independent of the {@link ReplicaState}, such as Active or Dead, which the catalog
+/// decides and which only tells what operations the replica accepts.
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | | Replaying | The actor starts, with the FSM state of the last flush. |
+/// | Replaying | Live | The WAL and the FSM state end at the same sequence number. |
+/// | Replaying | Preparing | They do, but the schema differs from the catalog's. |
+/// | Replaying | Preparing | The segments are gone, and a transfer will refill the replica. |
+/// | Replaying | Broken | They end at different numbers, or the first replay fails. |
+/// | Preparing | Live | {@link Command.Reconcile} or {@link Command.RestartEmpty} is logged. |
+/// | Live | Replaying | A write to the WAL fails. Its updates fail, and the actor restarts. |
+/// | Live | Stopped | {@link Command.Stop} after a flush, or {@link Command.Abandon} without one |
+///
+/// Preparing stashes all other commands. Broken ignores them, until the parent stops the actor.
+///
+/// ## Steps of an update
+///
+/// 1. It waits in the replica's queue, and {@link Command.Drain} wakes the actor.
+/// 2. The {@link UpdateBatcher} takes the waiting updates, and has their conditions evaluated.
+/// 3. A {@link GroupCommitBatch} stamps them, and sends those that this replica leads to the
+///    others.
+/// 4. The batch is logged in one write, during which the actor handles no command.
+/// 5. A worker applies the operations to the engine, in the order of the WAL.
+/// 6. The {@link FlushScheduler} later flushes the engine, and truncates the WAL up to there.
+///
+/// ## Invariants
+///
+/// - Only a live replica handles commands other than the one that prepares it. So nothing is logged
+///   or flushed on top of a WAL that does not match the segments.
+/// - At most one batch is being logged at a time.
+/// - Sequence numbers have no gaps: a batch of n events advances the FSM state by n.
+/// - Logging a batch leads to the FSM state that step 3 has computed for it, so the next batch
+///   gives no stamp twice and recognizes every duplicate.
+///
+/// See `docs/contributing/protocols.md#writes` for the other replicas' part, and
+/// `docs/contributing/protocols.md#replica-recovery` for the changes of the {@link ReplicaState}.
 public final class ShardReplica
     extends EventSourcedBehavior<ShardReplica.Command, ReplicaEvent, ReplicaFsmState> {
 

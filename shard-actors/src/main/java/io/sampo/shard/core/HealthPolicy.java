@@ -38,6 +38,8 @@ import java.util.function.BooleanSupplier;
 ///   is silent or behind, and one that is behind rejects its clients' requests for points.
 /// - **Health never waives a fence.** A replica that a write stops waiting for is committed as Dead
 ///   before the write returns, and is first told to serve no more reads (`ReplicaDeactivator`).
+///
+/// See `docs/contributing/protocols.md#health` for where each part of the health comes from.
 public final class HealthPolicy {
   private HealthPolicy() {}
 
@@ -50,9 +52,17 @@ public final class HealthPolicy {
       PeerUse use, PeerHealth health, BooleanSupplier hasHealthyMajority) {
     var fitness = worse(of(use, health.contact()), of(use, health.disk()));
     fitness = worse(fitness, worse(of(use, health.metadata()), of(use, health.mode())));
-    return isSick(health) && hasHealthyMajority.getAsBoolean()
-        ? worse(fitness, whileSick(use))
-        : fitness;
+    if (isSick(health) && hasHealthyMajority.getAsBoolean()) {
+      fitness = worse(fitness, whileSick(use));
+    }
+    assert fitness == Fitness.UNFIT || health.contact() != PeerHealth.Contact.SILENT
+        : "a silent peer is used";
+    assert fitness == Fitness.FIT
+            || use != PeerUse.APPLY
+            || health.contact() == PeerHealth.Contact.SILENT
+            || health.metadata() == PeerHealth.Metadata.BEHIND
+        : "a peer that serves clients is not awaited";
+    return fitness;
   }
 
   /** Returns true if most of the voters can commit metadata changes without the others. */

@@ -77,8 +77,8 @@ import java.util.function.IntPredicate;
 /// - No retired segment is in a new manifest, so a flush never deletes what a restart needs.
 /// - Step 3 does not hold the lock, because it may write the index files of other shards.
 ///
-/// See "Writes" in `docs/contributing/protocols.md` for the way of an operation to the engine, and
-/// `docs/contributing/data.md` for the files.
+/// See `docs/contributing/engine.md` for segments, flushes and merges, and
+/// `docs/contributing/protocols.md#writes` for how an operation gets here.
 public final class SegmentedShard implements ShardEngine {
   private final EngineSettings settings;
   private final ShardWriter writer;

@@ -9,6 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Divides the free space of a volume among its writers, so that they stop in one order as it
@@ -31,6 +32,19 @@ import org.jspecify.annotations.Nullable;
 /// | {@link Use#LOG} | R/16 |
 /// | {@link Use#METADATA} | R/32 |
 ///
+/// The {@link Level} follows the free space. Each ends R/2 above where it began, so that it does
+/// not come and go:
+///
+/// | from | to | when the free space is |
+/// |---|---|---|
+/// | `OK` | `LOW` | below the low mark |
+/// | `OK`, `LOW` | `FULL` | below 2R |
+/// | `FULL` | `LOW` | at least 2.5R |
+/// | `LOW`, `FULL` | `OK` | at least the low mark plus R/2 |
+///
+/// A {@linkplain #claim claim} measures the free space, shrinks the ballast if the writer may and
+/// must, and returns what is free above the writer's floor.
+///
 /// Invariants:
 ///
 /// 1. The floors fall from row to row. What one step of a write has admitted, the next has room
@@ -42,6 +56,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Nothing is reserved: each claim measures the volume, with one system call. Concurrent writers
 /// can therefore overdraw a floor, and the gap to the next floor absorbs that.
+///
+/// The level is part of the peer's health; see `docs/contributing/protocols.md#health`.
 public final class DiskBudget implements AutoCloseable {
   /** How much room the volume has. A level ends only at R/2 above the mark at which it began. */
   public enum Level {
@@ -215,10 +231,21 @@ public final class DiskBudget implements AutoCloseable {
   }
 
   public long floorBytes(Use use) {
+    return floorBytes(use, totalBytes);
+  }
+
+  private static boolean floorsFall(long totalBytes) {
+    var uses = Use.values();
+    return IntStream.range(1, uses.length)
+        .allMatch(i -> floorBytes(uses[i], totalBytes) <= floorBytes(uses[i - 1], totalBytes));
+  }
+
+  private static long floorBytes(Use use, long totalBytes) {
     long unit = unitBytes(totalBytes);
     return switch (use) {
       case ARCHIVE ->
-          Math.max(floorBytes(Use.BULK), Math.min(MAX_ARCHIVE_FLOOR_BYTES, totalBytes / 20));
+          Math.max(
+              floorBytes(Use.BULK, totalBytes), Math.min(MAX_ARCHIVE_FLOOR_BYTES, totalBytes / 20));
       case BULK -> 5 * unit / 2;
       case UPSERT -> 3 * unit / 2;
       case REPLICATION -> unit;
@@ -257,6 +284,7 @@ public final class DiskBudget implements AutoCloseable {
     // A rewrite is optional, so it takes no ballast unless that makes it fit.
     boolean helps = use != Use.REWRITE || lackingBytes <= ballastBytes;
     if (ballast != null && lackingBytes > 0 && ballastBytes > 0 && helps) {
+      assert use.compareTo(Use.REWRITE) >= 0 : use + " takes ballast";
       ballast.shrinkTo(ballastBytes - lackingBytes - deletionFloor / 2);
       free = measure();
     }
@@ -287,6 +315,7 @@ public final class DiskBudget implements AutoCloseable {
           claimedBytes = Math.min(room, bytes + stepBytes);
         }
         claimedBytes -= bytes;
+        assert claimedBytes >= 0 : "a metered writer passes its floor";
       }
     };
   }
@@ -368,6 +397,7 @@ public final class DiskBudget implements AutoCloseable {
   /** Also reads the size of the volume, which can be enlarged while it is mounted. */
   private void measureAll() {
     totalBytes = volume.totalBytes();
+    assert floorsFall(Math.max(0, totalBytes)) : "a later step of a write has less room";
     measure();
   }
 

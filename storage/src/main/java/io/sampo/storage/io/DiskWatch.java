@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 /// A slow volume still finishes some sync, and a full one has answered, so both are `WORKING`. Time
 /// passes only in {@link #tick}, and at most a second per call, so a paused or starved process does
 /// not blame its disk.
+///
+/// Invariant: at most one probe runs, so a hung volume blocks one thread and no more. See
+/// `docs/contributing/protocols.md#health` for what follows from the state.
 public final class DiskWatch {
   /** Whether the volume completes writes. */
   public enum State {
@@ -151,6 +154,7 @@ public final class DiskWatch {
   }
 
   private synchronized void endProbe(@Nullable String error) {
+    assert isProbing : "two probes have run at once";
     isProbing = false;
     probeError = error;
     quietNanos = 0;

@@ -21,20 +21,40 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/**
- * Updates this peer's health before each heartbeat, and acts on the health of all peers:
- *
- * <ol>
- *   <li>It checks the disk, and compares the metadata with the other peers' ({@link
- *       MetadataCheck}).
- *   <li>If this peer leads Raft but is unfit for that or a listener, it hands over.
- *   <li>It stops this peer's requests from waiting for peers whose disks hang or have failed.
- * </ol>
- *
- * <p>It runs on the heartbeat thread, and so never blocks.
- */
+/// Updates this peer's health before each heartbeat, and acts on the health of all peers. It runs
+/// on the heartbeat thread, and so never blocks.
+///
+/// ## Terms
+///
+/// - A *witness* is another peer whose disk works and which has a Raft leader and current metadata.
+///   It proves that the cluster goes on, so a peer that cannot keep up with it is at fault itself.
+/// - A voter is *silent* if its heartbeats do not arrive here. It may be down, or only unable to
+///   connect to this peer, as when a firewall blocks this peer's port.
+/// - A *silent witness* is a silent voter that has a leader. Heartbeats travel over connections
+///   that their sender opens, so only a status request over this peer's own connection can find
+///   one.
+///
+/// ## Steps
+///
+/// 1. It checks the disk ({@link LocalHealth}).
+/// 2. It looks for a witness in the heartbeats. With neither a witness nor a leader, it sends
+///    status requests to the silent voters, and uses their responses at a later heartbeat.
+/// 3. {@link MetadataCheck} decides from that whether this peer is behind.
+/// 4. If this peer leads Raft but is unfit for that or a listener, it hands over.
+/// 5. It stops this peer's requests from waiting for peers whose disks hang or have failed.
+///
+/// ## Invariants
+///
+/// - A peer becomes behind only if it has a witness, so one that is cut off both ways goes on
+///   serving.
+/// - A peer whose own disk does not work counts no other as stalled, because a fault that all peers
+///   share must not make them give up on each other.
+///
+/// See `docs/contributing/protocols.md#health`.
 final class HealthMonitor {
-  /** The interval and the timeout of the questions to silent voters. */
+  /**
+   * How often the silent voters are asked whether they have a leader, and how long each may take.
+   */
   private static final Duration POLL = Duration.ofSeconds(2);
 
   private final Dependencies dependencies;
@@ -43,7 +63,7 @@ final class HealthMonitor {
   private CompletableFuture<?> handOver = CompletableFuture.completedFuture(null);
   private long polledNanos;
 
-  /** True if a silent voter had a leader at the last poll. */
+  /** True if the last status requests have found a silent witness. */
   private volatile boolean hasSilentWitness;
 
   record Dependencies(
@@ -70,7 +90,7 @@ final class HealthMonitor {
         });
   }
 
-  /** Runs the three steps, and returns what the next heartbeat reports. */
+  /** Runs the steps, and returns what the next heartbeat reports. */
   PeerHealth.Report check(RaftMemberStatus view, long nowNanos) {
     var own = dependencies.own();
     var others =
@@ -107,6 +127,7 @@ final class HealthMonitor {
       polledNanos = nowNanos;
     } else {
       pollIfDue(view, nowNanos);
+      // Its catalog index is unknown, so it only shows that there is a leader without this peer.
       witnessedIndex = hasSilentWitness ? index : witnessedIndex;
     }
     return check.next(
@@ -120,6 +141,7 @@ final class HealthMonitor {
         nowNanos);
   }
 
+  /** Returns the highest catalog index of a witness, or {@link MetadataCheck#NO_WITNESS}. */
   private long witnessedIndex(List<MemberId> others, long nowNanos) {
     long highest = MetadataCheck.NO_WITNESS;
     for (var member : others) {
@@ -134,10 +156,7 @@ final class HealthMonitor {
     return highest;
   }
 
-  /**
-   * Asks the silent voters whether they have a leader. If only this peer's port is blocked, it gets
-   * no heartbeats, but still gets responses.
-   */
+  /** Looks for a silent witness in the background, at most once per {@link #POLL}. */
   private void pollIfDue(RaftMemberStatus view, long nowNanos) {
     if (nowNanos - polledNanos < POLL.toNanos()) {
       return;

@@ -19,7 +19,8 @@ import java.time.Duration;
 /// | `NO_LEADER` | It has had no leader for three failure timeouts. |
 /// | `CURRENT` | Otherwise |
 ///
-/// So a peer without a witness never becomes `BEHIND`, and a partitioned peer goes on serving.
+/// So a peer without a witness never becomes `BEHIND`, and a partitioned peer goes on serving. See
+/// `docs/contributing/protocols.md#health`.
 public final class MetadataCheck {
   /** The limit in failure timeouts. It outlasts an election, in which a peer has no leader. */
   private static final int LIMIT_TIMEOUTS = 4;
@@ -83,13 +84,15 @@ public final class MetadataCheck {
     if ((lags && !(now.raftWorks() && now.diskWorks()))
         || Math.max(laggingNanos, cutOffNanos) >= limitNanos
         || (state == Metadata.BEHIND && !hasCaughtUp && unwitnessedNanos < limitNanos)) {
+      assert state == Metadata.BEHIND || isWitnessed : "becomes behind without a witness";
       state = Metadata.BEHIND;
     } else if (!now.raftWorks()) {
       state = Metadata.FAILED;
     } else {
       state = leaderlessNanos >= maxLeaderlessNanos ? Metadata.NO_LEADER : Metadata.CURRENT;
     }
-    assert state != Metadata.BEHIND || unwitnessedNanos < limitNanos;
+    assert state != Metadata.BEHIND || unwitnessedNanos < limitNanos
+        : "stays behind without a witness";
     lastApplied = now.applied();
     targetIndex = isWitnessed ? now.witnessedIndex() : targetIndex;
     return state;

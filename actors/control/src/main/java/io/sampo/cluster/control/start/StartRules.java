@@ -3,29 +3,82 @@ package io.sampo.cluster.control.start;
 import io.sampo.cluster.control.start.StartFacts.OwnCluster;
 import io.sampo.cluster.control.start.StartFacts.Rival;
 import io.sampo.cluster.control.start.StartFacts.Volume;
+import io.sampo.cluster.control.start.StartRule.Action;
 import java.util.Optional;
 
-/**
- * Decides every start of a node. Pure; {@link StartFacts} defines the terms.
- *
- * <p>A peer reads its disk, asks the peers that it knows, and repeats that while the result is
- * {@link StartRule#WAIT}. The Raft leader has the last word on a join, in {@code AdmissionRules}.
- *
- * <p>Invariants, which {@code StartRulesTest} checks for all inputs:
- *
- * <ul>
- *   <li>A member never parts from a cluster that has a majority with it, unless its original runs
- *       there and it is a copy.
- *   <li>No second process runs as a member that is heard.
- *   <li>A peer gives up metadata for older ones only with {@code --discard-metadata}.
- *   <li>Silence alone never stops a member that is started without {@code --reinit}.
- *   <li>Waiting ends.
- * </ul>
- */
+/// Decides every start of a node: whether it founds a cluster, resumes as the member that it was,
+/// joins, or refuses to run. Pure.
+///
+/// ## Terms
+///
+/// - The *volume* is the storage folder. Its metadata name the peer's *own cluster*.
+/// - A *twin* is another process that runs as the same member, on a copy of the volume.
+/// - A peer *parts* from its cluster by `--reinit` or a standalone start. It then is the only
+///   member of a *successor*: a cluster with a new id, which remembers its *ancestor*.
+/// - A *rival* is another running cluster of the same ancestry that expects this peer.
+/// - The *bootstrap peer* is the one that `--bootstrap` names.
+///
+/// {@link StartFacts} lists the cases of each, and {@link StartRule} the results.
+///
+/// ## Steps
+///
+/// 1. The peer reads its volume and its flags.
+/// 2. It asks the peers that these name, with a {@link PeerSurvey}.
+/// 3. {@link StartEvidence} reduces the responses to facts, and this class decides.
+/// 4. After {@link StartRule#WAIT} it goes back to step 2. Any other result is final, except that
+///    the Raft leader can still refuse a join, in `AdmissionRules`.
+///
+/// The first row that fits the facts chooses the method that decides:
+///
+/// | facts | decided by |
+/// |---|---|
+/// | The volume has no metadata. | It joins, founds a cluster, or refuses if it has shards. |
+/// | `cluster.enabled` is off. | {@link #standalone} |
+/// | It is a copy that has run standalone, and no cluster misses it. | It stays on its own. |
+/// | It has a bootstrap peer, and `--reinit` or no cluster to go back to. | {@link #join} |
+/// | It was removed. | It stays removed, unless `--reinit` is clearly meant. |
+/// | It has `--reinit`, or is a copy of an only member. | {@link #reinit} |
+/// | Otherwise | {@link #resume} |
+///
+/// ## Invariants
+///
+/// `StartRulesTest` checks these for all inputs:
+///
+/// - Only an empty volume founds a cluster.
+/// - A member never parts from a cluster that has a majority with it. A copy may, while its
+///   original runs there.
+/// - No second process runs as a member that is heard.
+/// - A peer gives up metadata for older ones only with `--discard-metadata`.
+/// - Silence alone never stops a member that is started without `--reinit`.
+/// - Waiting ends.
+///
+/// See `docs/contributing/protocols.md#joining-and-leaving`.
 public final class StartRules {
   private StartRules() {}
 
   public static StartRule decide(StartFacts facts) {
+    var rule = choose(facts);
+    var action = rule.action();
+    assert action != Action.FOUND || facts.volume() == Volume.EMPTY : "founds a cluster over data";
+    assert !(parts(action) && facts.volume().isMember() && facts.own().hasMajority())
+        : "parts from a majority";
+    assert !(action == Action.RESUME && facts.isClustered() && facts.own() == OwnCluster.TWIN)
+        : "runs beside its twin";
+    assert action != Action.FOLLOW || facts.discardsMetadata() || !isOlder(facts.rival())
+        : "gives up newer metadata";
+    assert action != Action.WAIT || !facts.hasWaited() : "waits for ever";
+    return rule;
+  }
+
+  private static boolean parts(Action action) {
+    return action == Action.REINIT || action == Action.DETACH || action == Action.STAY_DETACHED;
+  }
+
+  private static boolean isOlder(Rival rival) {
+    return rival == Rival.OLDER_SENIOR || rival == Rival.OLDER_SUCCESSOR;
+  }
+
+  private static StartRule choose(StartFacts facts) {
     var volume = facts.volume();
     if (volume == Volume.EMPTY || volume == Volume.ORPHAN) {
       if (facts.isClustered() && facts.hasBootstrap()) {

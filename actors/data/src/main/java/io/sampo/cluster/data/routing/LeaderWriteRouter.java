@@ -28,12 +28,51 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Routes one write to a leader replica, which applies and replicates it. If a candidate is down or
- * not ready, the next is tried; {@link WriteRetryRules} decides what follows a failure. Attempts
- * never overlap, and none starts after this class has reported a failure: each forwarded attempt
- * has a deadline, which is waited out if its leader does not respond.
- */
+/// Routes one write to a replica that leads it, and tries others until one succeeds or the write's
+/// time is up. An instance serves one write, on the peer that has received it.
+///
+/// ## Terms
+///
+/// - The *leader* is the replica that stamps the write and replicates it.
+/// - A *candidate* is an in-sync replica that could lead it. The write's ordering and the peers'
+///   health rank the candidates in a {@link WriteLeaderCandidateQueue}.
+/// - An *attempt* offers the write to one candidate, and a *round* is one pass through a queue.
+/// - A {@link Handover} goes with each attempt on another peer. It holds the *start deadline*,
+///   after which that peer must drop the write instead of stamping it.
+///
+/// ## States
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | | Choosing | {@link #run} of a write without a handover |
+/// | | Leading | {@link #run} of a write with one; any error goes back to its sender |
+/// | Choosing | Leading | The first candidate is the local replica. |
+/// | Choosing | Forwarding | The first candidate is on another peer. |
+/// | Choosing | Pausing | There is no candidate, or too few replicas are in sync. |
+/// | Leading, Forwarding | Done | The leader returns a result. |
+/// | Leading, Forwarding | Deciding | The candidate returns an error, or cannot be reached. |
+/// | Forwarding | Expiring | The request may have arrived, but there is no response. |
+/// | Expiring | Deciding | The start deadline has passed. |
+/// | Deciding | Leading, Forwarding | `DEFER`, `SKIP` or `REPEAT` |
+/// | Deciding | Pausing | `RESTART` or `AWAIT_LOCAL` |
+/// | Deciding | Failed | `FAIL` or `FAIL_STRONG` |
+/// | Pausing | Choosing, Leading | After 20 ms; to Leading for `AWAIT_LOCAL` |
+/// | Pausing | Failed | The write has waited for its limit. |
+///
+/// The state is the step that the chain of futures has reached, and no field holds it. {@link
+/// WriteRetryRules} has the table of decisions. Each round begins by asking the {@link
+/// ReshardingWriteFence}, and fails with a {@link PointsMovedException} if the points have moved.
+///
+/// ## Invariants
+///
+/// - No attempt can start after a later one has, or after this class has reported a failure. That
+///   is why Expiring waits out the deadline.
+/// - A write is forwarded at most once, and never to this peer, so it cannot travel in a circle.
+/// - A queue is never empty: its last candidate is neither deferred nor skipped.
+/// - Only the local replica is awaited, and only a remote one is marked Dead for its silence.
+/// - An error says that the write has no effect only while {@link #mayHaveRun} is false.
+///
+/// See `docs/contributing/protocols.md#writes`, with its sections on start deadlines and retries.
 final class LeaderWriteRouter {
 
   /** How long to wait for the response to a write that was forwarded to another peer. */
@@ -68,27 +107,44 @@ final class LeaderWriteRouter {
   private final Optional<Handover> handover;
   private final long startNanos;
 
-  // Attempts run one after another, but on different threads.
+  // The fields below are volatile because attempts run on different threads. They need no lock,
+  // because attempts run one after another.
 
-  /** The error that a remote leader candidate returned in the current round, if any. */
+  /**
+   * The error of the last remote candidate that this round has skipped. It is reported if the local
+   * replica, as the last candidate, does not become ready. Each round clears it.
+   */
   private volatile Optional<Rejection> failedElsewhere = Optional.empty();
 
-  /** The shard's epoch when the current candidates were chosen. */
+  /**
+   * The shard's epoch when this round's candidates were ranked, or on the sender of the handover.
+   * It tells the leader which election the choice was based on.
+   */
   private volatile long seenEpoch;
 
   /** The start deadline of the latest forwarded attempt, on the monotonic clock. */
   private volatile long deadlineNanos;
 
-  /** The leader of an earlier attempt that may have started. */
+  /**
+   * The leader of an earlier attempt that may have started, or {@code null}. It makes the next
+   * leader look for that attempt's receipt before it runs the write. It is never cleared.
+   */
   private volatile @Nullable PeerId previous;
 
-  /** True after an attempt whose error does not rule out that it has run. */
+  /**
+   * True once an attempt may have taken effect, and never reset. Unlike {@link #previous}, it is
+   * not set by an attempt that was rejected for too few in-sync replicas, and is set by {@link
+   * #retry}.
+   */
   private volatile boolean mayHaveRun;
 
-  /** True once the first list of candidates is exhausted. */
+  /** True once a round has ended in {@code RESTART}. Only the first gets the longest wait. */
   private volatile boolean restarted;
 
-  /** The start timeout for a candidate that has missed the usual one. */
+  /**
+   * The start timeout of the next forwarded attempt, if the last one ended in {@code REPEAT}.
+   * Invariant: it is at most {@link #FORWARD_TIMEOUT}.
+   */
   private volatile Optional<Duration> extendedTimeout = Optional.empty();
 
   /**
@@ -232,10 +288,13 @@ final class LeaderWriteRouter {
   private CompletionStage<UpdateResult> forward(WriteLeaderCandidateQueue leaders) {
     var set = dependencies.sets().of(id);
     var leader = leaders.first();
+    assert handover.isEmpty() : "a forwarded write is forwarded again";
+    assert !leader.equals(set.self()) : "a write is forwarded to its own peer";
     // With no other candidate, waiting for a paused leader is the write's only chance.
     boolean patient = !leaders.hasNext() && ordering(set) != Ordering.STRONG;
     var usual = patient ? leaderWaitTimeout() : START_TIMEOUT;
     var startTimeout = extendedTimeout.orElse(usual);
+    assert startTimeout.compareTo(FORWARD_TIMEOUT) <= 0 : "the deadline outlasts the request";
     deadlineNanos = dependencies.scheduler().nanoTime() + startTimeout.toNanos();
     var terms = newHandover(startTimeout);
     return dependencies
@@ -412,8 +471,10 @@ final class LeaderWriteRouter {
       case DEFER -> tryLeader(leaders.defer());
       case SKIP -> tryLeader(leaders.skip());
       case REPEAT -> tryLeader(leaders);
-      case AWAIT_LOCAL ->
-          retryLater(failedElsewhere.orElseThrow(), restartTimeout(), () -> tryLeader(leaders));
+      case AWAIT_LOCAL -> {
+        assert leaders.first().equals(dependencies.sets().self()) : "a remote replica is awaited";
+        yield retryLater(failedElsewhere.orElseThrow(), restartTimeout(), () -> tryLeader(leaders));
+      }
       case RESTART -> {
         // Slow attempts may have used up the default wait before the leader changed.
         var limit = restarted || options.timeout() != null ? restartTimeout() : FORWARD_TIMEOUT;
@@ -421,6 +482,7 @@ final class LeaderWriteRouter {
         yield retryLater(((RejectedException) error).rejection(), limit, this::attempt);
       }
       case FAIL_STRONG -> {
+        assert !leaders.first().equals(dependencies.sets().self()) : "this peer counts as silent";
         var cause =
             error instanceof RejectedException e
                 ? e.rejection().text()

@@ -35,6 +35,7 @@ record WriteLeaderCandidateQueue(List<PeerId> waiting, Set<PeerId> deferred, Lis
 
   /** Returns the queue without its first candidate, which has failed. */
   WriteLeaderCandidateQueue skip() {
+    assert hasNext() : "the last candidate is deferred or skipped";
     return new WriteLeaderCandidateQueue(waiting.subList(1, waiting.size()), deferred, dropped);
   }
 
