@@ -17,6 +17,15 @@ public record Backoff(Duration first, Duration max) {
     return new Backoff(Duration.ofMillis(first), Duration.ofMillis(max));
   }
 
+  /**
+   * Returns the pause that follows {@code last}, for a caller that keeps its last pause instead of
+   * a count of failures. All values have the same unit, and {@code last} is 0 before the first
+   * pause.
+   */
+  public static long next(long last, long first, long max) {
+    return last > max / 2 ? max : Math.max(first, 2 * last);
+  }
+
   /** Returns the pause after this many failures in a row: {@code first} after one or none. */
   public Duration after(int failures) {
     var pause = first;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
@@ -18,6 +19,14 @@ class BackoffTest {
   @Test
   void staysAtTheMaximumAfterAnyNumberOfFailures() {
     assertThat(backoff.after(Integer.MAX_VALUE)).isEqualTo(backoff.max());
+  }
+
+  @Test
+  void theNextPauseIsTwiceTheLastWithinTheBounds() {
+    assertThat(
+            LongStream.of(0, 100, 250, 251, Long.MAX_VALUE)
+                .map(last -> Backoff.next(last, 100, 500)))
+        .containsExactly(100L, 200L, 500L, 500L, 500L);
   }
 
   @Test

@@ -17,21 +17,32 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.runtime.Backoff;
 import io.sampo.runtime.SystemScheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each recurring job has one mechanism, and that nothing goes around it. */
 class MechanismsTest {
   private static final int MAX_POINTS_METHODS = 4;
   private static final int MAX_REPLICA_METHODS = 15;
-  private static final int MIN_BACKOFF_USERS = 12;
+
+  /** A variable or accessor that is named like a pause between attempts. Constants do not grow. */
+  private static final String PAUSE =
+      "(?:\\w+\\.)*(?:\\w*(?:[pP]ause|[dD]elay|[bB]ackoff|[wW]ait|[sS]leep)\\w*|seconds|millis|nanos)(?:\\(\\))?";
+
+  private static final Pattern DOUBLED_PAUSE =
+      Pattern.compile(
+          "\\b2L? \\* %1$s(?![\\w.(])|\\b%1$s(?: \\*=? 2L?\\b| <<=? [a-z1]|\\.multipliedBy\\((?:2|1L? <<))"
+                  .formatted(PAUSE)
+              + "|(?:<< |pow\\(2, )(?:Math\\.min\\()?\\(?(?:attempt|failure|retries|tries)");
 
   @Test
   void delaysGoThroughAnInjectedScheduler() {
@@ -43,7 +54,32 @@ class MechanismsTest {
 
   @Test
   void retriesShareOneBackoff() {
-    assertThat(users(Backoff.class)).hasSizeGreaterThanOrEqualTo(MIN_BACKOFF_USERS);
+    var doublings =
+        Sources.ofProduct().stream()
+            .filter(file -> !file.endsWith("Backoff.java"))
+            .flatMap(file ->
+                Sources.code(file)
+                    .lines()
+                    .filter(line -> line.contains("2") || line.contains("<<"))
+                    .filter(DOUBLED_PAUSE.asPredicate())
+                    .map(line -> file.getFileName() + ": " + line.strip()));
+
+    assertThat(doublings).as("pauses that grow without Backoff").isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "seconds = Math.clamp(2 * seconds, 1, MAX_SECONDS);",
+        "Math.min(2 * backoff.delayRuns, MAX_BACKOFF_RUNS)",
+        "Math.min(2 * attempt.lastPauseNanos(), limit)",
+        "delayMillis *= 2;",
+        "pause = pause.multipliedBy(2);",
+        "FIRST_MILLIS << failures",
+        "Math.pow(2, attempt)"
+      })
+  void aHandWrittenBackoffIsRecognized(String code) {
+    assertThat(code).containsPattern(DOUBLED_PAUSE);
   }
 
   @Test

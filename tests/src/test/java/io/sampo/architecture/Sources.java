@@ -12,6 +12,12 @@ import java.util.stream.Stream;
 final class Sources {
   private static final Pattern MODULE = Pattern.compile("<module>(.+?)</module>");
 
+  /** Matches text blocks, strings, characters, comments and imports. */
+  private static final Pattern NOT_CODE =
+      Pattern.compile(
+          "\"\"\"(?s:.*?)(?<!\\\\)\"\"\"|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.[^']*+)'"
+              + "|//.*|/\\*(?s:.*?)\\*/|(?m:^import (?!static).*)");
+
   private Sources() {}
 
   /** Returns the project's root directory. */
@@ -29,6 +35,11 @@ final class Sources {
   /** Returns the Java files under {@code src/main} of all modules. */
   static List<Path> ofProduct() {
     return modules(root()).flatMap(module -> java(module.resolve("src/main"))).toList();
+  }
+
+  /** Returns the files of all kinds under {@code src/main} of all modules. */
+  static Stream<Path> filesOfProduct() {
+    return modules(root()).flatMap(module -> files(module.resolve("src/main")).stream());
   }
 
   /** Returns all Java files, including tests. */
@@ -59,6 +70,11 @@ final class Sources {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns a Java file without its comments, its literals of text and its imports of types. */
+  static String code(Path file) {
+    return NOT_CODE.matcher(read(file)).replaceAll(" ");
   }
 
   static String read(Path file) {

@@ -3,9 +3,7 @@ package io.sampo.architecture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,12 +16,10 @@ import org.junit.jupiter.api.Test;
 class TidyTest {
   private static final Pattern WORD = Pattern.compile("\\w+");
 
-  /**
-   * Extensions of files that can reference a type: sources, configuration, service files and
-   * scripts.
-   */
-  private static final Set<String> USES =
-      Set.of("java", "conf", "Configurator", "train", "sampo", "jvm", "pod");
+  /** The files, apart from sources, that name a class for the JVM or a library to load. */
+  private static final Pattern LOADER =
+      Pattern.compile(
+          ".*/(bin/sampo|src/main/(build/train|resources/(\\w+\\.conf|META-INF/services/.*)))");
 
   private static final Pattern LEFT_TO_DO = Pattern.compile("\\b(TODO|FIXME|XXX)\\b");
   private static final Pattern SECTION =
@@ -102,42 +98,27 @@ class TidyTest {
                 .doesNotContainPattern("assume(True|False|That)"));
   }
 
+  /** A mention in a comment, a string, an import or a test is no use. */
   @Test
   void everyTypeIsUsedSomewhere() {
-    var product = Sources.ofProduct();
-    var others =
-        Stream.of(
-                "shard-actors/src/main",
-                "actors/control/src/main",
-                "node/src/main",
-                "bin",
-                "tests/src/test")
-            .flatMap(folder -> Sources.files(Sources.root().resolve(folder)).stream())
-            .filter(file -> USES.contains(ending(file)) && !product.contains(file));
-    var usedIn = new ArrayList<Set<String>>();
-    Stream.concat(product.stream(), others).forEach(file -> usedIn.add(words(Sources.read(file))));
-    var unused = new ArrayList<String>();
-    for (var i = 0; i < product.size(); i++) {
-      var name = product.get(i).getFileName().toString().replace(".java", "");
-      if (!name.equals("package-info") && !appearsElsewhere(name, i, usedIn)) {
-        unused.add(product.get(i).toString());
-      }
+    var used = new HashSet<String>();
+    for (var file : Sources.ofProduct()) {
+      var words = words(Sources.code(file));
+      words.remove(typeName(file));
+      used.addAll(words);
     }
-    assertThat(unused).as("types that nothing names").isEmpty();
+    Stream.concat(Sources.filesOfProduct(), Sources.files(Sources.root().resolve("bin")).stream())
+        .filter(file -> LOADER.matcher(file.toString()).matches())
+        .forEach(file -> used.addAll(words(Sources.read(file).replaceAll("(?m)^\\s*#.*", ""))));
+
+    assertThat(Sources.ofProduct())
+        .filteredOn(file -> !file.endsWith("package-info.java") && !used.contains(typeName(file)))
+        .as("types that the product does not use")
+        .isEmpty();
   }
 
-  private static String ending(Path file) {
-    var name = file.getFileName().toString();
-    return name.substring(name.lastIndexOf('.') + 1);
-  }
-
-  private static boolean appearsElsewhere(String name, int own, List<Set<String>> words) {
-    for (var i = 0; i < words.size(); i++) {
-      if (i != own && words.get(i).contains(name)) {
-        return true;
-      }
-    }
-    return false;
+  private static String typeName(Path file) {
+    return file.getFileName().toString().replace(".java", "");
   }
 
   private static Set<String> words(String text) {

@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.MemoryBudget;
@@ -56,7 +57,7 @@ final class BackgroundIndexFileMaintainer {
   private long lastOperation = -1;
   private Instant idleFrom = Instant.MAX;
 
-  private record Retry(int delayRuns, long untilRun) {}
+  private record Retry(long delayRuns, long untilRun) {}
 
   BackgroundIndexFileMaintainer(MemoryBudget budget, InstantSource clock) {
     this.budget = budget;
@@ -129,7 +130,7 @@ final class BackgroundIndexFileMaintainer {
   private void completeWithBackoff(Segment segment) {
     var backoff = backoffs.get(segment.number());
     if ((backoff == null || runs >= backoff.untilRun) && !complete(segment, budget)) {
-      int delay = backoff == null ? 1 : Math.min(2 * backoff.delayRuns, MAX_BACKOFF_RUNS);
+      long delay = Backoff.next(backoff == null ? 0 : backoff.delayRuns, 1, MAX_BACKOFF_RUNS);
       backoffs.put(segment.number(), new Retry(delay, runs + delay));
     }
   }

@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.runtime.Backoff;
 import java.time.Instant;
 import java.time.InstantSource;
 
@@ -20,7 +21,7 @@ final class RetryDelay {
       seconds = 0;
     } else {
       failedAt = clock.instant();
-      seconds = Math.clamp(2 * seconds, 1, MAX_SECONDS);
+      seconds = Backoff.next(seconds, 1, MAX_SECONDS);
     }
   }
 

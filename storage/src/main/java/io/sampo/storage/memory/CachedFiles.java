@@ -1,5 +1,6 @@
 package io.sampo.storage.memory;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.memory.MappedPart.Mode;
 import io.sampo.storage.memory.PageCachePlanner.Demand;
 import java.lang.foreign.MemorySegment;
@@ -54,8 +55,7 @@ public final class CachedFiles {
     void noteEviction(long nowNanos) {
       boolean isRepeated = nowNanos - evictedNanos < 2 * MAX_RELOAD_DELAY.toNanos();
       pauseNanos = isRepeated ? nextPauseNanos : 0;
-      nextPauseNanos =
-          Math.clamp(2 * pauseNanos, RELOAD_DELAY.toNanos(), MAX_RELOAD_DELAY.toNanos());
+      nextPauseNanos = Backoff.next(pauseNanos, RELOAD_DELAY.toNanos(), MAX_RELOAD_DELAY.toNanos());
       evictedNanos = nowNanos;
       applied = null;
     }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.inference;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -115,7 +116,7 @@ final class CallRun {
 
   private synchronized boolean tryPause(Attempt attempt, Duration delay) {
     long nanos =
-        Math.max(delay.toNanos(), Math.min(2 * attempt.lastPauseNanos(), MAX_BACKOFF.toNanos()));
+        Math.max(delay.toNanos(), Backoff.next(attempt.lastPauseNanos(), 0, MAX_BACKOFF.toNanos()));
     long end = elapsedNanos() + nanos;
     if (end >= timeout.toNanos() || (end > PATIENCE.toNanos() && !mustWait.getAsBoolean())) {
       return false;
