@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.cluster;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.storage.model.ShardKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +28,7 @@ public record BalanceReport(
       @Nullable Long fromPeerId,
       @Nullable Long toPeerId,
       @Nullable Long peerId,
-      String why,
+      @JsonProperty("why") String reason,
       boolean automatic) {}
 
   /** A peer that is being drained. */

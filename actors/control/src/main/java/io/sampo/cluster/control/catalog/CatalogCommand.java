@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.shard.model.ReplicaState;
@@ -195,7 +196,8 @@ public sealed interface CatalogCommand {
    * Aborts a transfer. The target replica is removed if a shard move has created it, and is marked
    * Dead otherwise.
    */
-  record AbortTransfer(UUID collection, long number, String why) implements CatalogCommand {}
+  record AbortTransfer(UUID collection, long number, @JsonProperty("why") String reason)
+      implements CatalogCommand {}
 
   /** Restarts a transfer between the same replicas with another method. */
   record ReplaceTransfer(UUID collection, long number, TransferMethod method)
@@ -276,7 +278,8 @@ public sealed interface CatalogCommand {
   }
 
   /** Aborts the resharding with id {@code number}. An id of 0 selects the running resharding. */
-  record AbortResharding(UUID collection, long number, String why) implements CatalogCommand {}
+  record AbortResharding(UUID collection, long number, @JsonProperty("why") String reason)
+      implements CatalogCommand {}
 
   /**
    * Starts restoring a collection, unless it is being restored or resharded.

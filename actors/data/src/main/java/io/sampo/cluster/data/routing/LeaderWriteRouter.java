@@ -100,7 +100,7 @@ final class LeaderWriteRouter {
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private final ReplicaId id;
-  private final ShardRouter.Dependencies dependencies;
+  private final WriteDependencies dependencies;
   private final ShardWriteRequest write;
   private final WriteOptions options;
   private final LocalWrite localWrite;
@@ -154,7 +154,7 @@ final class LeaderWriteRouter {
    */
   LeaderWriteRouter(
       ReplicaId id,
-      ShardRouter.Dependencies dependencies,
+      WriteDependencies dependencies,
       ShardWriteRequest write,
       WriteOptions options,
       Optional<Handover> handover) {
@@ -192,11 +192,11 @@ final class LeaderWriteRouter {
   }
 
   private CompletionStage<UpdateResult> attempt() {
-    var outOfService = dependencies.outOfService();
+    var outOfService = dependencies.outOfService().get();
     if (outOfService.isPresent()) {
       return reject(outOfService.get());
     }
-    if (!dependencies.gate().admits(id, write)) {
+    if (!dependencies.fence().admits(id, write)) {
       return CompletableFuture.failedFuture(new PointsMovedException());
     }
     return handover.map(this::leadForwarded).orElseGet(this::startRound);
@@ -523,7 +523,7 @@ final class LeaderWriteRouter {
       if (!started && handover.filter(LeaderWriteRouter.this::hasExpired).isEmpty()) {
         started = true;
       }
-      return started && dependencies.gate().admits(id, write);
+      return started && dependencies.fence().admits(id, write);
     }
   }
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 record LocalPointWrite(
     ReplicaId id,
-    ShardRouter.Dependencies dependencies,
+    WriteDependencies dependencies,
     ReplicaSet set,
     ReplicaHandle local,
     ShardWriteRequest.Points points,
@@ -89,7 +89,7 @@ record LocalPointWrite(
    */
   private UpdateRequest ownedPart() {
     return UpdateSelections.hasFilter(points.part())
-        ? dependencies.gate().excludeCopies(id, points.part())
+        ? dependencies.fence().excludeCopies(id, points.part())
         : points.part();
   }
 

@@ -21,10 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a routed write with the local replica as its leader. */
 record LocalWrite(
-    ReplicaId id,
-    ShardRouter.Dependencies dependencies,
-    ShardWriteRequest write,
-    WriteOptions options) {
+    ReplicaId id, WriteDependencies dependencies, ShardWriteRequest write, WriteOptions options) {
 
   /** Returns how the write is ordered against the others of its shard. */
   LeaderWrite.Order order(ReplicaSet set) {
@@ -83,7 +80,7 @@ record LocalWrite(
   /** Marks a resharding's copies, so that the readers of the feed do not take them for changes. */
   private WriteTag tagOfMovedPoints(ReplicaSet set, long resharding) {
     return set.settings().changeRetention().isPresent()
-            && dependencies.gate().isCopying(id, resharding)
+            && dependencies.fence().isCopying(id, resharding)
         ? WriteTag.of(Origin.MIGRATION)
         : WriteTag.NONE;
   }

@@ -58,6 +58,20 @@ public final class ShardRouter {
       Consumer<ReplicaId> lacksReplicas,
       Scheduler scheduler) {
 
+    private WriteDependencies forWrites() {
+      return new WriteDependencies(
+          here,
+          others,
+          sets,
+          peers,
+          lead,
+          deactivation,
+          gate,
+          lacksReplicas,
+          this::outOfService,
+          scheduler);
+    }
+
     /** Returns the error of every request if this peer knows that its metadata are outdated. */
     Optional<Rejection> outOfService() {
       if (peers.isRemoved()) {
@@ -351,7 +365,7 @@ public final class ShardRouter {
 
   /** Routes a write again, whose earlier attempt may have run on this shard or on another one. */
   public CompletableFuture<UpdateResult> retry(ShardWriteRequest write, WriteOptions options) {
-    return new LeaderWriteRouter(id, dependencies, write, options, Optional.empty())
+    return new LeaderWriteRouter(id, dependencies.forWrites(), write, options, Optional.empty())
         .retry()
         .toCompletableFuture();
   }
@@ -359,7 +373,7 @@ public final class ShardRouter {
   /** Leads a write that has a {@code handover}, and routes any other to a leader replica. */
   public CompletableFuture<UpdateResult> write(
       ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
-    return new LeaderWriteRouter(id, dependencies, write, options, handover)
+    return new LeaderWriteRouter(id, dependencies.forWrites(), write, options, handover)
         .run()
         .toCompletableFuture();
   }

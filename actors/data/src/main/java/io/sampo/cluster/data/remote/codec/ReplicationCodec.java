@@ -174,7 +174,7 @@ public final class ReplicationCodec {
                   ? Optional.empty()
                   : Optional.of(
                       ((ShardResponse.Rejected) ShardCodec.read(rejection, ShardResponse.class))
-                          .why())));
+                          .rejection())));
     }
     return results;
   }

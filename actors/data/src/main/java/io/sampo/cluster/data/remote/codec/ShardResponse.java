@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * ShardResponseMapper} decodes from it. Record component names are part of the wire format.
  */
 public sealed interface ShardResponse {
-  record Rejected(Rejection why) implements ShardResponse {}
+  record Rejected(@JsonProperty("why") Rejection rejection) implements ShardResponse {}
 
   /** Nothing was written, because a resharding has moved the points to another shard. */
   record Moved() implements ShardResponse {}
