@@ -34,10 +34,10 @@ final class RecordedPoints implements PointsApi {
   private <A> CompletionStage<A> respond(Object request, Object options, A response) {
     this.request = request;
     this.options = options;
-    var why = rejection;
-    return why == null
+    var error = rejection;
+    return error == null
         ? CompletableFuture.completedFuture(response)
-        : CompletableFuture.failedFuture(new RejectedException(why));
+        : CompletableFuture.failedFuture(new RejectedException(error));
   }
 
   @Override

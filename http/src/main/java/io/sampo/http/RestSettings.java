@@ -95,9 +95,9 @@ public record RestSettings(
         clientSecurity);
   }
 
-  private static void require(boolean condition, String why) {
+  private static void require(boolean condition, String reason) {
     if (!condition) {
-      throw new IllegalArgumentException(why);
+      throw new IllegalArgumentException(reason);
     }
   }
 }

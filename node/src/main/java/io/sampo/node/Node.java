@@ -239,7 +239,7 @@ final class Node {
     }
     settings
         .get(StorageKeys.RECOVERY_MODE)
-        .ifPresent(why -> LOG.warn("Sampo is in recovery mode: {}", why));
+        .ifPresent(reason -> LOG.warn("Sampo is in recovery mode: {}", reason));
     if (!snapshots.given().isEmpty()) {
       if (cluster.isEmpty()) {
         awaitLoaded(opened, settings);

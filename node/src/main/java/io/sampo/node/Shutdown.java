@@ -46,9 +46,9 @@ final class Shutdown {
   }
 
   /** Ends the process with this code. */
-  void exit(ExitCode why) {
-    code = why;
-    System.exit(why.number());
+  void exit(ExitCode exitCode) {
+    code = exitCode;
+    System.exit(exitCode.number());
   }
 
   private static void uncaught(Thread thread, Throwable failure) {

@@ -32,10 +32,10 @@ public sealed interface RequestOutcome {
   }
 
   /** The connection failed, so the request was never sent. */
-  record Unsent(String why) implements RequestOutcome {}
+  record Unsent(String reason) implements RequestOutcome {}
 
   /** No response arrived, so it is unknown whether the server executed the request. */
-  record Lost(String why) implements RequestOutcome {}
+  record Lost(String reason) implements RequestOutcome {}
 
   /** What a client can conclude about a write from its outcome. */
   enum Verdict {

@@ -75,8 +75,8 @@ final class GrpcFrameAssembler {
   }
 
   /** Releases the memory, and makes the call fail once the whole request has been read. */
-  GrpcFrameAssembler reject(Throwable why) {
-    error = why;
+  GrpcFrameAssembler reject(Throwable cause) {
+    error = cause;
     pending = ByteString.emptyByteString();
     memory.shrink(Long.MAX_VALUE);
     return this;

@@ -22,12 +22,12 @@ public sealed interface RequestError {
   }
 
   /** The request part cannot be parsed, or has the wrong structure. */
-  record Malformed(Part part, String why) implements RequestError {
+  record Malformed(Part part, String reason) implements RequestError {
     @Override
     public String text() {
       return switch (part) {
-        case PATH, QUERY -> "Deserialize error in " + part.name + ": " + why;
-        case BODY -> "Format error in " + part.name + ": " + why;
+        case PATH, QUERY -> "Deserialize error in " + part.name + ": " + reason;
+        case BODY -> "Format error in " + part.name + ": " + reason;
       };
     }
   }

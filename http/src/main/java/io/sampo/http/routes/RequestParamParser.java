@@ -226,11 +226,11 @@ final class RequestParamParser {
   }
 
   /** The parameter's name follows Qdrant's message, which clients may match. */
-  private static RequestErrorException badParameter(String name, String why) {
-    return malformed(Part.QUERY, why + " (parameter `" + name + "`)");
+  private static RequestErrorException badParameter(String name, String reason) {
+    return malformed(Part.QUERY, reason + " (parameter `" + name + "`)");
   }
 
-  private static RequestErrorException malformed(Part part, String why) {
-    return new RequestErrorException(new RequestError.Malformed(part, why));
+  private static RequestErrorException malformed(Part part, String reason) {
+    return new RequestErrorException(new RequestError.Malformed(part, reason));
   }
 }

@@ -136,7 +136,7 @@ class ShardRoutesTest {
 
   @Test
   void aShardIsMovedOrReplicatedAsItIsAskedFor() {
-    var way =
+    var route =
         new ReplicaChangeRequest.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
     var body = "{\"shard_id\": 3, \"from_peer_id\": 7, \"to_peer_id\": 9";
 
@@ -144,18 +144,18 @@ class ShardRoutesTest {
         .isEqualTo("true");
     assertThat(asked)
         .containsExactly(
-            "c", new ReplicaChangeRequest.Transfer(way, false, null), Duration.ofSeconds(5));
+            "c", new ReplicaChangeRequest.Transfer(route, false, null), Duration.ofSeconds(5));
 
     asked.clear();
     call("POST /cluster", "{\"replicate_shard\": " + body + ", \"method\": \"wal_delta\"}}");
     assertThat(asked)
         .containsExactly(
-            "c", new ReplicaChangeRequest.Transfer(way, true, TransferMethod.WAL_DELTA), null);
+            "c", new ReplicaChangeRequest.Transfer(route, true, TransferMethod.WAL_DELTA), null);
   }
 
   @Test
   void transfersAreEndedOrRestartedEmptyAndReplicasDropped() {
-    var way =
+    var route =
         new ReplicaChangeRequest.TransferRoute(new ShardId(3), null, new PeerId(7), new PeerId(9));
     var body = "{\"shard_id\": 3, \"from_peer_id\": 7, \"to_peer_id\": 9";
     call("POST /cluster", "{\"abort_transfer\": " + body + "}}");
@@ -164,10 +164,10 @@ class ShardRoutesTest {
     assertThat(asked)
         .containsExactly(
             "c",
-            new ReplicaChangeRequest.Abort(way),
+            new ReplicaChangeRequest.Abort(route),
             null,
             "c",
-            new ReplicaChangeRequest.Restart(way, TransferMethod.SNAPSHOT),
+            new ReplicaChangeRequest.Restart(route, TransferMethod.SNAPSHOT),
             null,
             "c",
             new ReplicaChangeRequest.Drop(new ShardId(3), new PeerId(7)),

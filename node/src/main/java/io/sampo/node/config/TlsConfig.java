@@ -61,24 +61,24 @@ public final class TlsConfig {
     var faults = new ArrayList<ConfigError>();
     if (areForPeers(from)) {
       fault(from, workingFolder, ALL)
-          .ifPresent(why ->
+          .ifPresent(reason ->
               faults.add(
                   new ConfigError(
                       ClusterKeys.P2P_TLS
                           + " needs a certificate, its key and an authority, but "
-                          + why)));
+                          + reason)));
     }
     boolean verifies = from.get(VERIFY_CLIENTS);
     if (from.get(CLIENT_TLS)) {
       fault(from, workingFolder, verifies ? ALL : OWN)
-          .ifPresent(why ->
+          .ifPresent(reason ->
               faults.add(
                   new ConfigError(
                       CLIENT_TLS
                           + " needs a certificate and its key"
                           + (verifies ? ", and an authority for clients" : "")
                           + ", but "
-                          + why)));
+                          + reason)));
     } else if (verifies) {
       faults.add(new ConfigError(VERIFY_CLIENTS + " needs " + CLIENT_TLS + " to be true"));
     }

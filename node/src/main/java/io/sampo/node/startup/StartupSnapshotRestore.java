@@ -73,11 +73,11 @@ public record StartupSnapshotRestore(List<SnapshotArgument> given, boolean overw
             .toCompletableFuture()
             .join();
       } catch (CompletionException e) {
-        var why =
+        var reason =
             e.getCause() instanceof RejectedException rejected
                 ? rejected.rejection().text()
                 : String.valueOf(e.getCause());
-        throw StartFailure.snapshot(one.file() + " cannot be recovered: " + why);
+        throw StartFailure.snapshot(one.file() + " cannot be recovered: " + reason);
       }
     }
   }

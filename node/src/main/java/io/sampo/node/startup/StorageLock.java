@@ -62,8 +62,8 @@ public final class StorageLock implements AutoCloseable {
     }
   }
 
-  private static StartFailure unusable(Path folder, Throwable why) {
-    return new StartFailure("storage folder %s cannot be used: %s".formatted(folder, why), why);
+  private static StartFailure unusable(Path folder, Throwable cause) {
+    return new StartFailure("storage folder %s cannot be used: %s".formatted(folder, cause), cause);
   }
 
   private static String read(FileChannel channel) throws IOException {

@@ -32,7 +32,7 @@ final class FlushScheduler {
     record Flushed(ReplicaFsmState state, long operation) implements Outcome {}
 
     /** The flush failed, so the WAL cannot be truncated. */
-    record Failed(Throwable why) implements Outcome {}
+    record Failed(Throwable cause) implements Outcome {}
   }
 
   private final LocalReplica replica;

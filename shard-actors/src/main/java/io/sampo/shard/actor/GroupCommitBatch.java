@@ -107,7 +107,7 @@ final class GroupCommitBatch {
         updates.add(update);
         last = ReplicaStateMachine.evolve(last, event);
       }
-      case ReplicaCommandResult.Rejected(var why) -> update.fail(why);
+      case ReplicaCommandResult.Rejected(var rejection) -> update.fail(rejection);
       case ReplicaCommandResult.Ignored _ -> known.add(update);
     }
   }
@@ -172,8 +172,8 @@ final class GroupCommitBatch {
   }
 
   /** Fails all updates because the events could not be logged. */
-  void fail(Rejection why) {
-    updates.forEach(update -> update.fail(why));
-    known.forEach(update -> update.fail(why));
+  void fail(Rejection rejection) {
+    updates.forEach(update -> update.fail(rejection));
+    known.forEach(update -> update.fail(rejection));
   }
 }

@@ -305,8 +305,8 @@ public final class ReplicaCommandHandler {
                 replica.logged(after);
                 publish.run();
               });
-      case ReplicaCommandResult.Rejected(var why) ->
-          run(() -> become.done().completeExceptionally(new RejectedException(why)));
+      case ReplicaCommandResult.Rejected(var rejection) ->
+          run(() -> become.done().completeExceptionally(new RejectedException(rejection)));
       case ReplicaCommandResult.Ignored _ -> run(publish);
     };
   }
@@ -341,8 +341,8 @@ public final class ReplicaCommandHandler {
 
   private void flushEnded(FlushScheduler.Outcome outcome) {
     flushes.ended(outcome);
-    if (outcome instanceof FlushScheduler.Outcome.Failed(var why)) {
-      LOG.warn("{}: flush failed, the WAL is kept: {}", worker.folder(), why.getMessage());
+    if (outcome instanceof FlushScheduler.Outcome.Failed(var cause)) {
+      LOG.warn("{}: flush failed, the WAL is kept: {}", worker.folder(), cause.getMessage());
     }
   }
 
@@ -358,16 +358,16 @@ public final class ReplicaCommandHandler {
   /** Fails the updates in progress, when the replica stops or a WAL write has failed. */
   void failPending() {
     var group = persisting;
-    var why =
+    var rejection =
         group != null && isDiskFull(group.bytes())
             ? UpdateBatcher.DISK_FULL
             : new Rejection.Internal("the log could not be written");
     if (group != null) {
       replica.reportMissedWrite(); // the other replicas may already have these updates
-      group.fail(why);
+      group.fail(rejection);
       persisting = null;
     }
-    updates.abort(why);
+    updates.abort(rejection);
   }
 
   /** Pekko does not tell an actor why its write failed. */

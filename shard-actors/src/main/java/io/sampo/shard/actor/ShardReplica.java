@@ -254,9 +254,10 @@ public final class ShardReplica
    * Reports to the parent actor that the initial WAL replay failed. A timeout is not reported,
    * because the actor's supervisor retries the replay.
    */
-  private void onRecoveryFailed(Throwable why) {
-    if (!logic.isLive() && !(why instanceof RecoveryTimedOut || why instanceof TimeoutException)) {
-      onReplayFailed.accept(Futures.cause(why));
+  private void onRecoveryFailed(Throwable cause) {
+    if (!logic.isLive()
+        && !(cause instanceof RecoveryTimedOut || cause instanceof TimeoutException)) {
+      onReplayFailed.accept(Futures.cause(cause));
     }
   }
 

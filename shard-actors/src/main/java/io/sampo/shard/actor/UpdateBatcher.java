@@ -203,9 +203,9 @@ final class UpdateBatcher {
    * Fails the updates that are partly logged or being resolved. Called when the actor stops or
    * restarts.
    */
-  void abort(Rejection why) {
-    chunks.fail(why);
-    resolving.forEach(update -> update.fail(why));
+  void abort(Rejection rejection) {
+    chunks.fail(rejection);
+    resolving.forEach(update -> update.fail(rejection));
   }
 
   /** Notifies the replica's actor if more updates are queued. Called after each WAL batch. */

@@ -229,8 +229,8 @@ public final class ReplicaRoutingAndConsistencyRules {
     boolean truth = false;
     for (var outcome : outcomes) {
       switch (outcome) {
-        case Outdated(_, var why) -> {
-          return new ReplicatedWriteResult(null, Optional.of(why), List.of());
+        case Outdated(_, var rejection) -> {
+          return new ReplicatedWriteResult(null, Optional.of(rejection), List.of());
         }
         case Failed failed -> failures.add(failed);
         case Done _, Rejected _ -> {
@@ -244,7 +244,7 @@ public final class ReplicaRoutingAndConsistencyRules {
     int needed = Math.min(set.writeFactor(), set.states().size());
     if (!failures.isEmpty() && taken < needed) {
       return new ReplicatedWriteResult(
-          null, Optional.of(failures.getFirst().why()), truth ? missingWrite : List.of());
+          null, Optional.of(failures.getFirst().rejection()), truth ? missingWrite : List.of());
     }
     if (!truth) {
       return new ReplicatedWriteResult(
@@ -286,7 +286,7 @@ public final class ReplicaRoutingAndConsistencyRules {
           case DEAD, MANUAL_RECOVERY -> false;
           case LISTENER -> isAwaited(set, failed.peer());
           case PARTIAL, RECOVERY, PARTIAL_SNAPSHOT, ACTIVE_READ ->
-              !(failed.why() instanceof Rejection.Precondition);
+              !(failed.rejection() instanceof Rejection.Precondition);
           case ACTIVE, RESHARDING, RESHARDING_SCALE_DOWN, INITIALIZING -> true;
         };
   }
@@ -307,8 +307,8 @@ public final class ReplicaRoutingAndConsistencyRules {
     var lead = outcomes.getFirst();
     if (result == null || lead instanceof Rejected) {
       for (var outcome : outcomes) {
-        if (outcome instanceof Rejected(_, var why)) {
-          return new ReplicatedWriteResult(null, Optional.of(why), missingWrite);
+        if (outcome instanceof Rejected(_, var rejection)) {
+          return new ReplicatedWriteResult(null, Optional.of(rejection), missingWrite);
         }
       }
     }

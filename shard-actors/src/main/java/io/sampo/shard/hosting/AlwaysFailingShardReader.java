@@ -12,16 +12,16 @@ import java.util.concurrent.CompletionStage;
  * The read interface of a shard that has no usable replica. Reads fail with an error that names the
  * operation and the reason.
  */
-record AlwaysFailingShardReader(String why) implements LocalShardReader {
+record AlwaysFailingShardReader(String reason) implements LocalShardReader {
   /**
    * Formats the error message exactly as Qdrant does. The double space in the text is intentional.
    */
-  static String text(String operation, String why) {
-    return "Failed to %s,  %s".formatted(operation, why);
+  static String text(String operation, String reason) {
+    return "Failed to %s,  %s".formatted(operation, reason);
   }
 
   private RejectedException rejected(ShardReadRequest<?> request) {
-    return new RejectedException(new Rejection.Internal(text(name(request), why)));
+    return new RejectedException(new Rejection.Internal(text(name(request), reason)));
   }
 
   private static String name(ShardReadRequest<?> request) {

@@ -65,8 +65,8 @@ final class AssignmentFollower {
     var before = replica.desired();
     replica.desired(desired);
     if (replica.stage() == Stage.LEFT_OUT) {
-      var why = setup.registry().find(desired.id()).flatMap(ReplicaStatus::damage).orElse("");
-      remover.setAside(replica, why);
+      var reason = setup.registry().find(desired.id()).flatMap(ReplicaStatus::damage).orElse("");
+      remover.setAside(replica, reason);
       return;
     }
 

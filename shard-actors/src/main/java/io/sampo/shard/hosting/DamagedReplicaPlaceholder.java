@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * Stands in for a replica whose data cannot be opened, and rejects every request with the reason.
  * Reads go to other replicas if there are any.
  */
-record DamagedReplicaPlaceholder(ReplicaState state, String why)
+record DamagedReplicaPlaceholder(ReplicaState state, String reason)
     implements ReplicaHandle,
         ReplicaReads,
         ReplicaWrites,
@@ -41,7 +41,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why)
         ReplicaFreshness {
   private RejectedException rejected(String operation) {
     return new RejectedException(
-        new Rejection.Internal(AlwaysFailingShardReader.text(operation, why)));
+        new Rejection.Internal(AlwaysFailingShardReader.text(operation, reason)));
   }
 
   private <T> CompletionStage<T> rejectedLater(String operation) {
@@ -80,7 +80,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why)
 
   @Override
   public Optional<String> damage() {
-    return Optional.of(why);
+    return Optional.of(reason);
   }
 
   /**
@@ -94,7 +94,7 @@ record DamagedReplicaPlaceholder(ReplicaState state, String why)
 
   @Override
   public LocalShardReader data() {
-    return new AlwaysFailingShardReader(why);
+    return new AlwaysFailingShardReader(reason);
   }
 
   @Override

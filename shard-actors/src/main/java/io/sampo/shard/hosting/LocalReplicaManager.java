@@ -94,12 +94,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   sealed interface Event extends Command {
     record Opened(ReplicaId id, ShardEngine engine) implements Event {}
 
-    record OpenFailed(ReplicaId id, Throwable why) implements Event {}
+    record OpenFailed(ReplicaId id, Throwable cause) implements Event {}
 
     /** The engine has failed, or has found damage. */
-    record Failed(ReplicaId id, StorageFailure why) implements Event {}
+    record Failed(ReplicaId id, StorageFailure failure) implements Event {}
 
-    record ReplayFailed(ReplicaId id, Throwable why) implements Event {}
+    record ReplayFailed(ReplicaId id, Throwable cause) implements Event {}
 
     /** The actor has stopped, for any reason. */
     record Ended(ReplicaId id) implements Event {}
@@ -256,10 +256,10 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       return;
     }
     if (!replica.isWanted()) {
-      replica.fail(failed.why());
+      replica.fail(failed.cause());
       remover.remove(replica);
     } else if (!shutdown.hasBegun()) {
-      remover.cannotOpen(replica, Futures.cause(failed.why()));
+      remover.cannotOpen(replica, Futures.cause(failed.cause()));
     }
   }
 
@@ -267,7 +267,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     var replica = hosted.get(failed.id());
     // Pekko signals the failure a second time, wrapped in an exception of its own.
     if (replica != null && replica.failure().isEmpty()) {
-      replica.failure(failed.why());
+      replica.failure(failed.cause());
       running.kill(failed.id());
     }
   }
@@ -277,7 +277,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     if (replica != null && replica.stage() == Stage.RUNNING) {
       getContext()
           .getLog()
-          .warn("Reopening {}: {}", replica.desired().folder(), failed.why().describe());
+          .warn("Reopening {}: {}", replica.desired().folder(), failed.failure().describe());
       replica.enter(Stage.STOPPING);
       running.abandon(failed.id());
     }

@@ -54,7 +54,7 @@ final class ReplicaActorRegistry {
     var id = hosted.id();
     var folder = hosted.desired().folder();
     var host = context.getSelf();
-    Consumer<StorageFailure> onFailure = why -> host.tell(new Event.Failed(id, why));
+    Consumer<StorageFailure> onFailure = cause -> host.tell(new Event.Failed(id, cause));
     var applying =
         new WalApplyWorker.Setup(folder, setup.smallApplies(), setup.applies(), onFailure);
     var replica = setup.registry().serve(id, engine, applying, dependencies);
@@ -65,8 +65,8 @@ final class ReplicaActorRegistry {
     replica
         .active()
         .exceptionally(failure -> {
-          var why = new StorageFailure.Lost(folder, String.valueOf(failure.getMessage()));
-          hosted.fail(new StorageException(why, failure));
+          var reason = new StorageFailure.Lost(folder, String.valueOf(failure.getMessage()));
+          hosted.fail(new StorageException(reason, failure));
           return null;
         });
     var actor =
@@ -75,7 +75,7 @@ final class ReplicaActorRegistry {
                 replica,
                 setup.settings(),
                 hosted.mayRestartEmpty(),
-                why -> host.tell(new Event.ReplayFailed(id, why))),
+                cause -> host.tell(new Event.ReplayFailed(id, cause))),
             "replica-" + id.collection() + "-" + id.shard() + "-" + hosted.failures(),
             DispatcherSelector.fromConfig(DISPATCHER));
     running.put(id, new Running(replica, actor));

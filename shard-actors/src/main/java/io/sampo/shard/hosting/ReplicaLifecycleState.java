@@ -223,7 +223,7 @@ final class ReplicaLifecycleState {
   }
 
   /** Reports to waiting callers that the replica cannot be opened. Thread-safe. */
-  void fail(Throwable why) {
-    settled.completeExceptionally(why);
+  void fail(Throwable cause) {
+    settled.completeExceptionally(cause);
   }
 }

@@ -237,7 +237,7 @@ public final class ReplicaRegistry {
     resident.remove(id);
     var open = unregister(id);
     if (open != null) {
-      open.close(new Rejection.ShardUnavailable(damaged.why()));
+      open.close(new Rejection.ShardUnavailable(damaged.reason()));
     }
     tell(openListeners, id);
   }
@@ -326,16 +326,16 @@ public final class ReplicaRegistry {
     return closed;
   }
 
-  void close(ReplicaId id, Rejection why) {
+  void close(ReplicaId id, Rejection rejection) {
     var replica = replicas.get(id);
     if (replica != null) {
-      replica.close(why);
+      replica.close(rejection);
     }
   }
 
   /** Closes and unregisters the replica. */
-  void remove(ReplicaId id, Rejection why) {
-    close(id, why);
+  void remove(ReplicaId id, Rejection rejection) {
+    close(id, rejection);
     leftOut.remove(id);
     var _ = unregister(id);
     incarnations.remove(id);

@@ -47,10 +47,10 @@ record ReplicaRemover(
   }
 
   /**
-   * Takes the replica out of service: it rejects all requests with {@code why}. Its damaged files
-   * are removed only when it is being recovered from a replica that responds, or a snapshot.
+   * Takes the replica out of service: it rejects all requests with {@code reason}. Its damaged
+   * files are removed only when it is being recovered from a replica that responds, or a snapshot.
    */
-  void setAside(ReplicaLifecycleState replica, String why) {
+  void setAside(ReplicaLifecycleState replica, String reason) {
     var desired = replica.desired();
     if (setup.registry().isSuperseded(desired.id())) {
       replica.supersede(setup.registry().incarnation(desired.id()));
@@ -66,12 +66,12 @@ record ReplicaRemover(
     }
     replica.enter(Stage.LEFT_OUT);
     var known = setup.registry().find(desired.id()).flatMap(ReplicaStatus::damage);
-    if (!known.equals(Optional.of(why))) {
+    if (!known.equals(Optional.of(reason))) {
       // A restore supersedes the other replicas of its shards, which is no fault.
       var level = setup.registry().isSuperseded(desired.id()) ? Level.INFO : Level.WARN;
-      context.getLog().atLevel(level).log("Not opening replica {}: {}", desired.folder(), why);
+      context.getLog().atLevel(level).log("Not opening replica {}: {}", desired.folder(), reason);
     }
-    setup.registry().setAside(desired.id(), new DamagedReplicaPlaceholder(desired.state(), why));
+    setup.registry().setAside(desired.id(), new DamagedReplicaPlaceholder(desired.state(), reason));
   }
 
   /** Recreates a replica that is set aside if its files are replaceable, or else checks again. */

@@ -8,8 +8,8 @@ public sealed interface ReplicaCommandResult {
   record Accepted(ReplicaEvent event) implements ReplicaCommandResult {}
 
   /** The command is not allowed; the caller gets the error. */
-  record Rejected(Rejection why) implements ReplicaCommandResult {}
+  record Rejected(Rejection rejection) implements ReplicaCommandResult {}
 
   /** The command is a duplicate or changes nothing. */
-  record Ignored(String why) implements ReplicaCommandResult {}
+  record Ignored(String reason) implements ReplicaCommandResult {}
 }

@@ -11,14 +11,14 @@ public sealed interface WriteOutcome {
   record Done(PeerId peer, UpdateResult result) implements WriteOutcome {}
 
   /** The replica logged the write but rejected some or all of it, e.g. for a missing point. */
-  record Rejected(PeerId peer, Rejection why) implements WriteOutcome {}
+  record Rejected(PeerId peer, Rejection rejection) implements WriteOutcome {}
 
   /** The write failed, and the replica may or may not have logged it. */
-  record Failed(PeerId peer, Rejection why) implements WriteOutcome {}
+  record Failed(PeerId peer, Rejection rejection) implements WriteOutcome {}
 
   /**
    * The peer rejected the write, because the replica that sent it has been deactivated and may not
    * act as leader.
    */
-  record Outdated(PeerId peer, Rejection why) implements WriteOutcome {}
+  record Outdated(PeerId peer, Rejection rejection) implements WriteOutcome {}
 }

@@ -7,7 +7,7 @@ import io.sampo.storage.model.Rejection;
 public final class StaleLeaderException extends RejectedException {
   private static final long serialVersionUID = 1;
 
-  public StaleLeaderException(Rejection why) {
-    super(why);
+  public StaleLeaderException(Rejection rejection) {
+    super(rejection);
   }
 }

@@ -124,8 +124,8 @@ record ReplicaExchange(
             switch (result) {
               case WalCatchUp.Result.CaughtUp _ -> true;
               case WalCatchUp.Result.WalTruncated _ -> false;
-              case WalCatchUp.Result.LogFailed(var why) ->
-                  throw new StaleLeaderException(new Rejection.ShardUnavailable(why.text()));
+              case WalCatchUp.Result.LogFailed(var rejection) ->
+                  throw new StaleLeaderException(new Rejection.ShardUnavailable(rejection.text()));
             });
   }
 

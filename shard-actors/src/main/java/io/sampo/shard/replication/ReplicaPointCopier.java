@@ -103,8 +103,8 @@ public final class ReplicaPointCopier {
 
   private CompletionStage<Boolean> step(
       PeerId source, ReplicaId id, long transfer, boolean complete) {
-    var way = new SourceAndReplica(source, id);
-    if (done.getOrDefault(way, 0L) == transfer) {
+    var key = new SourceAndReplica(source, id);
+    if (done.getOrDefault(key, 0L) == transfer) {
       return CompletableFuture.completedFuture(true);
     }
     var local = replicas.find(id).filter(ReplicaHandle::isOpen);
@@ -113,7 +113,7 @@ public final class ReplicaPointCopier {
     }
     long untilNanos = nanoTime.getAsLong() + MAX_STEP_TIME.toNanos();
     var step = new Step(source, id, transfer, complete, local.get(), untilNanos);
-    var before = progress.get(way);
+    var before = progress.get(key);
     return step.fence
         .awaitSource(client, source, PAGE_TIMEOUT)
         .thenCompose(_ ->
@@ -122,8 +122,9 @@ public final class ReplicaPointCopier {
                 : step.begin().thenCompose(step::pages));
   }
 
-  private static <T> CompletionStage<T> reject(String why) {
-    return CompletableFuture.failedFuture(new RejectedException(new Rejection.Precondition(why)));
+  private static <T> CompletionStage<T> reject(String reason) {
+    return CompletableFuture.failedFuture(
+        new RejectedException(new Rejection.Precondition(reason)));
   }
 
   private final class Step {

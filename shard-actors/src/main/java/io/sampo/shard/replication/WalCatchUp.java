@@ -73,7 +73,7 @@ public final class WalCatchUp {
     record WalTruncated(Optional<ReplicaState> yours) implements Result {}
 
     /** This peer cannot log the operations, for example because its disk is full. */
-    record LogFailed(Rejection why) implements Result {}
+    record LogFailed(Rejection rejection) implements Result {}
   }
 
   /**

@@ -228,18 +228,18 @@ final class WriteCoordinator {
       if (operation != null) {
         return CompletableFuture.completedFuture(done(peer, operation, Status.COMPLETED));
       }
-      var why = cause(failure);
+      var cause = cause(failure);
       return logged.thenApply(first -> {
         if (!(first instanceof WriteOutcome.Done(_, var result))) {
           return first;
         }
-        if (why instanceof TimeoutException) {
+        if (cause instanceof TimeoutException) {
           return new WriteOutcome.Done(
               peer, new UpdateResult(result.operationId(), Status.WAIT_TIMEOUT));
         }
-        return why instanceof RejectedException rejected
+        return cause instanceof RejectedException rejected
             ? new WriteOutcome.Rejected(peer, rejected.rejection())
-            : failed(peer, why);
+            : failed(peer, cause);
       });
     }
   }
@@ -249,17 +249,17 @@ final class WriteCoordinator {
   }
 
   private static WriteOutcome failed(PeerId peer, @Nullable Throwable failure) {
-    var why = cause(failure);
-    if (why instanceof StaleLeaderException outdated) {
+    var cause = cause(failure);
+    if (cause instanceof StaleLeaderException outdated) {
       return new WriteOutcome.Outdated(peer, outdated.rejection());
     }
-    return why instanceof RejectedException rejected
+    return cause instanceof RejectedException rejected
         ? new WriteOutcome.Failed(peer, rejected.rejection())
-        : new WriteOutcome.Failed(peer, new Rejection.Internal(String.valueOf(message(why))));
+        : new WriteOutcome.Failed(peer, new Rejection.Internal(String.valueOf(message(cause))));
   }
 
-  private static @Nullable String message(@Nullable Throwable why) {
-    return why == null ? null : why.getMessage();
+  private static @Nullable String message(@Nullable Throwable cause) {
+    return cause == null ? null : cause.getMessage();
   }
 
   private static @Nullable Throwable cause(@Nullable Throwable failure) {
@@ -308,7 +308,7 @@ final class WriteCoordinator {
               verdict.deactivate().stream()
                   .map(failed ->
                       deactivation.deactivate(
-                          id, failed.peer(), "it missed a write: " + failed.why().text())));
+                          id, failed.peer(), "it missed a write: " + failed.rejection().text())));
       if (!barrier
           && verdict.rejection().isEmpty()
           && !ReplicaRoutingAndConsistencyRules.reachedMinInSync(set, outcomes)) {
@@ -317,7 +317,7 @@ final class WriteCoordinator {
       var error = verdict.rejection();
       // A missing point is a result too, and an exclusive write must not report it from stale data.
       if (exclusive
-          ? error.filter(why -> !(why instanceof Rejection.NotFound)).isPresent()
+          ? error.filter(rejection -> !(rejection instanceof Rejection.NotFound)).isPresent()
           : !options.await() || error.isPresent()) {
         return respond(verdict);
       }
@@ -360,15 +360,15 @@ final class WriteCoordinator {
             : reject(tooFew(id, now));
       }
       var first = verdict.deactivate().getFirst();
-      return reject(deactivationTimeout(first.peer(), first.why().text()));
+      return reject(deactivationTimeout(first.peer(), first.rejection().text()));
     }
 
-    private Rejection deactivationTimeout(PeerId peer, String why) {
+    private Rejection deactivationTimeout(PeerId peer, String reason) {
       return new Rejection.Internal(
           ("Some replica of shard %s failed to apply operation and deactivation timed out."
                   + " Consistency of this update is not guaranteed. Please retry. Failed peer: %s,"
                   + " error: %s")
-              .formatted(id.shard(), peer, why));
+              .formatted(id.shard(), peer, reason));
     }
 
     private CompletionStage<UpdateResult> outdated() {
@@ -386,7 +386,7 @@ final class WriteCoordinator {
         : reject(verdict.rejection().orElseThrow());
   }
 
-  private static CompletionStage<UpdateResult> reject(Rejection why) {
-    return CompletableFuture.failedFuture(new RejectedException(why));
+  private static CompletionStage<UpdateResult> reject(Rejection rejection) {
+    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 }

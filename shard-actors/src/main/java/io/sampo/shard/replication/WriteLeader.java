@@ -192,7 +192,7 @@ public final class WriteLeader {
         latest.plus(CLOCK_MARGIN).toEpochMilli(), now.plus(MAX_CLOCK_LEAD).toEpochMilli());
   }
 
-  private static <T> CompletionStage<T> reject(Rejection why) {
-    return CompletableFuture.failedFuture(new RejectedException(why));
+  private static <T> CompletionStage<T> reject(Rejection rejection) {
+    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 }

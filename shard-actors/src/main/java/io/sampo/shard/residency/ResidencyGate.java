@@ -108,7 +108,7 @@ public final class ResidencyGate {
   }
 
   /** Fails the leases that wait for a closed replica, now and later. */
-  public void fail(Rejection why) {
+  public void fail(Rejection rejection) {
     CompletableFuture<Void> waiting;
     synchronized (this) {
       if (residency.isOpen()) {
@@ -117,6 +117,6 @@ public final class ResidencyGate {
       opening = opening == null ? new CompletableFuture<>() : opening;
       waiting = opening;
     }
-    waiting.completeExceptionally(new RejectedException(why));
+    waiting.completeExceptionally(new RejectedException(rejection));
   }
 }

@@ -154,14 +154,14 @@ public record PendingUpdate(
         effect.minimalCompletionStage());
   }
 
-  public void fail(Rejection why) {
-    fail(new RejectedException(why));
+  public void fail(Rejection rejection) {
+    fail(new RejectedException(rejection));
   }
 
-  public void fail(Throwable why) {
+  public void fail(Throwable cause) {
     effect.complete(WriteEffect.NONE);
     copies.complete(List.of());
-    logged.completeExceptionally(why);
-    applied.completeExceptionally(why);
+    logged.completeExceptionally(cause);
+    applied.completeExceptionally(cause);
   }
 }

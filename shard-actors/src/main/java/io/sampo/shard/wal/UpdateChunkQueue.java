@@ -78,9 +78,9 @@ public final class UpdateChunkQueue {
   }
 
   /** Fails all remaining chunks. */
-  public void fail(Rejection why) {
+  public void fail(Rejection rejection) {
     for (var chunk = waiting.poll(); chunk != null; chunk = waiting.poll()) {
-      chunk.fail(why);
+      chunk.fail(rejection);
     }
   }
 

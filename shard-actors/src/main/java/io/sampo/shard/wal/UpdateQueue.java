@@ -103,7 +103,7 @@ public final class UpdateQueue {
   }
 
   /** Fails all queued updates. */
-  public void failAll(Rejection why) {
+  public void failAll(Rejection rejection) {
     List<PendingUpdate> all;
     synchronized (this) {
       all = List.copyOf(waiting);
@@ -111,6 +111,6 @@ public final class UpdateQueue {
       bytes = 0;
       signalled = false;
     }
-    all.forEach(update -> update.fail(why));
+    all.forEach(update -> update.fail(rejection));
   }
 }

@@ -126,15 +126,17 @@ public final class WalApplyWorker {
     try {
       applyCounted(taken, broken)
           .ifPresentOrElse(
-              why -> {
-                if (broken == null && !update.await() && !(why instanceof Rejection.NotFound)) {
+              rejection -> {
+                if (broken == null
+                    && !update.await()
+                    && !(rejection instanceof Rejection.NotFound)) {
                   LOG.warn(
                       "{}: operation {} was rejected after its acknowledgement (wait=false): {}",
                       folder,
                       taken.operation(),
-                      why.text());
+                      rejection.text());
                 }
-                update.applied().completeExceptionally(new RejectedException(why));
+                update.applied().completeExceptionally(new RejectedException(rejection));
               },
               () -> update.applied().complete(taken.operation()));
     } catch (StorageException e) {

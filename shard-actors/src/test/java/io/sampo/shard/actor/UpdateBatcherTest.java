@@ -197,17 +197,17 @@ class UpdateBatcherTest {
 
   @Test
   void anUpdateThatCannotBeResolvedFailsAndTheNextIsGiven() {
-    var why = new IllegalArgumentException("no");
+    var cause = new IllegalArgumentException("no");
     var bad =
         offer(
             new ReplicaWriteRequest.Conditional((_, _) -> {
-              throw why;
+              throw cause;
             }));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();
     fixture.work();
     assertThat(drain.resolved(resolutions.removeFirst())).containsExactly(started(later));
-    assertThat(bad.logged().exceptionNow()).isSameAs(why);
+    assertThat(bad.logged().exceptionNow()).isSameAs(cause);
   }
 
   @Test

@@ -253,7 +253,7 @@ class ReplicaRoutingAndConsistencyRulesTest {
         ReplicaRoutingAndConsistencyRules.judge(
             set(1, ReplicaState.ACTIVE, ReplicaState.ACTIVE),
             List.of(rejected, done(TWO, 3, Status.COMPLETED)));
-    assertThat(verdict.rejection()).contains(rejected.why());
+    assertThat(verdict.rejection()).contains(rejected.rejection());
     assertThat(verdict.deactivate()).isEmpty();
   }
 

@@ -19,11 +19,11 @@ final class MergeProgress {
 
   /** Starts tracking a merge whose output segment has the number {@code segment}. */
   MergeProgress(
-      int segment, MergeTask.Reason why, List<SegmentSize> segments, InstantSource clock) {
+      int segment, MergeTask.Reason reason, List<SegmentSize> segments, InstantSource clock) {
     this.clock = clock;
     now =
         new Optimization(
-            segment, why, new Outcome.Running(), segments, clock.instant(), null, List.of());
+            segment, reason, new Outcome.Running(), segments, clock.instant(), null, List.of());
   }
 
   Optimization now() {

@@ -206,10 +206,10 @@ final class ShardPayloadIndexManager {
   }
 
   private static String describe(JsonPath field, Failure failure) {
-    var why =
+    var reason =
         failure.cause() instanceof RejectedException denied
             ? denied.rejection().text()
             : failure.cause().toString();
-    return "the payload index of `%s` is not built. %s".formatted(field, why);
+    return "the payload index of `%s` is not built. %s".formatted(field, reason);
   }
 }

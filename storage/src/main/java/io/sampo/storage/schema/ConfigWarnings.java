@@ -17,17 +17,17 @@ public final class ConfigWarnings {
         .byName()
         .forEach((name, vector) ->
             whyNotInline(config, vector)
-                .ifPresent(why ->
+                .ifPresent(reason ->
                     warnings.add(
                         "The `hnsw_config.inline_storage` option for vector '%s' %s."
-                                .formatted(name, why)
+                                .formatted(name, reason)
                             + " This option will be ignored.")));
     var vectors = config.params().vectors().byName();
     vectors.forEach((name, vector) -> {
       whyNotQuantized(config, vector)
-          .map(why ->
+          .map(reason ->
               "The `quantization_config` option for vector '%s' %s. This option will be ignored."
-                  .formatted(name, why))
+                  .formatted(name, reason))
           .ifPresent(warnings::add);
       var hnsw = hnsw(config, vector);
       if (hnsw.indexingEffort() != null && !hnsw.followsEffort()) {

@@ -126,10 +126,10 @@ final class DeltaPayloadIndexes {
   }
 
   private static SegmentPayloadIndexes unloaded(Map<JsonPath, FieldSchema> schemas) {
-    var why =
+    var failure =
         new SegmentPayloadIndexes.Failure(new IllegalStateException("the segment is closed"), 0);
     var unloaded = SegmentPayloadIndexes.empty();
-    schemas.forEach((field, schema) -> unloaded.unload(field, schema, why));
+    schemas.forEach((field, schema) -> unloaded.unload(field, schema, failure));
     return unloaded;
   }
 

@@ -4,7 +4,7 @@ package io.sampo.storage.snapshot;
 public final class BadSnapshotException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  public BadSnapshotException(String why) {
-    super(why);
+  public BadSnapshotException(String reason) {
+    super(reason);
   }
 }

@@ -20,8 +20,8 @@ public record FileTransferProgress(
     return new FileTransferProgress(total - image.missingBytes(), total, failures, lastFailure);
   }
 
-  FileTransferProgress failed(Throwable why) {
+  FileTransferProgress failed(Throwable cause) {
     return new FileTransferProgress(
-        bytes, ofBytes, failures + 1, Optional.of(String.valueOf(why.getMessage())));
+        bytes, ofBytes, failures + 1, Optional.of(String.valueOf(cause.getMessage())));
   }
 }

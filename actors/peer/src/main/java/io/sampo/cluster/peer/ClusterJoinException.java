@@ -4,7 +4,7 @@ package io.sampo.cluster.peer;
 public final class ClusterJoinException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  public ClusterJoinException(String why) {
-    super(why);
+  public ClusterJoinException(String reason) {
+    super(reason);
   }
 }

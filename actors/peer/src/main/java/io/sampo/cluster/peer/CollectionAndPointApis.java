@@ -66,14 +66,14 @@ record CollectionAndPointApis(
       LocalNode.Settings settings,
       PeerId self,
       NodeExecutors executors,
-      MetadataServices plane,
+      MetadataServices services,
       MetadataCommandClient commands,
       DataPlane data,
       QuotaAndIssueServices upkeep,
       InferenceApi inference) {
-    var catalog = plane.metadata().catalog();
-    var peers = plane.peers();
-    var others = plane.replicas();
+    var catalog = services.metadata().catalog();
+    var peers = services.peers();
+    var others = services.replicas();
     var replicas = data.registry();
     var replication = data.replication();
     var scheduler = settings.scheduler();
@@ -91,7 +91,7 @@ record CollectionAndPointApis(
                 replication.verifier(),
                 replication.deactivation(),
                 new ReshardingWriteFence(catalog),
-                plane::requestRecovery,
+                services::requestRecovery,
                 scheduler));
     replicas.onClosed(routes::evictIdle);
     var infos = new CollectionInfoCollector(self, replicas, others, peers, executors.management());

@@ -71,7 +71,7 @@ final class DataPlane {
   private final LocalNode.Settings settings;
   private final PeerId self;
   private final NodeExecutors executors;
-  private final MetadataServices plane;
+  private final MetadataServices services;
   private final Catalog catalog;
   private final HistoryRetention retention;
   private final CatalogSchemas schemas;
@@ -98,7 +98,7 @@ final class DataPlane {
       LocalNode.Settings settings,
       PeerId self,
       NodeExecutors executors,
-      MetadataServices plane,
+      MetadataServices services,
       RunningArchivers archivers,
       ClusterClock clock,
       IntSupplier safeDiskPercent,
@@ -107,13 +107,14 @@ final class DataPlane {
     this.settings = settings;
     this.self = self;
     this.executors = executors;
-    this.plane = plane;
-    catalog = plane.metadata().catalog();
+    this.services = services;
+    catalog = services.metadata().catalog();
     retention =
         new HistoryRetention(catalog::state, archivers::unarchivedSince, clock, settings.clock());
     JournalExtension.install(
-        system, retention::sinceMillis, plane.health().watching(settings.metrics().journal()));
-    schemas = new CatalogSchemas(catalog, () -> plane.peers().isUpToDate(), settings.scheduler());
+        system, retention::sinceMillis, services.health().watching(settings.metrics().journal()));
+    schemas =
+        new CatalogSchemas(catalog, () -> services.peers().isUpToDate(), settings.scheduler());
     registry = new ReplicaRegistry(settings.scheduler(), settings.memory(), schemas);
     IncarnationFence.start(catalog, registry, self);
     settings.metrics().watch(registry);
@@ -128,11 +129,11 @@ final class DataPlane {
             catalog::state,
             executors.chores(),
             settings.scheduler());
-    client = plane.client(self, executors.gathers());
-    probe = new InSyncReplicaProbe(catalog::state, registry, client, plane.peers(), self);
+    client = services.client(self, executors.gathers());
+    probe = new InSyncReplicaProbe(catalog::state, registry, client, services.peers(), self);
     departing =
         new DeferredReplicaDeleter(
-            registry, client, plane.peers(), self, settings.scheduler(), executors.chores());
+            registry, client, services.peers(), self, settings.scheduler(), executors.chores());
     orphans =
         new OrphanSweeper(
             disk,
@@ -191,9 +192,9 @@ final class DataPlane {
         sets,
         new ReplicationComponents.Dependencies(
             committed,
-            plane.commands()::declareDead,
-            new CatalogLeaderElector(plane.commands()),
-            plane.peers(),
+            services.commands()::declareDead,
+            new CatalogLeaderElector(services.commands()),
+            services.peers(),
             registry,
             client,
             settings.metrics()::foundDifference,
@@ -206,7 +207,7 @@ final class DataPlane {
         replication,
         new ExpiredPointDeleter.Dependencies(
             registry,
-            plane.peers(),
+            services.peers(),
             this::now,
             settings.metrics()::deletedExpired,
             settings.scheduler(),
@@ -215,7 +216,7 @@ final class DataPlane {
 
   /** Returns this peer's time, or the median of all peers if that is far from it. */
   private Instant now() {
-    return plane.peers().bounded(settings.clock().instant());
+    return services.peers().bounded(settings.clock().instant());
   }
 
   RepairedVectors repairs() {
@@ -257,7 +258,7 @@ final class DataPlane {
         new PekkoWalTruncator(system),
         new WalOperationReader(system),
         new ReplicaSetReplicator(sets, client),
-        new TombstoneRetention(sets, plane.peers()).ignoringSteps(clock),
+        new TombstoneRetention(sets, services.peers()).ignoringSteps(clock),
         self,
         this::now);
   }
@@ -265,7 +266,7 @@ final class DataPlane {
   /** A replica that has others serves no reads after a pause of this process: it may be stale. */
   private ReadPolicy readPolicy(ReplicaSetTracker sets) {
     return new ReadPolicy(
-        id -> plane.isAwake() || !sets.hasOthers(id),
+        id -> services.isAwake() || !sets.hasOthers(id),
         id -> sets.of(id).settings().expiry().map(expiry -> ExpiryCutoff.of(expiry, now())),
         recall::wrap);
   }
@@ -290,7 +291,7 @@ final class DataPlane {
     var reporter =
         new ReplicaStateReporter(
             catalog,
-            plane.commands(),
+            services.commands(),
             host,
             self,
             settings.get(StorageKeys.IS_LISTENER),
@@ -324,7 +325,7 @@ final class DataPlane {
   }
 
   private boolean hasCurrentCatalog() {
-    var peers = plane.peers();
+    var peers = services.peers();
     return peers.isUpToDate()
         && peers.health(self).metadata() == PeerHealth.Metadata.CURRENT
         && !peers.isRemoved();

@@ -52,14 +52,17 @@ public final class JitWarmupDataSource {
       String collection, ShardId shard, String vector, int dimensions, boolean indexed) {}
 
   private final PeerId self;
-  private final MetadataServices plane;
+  private final MetadataServices services;
   private final ReplicaRegistry replicas;
   private final CollectionAndPointApis apis;
 
   JitWarmupDataSource(
-      PeerId self, MetadataServices plane, ReplicaRegistry replicas, CollectionAndPointApis apis) {
+      PeerId self,
+      MetadataServices services,
+      ReplicaRegistry replicas,
+      CollectionAndPointApis apis) {
     this.self = self;
-    this.plane = plane;
+    this.services = services;
     this.replicas = replicas;
     this.apis = apis;
   }
@@ -87,7 +90,7 @@ public final class JitWarmupDataSource {
         || replica.stats().info().indexedVectors() < MIN_INDEXED_VECTORS) {
       return List.of();
     }
-    var collection = plane.metadata().catalog().state().collection(id.collection()).orElse(null);
+    var collection = services.metadata().catalog().state().collection(id.collection()).orElse(null);
     if (collection == null) {
       return List.of();
     }
@@ -138,8 +141,8 @@ public final class JitWarmupDataSource {
    * bypass strict mode and rate limits, and do not count as hardware usage of the collection.
    */
   public PointsApi points(Target target) {
-    var catalog = plane.metadata().catalog();
-    var echo = plane.peers().known().size() > 1 ? echo(target) : null;
+    var catalog = services.metadata().catalog();
+    var echo = services.peers().known().size() > 1 ? echo(target) : null;
     var replica = new ReadOptions.LocalShard(target.shard(), null, echo);
     InvocationHandler restricting =
         (_, method, arguments) -> {
@@ -165,9 +168,10 @@ public final class JitWarmupDataSource {
 
   /** Returns views that are routed like those of a shard on other peers, but end at the target. */
   private Supplier<ShardReader> echo(Target target) {
-    var entry = plane.metadata().catalog().state().require(target.collection());
+    var entry = services.metadata().catalog().state().require(target.collection());
     var id = entry.replica(target.shard());
-    var loopback = new Loopback(plane.replicas().view(self, id), replicas.find(id).orElseThrow());
+    var loopback =
+        new Loopback(services.replicas().view(self, id), replicas.find(id).orElseThrow());
     var router =
         entry.shardIds().stream()
             .filter(shard -> entry.stateAt(self, shard).isEmpty())
@@ -204,7 +208,7 @@ public final class JitWarmupDataSource {
    * Returns true while this peer recovers, sends or receives a replica, or points are resharded.
    */
   public boolean isMovingData() {
-    return isMovingData(plane.metadata().catalog().state(), self);
+    return isMovingData(services.metadata().catalog().state(), self);
   }
 
   static boolean isMovingData(CatalogState catalog, PeerId peer) {
@@ -222,6 +226,6 @@ public final class JitWarmupDataSource {
    * replicas for reads.
    */
   public void announceWarmingUp(boolean cold) {
-    plane.health().setCold(cold);
+    services.health().setCold(cold);
   }
 }

@@ -199,7 +199,7 @@ public final class LocalNode {
   private final DiskBudget diskBudget;
   private final PeerId self;
   private final NodeExecutors executors;
-  private final MetadataServices plane;
+  private final MetadataServices services;
   private final Catalog catalog;
   private final PeerClient calls;
   private final ClockFile clockFile;
@@ -233,25 +233,25 @@ public final class LocalNode {
       Settings settings,
       PeerId self,
       NodeExecutors executors,
-      MetadataServices plane) {
+      MetadataServices services) {
     this.settings = settings;
     diskBudget = settings.diskBudget();
     this.self = self;
     this.executors = executors;
-    this.plane = plane;
-    catalog = plane.metadata().catalog();
-    calls = plane.newPeerClient(self, executors.gathers());
+    this.services = services;
+    catalog = services.metadata().catalog();
+    calls = services.newPeerClient(self, executors.gathers());
     clockFile = new ClockFile(DISK, settings.storagePath());
     clock =
         settings
             .clusterClock()
-            .apply(() -> plane.peers().bounded(settings.clock().instant()), clockFile.read());
+            .apply(() -> services.peers().bounded(settings.clock().instant()), clockFile.read());
     var foundation =
         BackupFoundation.open(
             settings.snapshots(),
-            new ArchiveCatalog(catalog, plane.peers(), clock),
-            plane.commands(),
-            new PeerTasks(calls, plane.peers(), settings.scheduler()),
+            new ArchiveCatalog(catalog, services.peers(), clock),
+            services.commands(),
+            new PeerTasks(calls, services.peers(), settings.scheduler()),
             settings.memory(),
             settings.uuids(),
             executors.gathers());
@@ -263,7 +263,7 @@ public final class LocalNode {
             settings,
             self,
             executors,
-            plane,
+            services,
             foundation.archivers(),
             clock,
             quotas::safeDiskPercent,
@@ -273,7 +273,7 @@ public final class LocalNode {
     inference = newInference();
     apis =
         CollectionAndPointApis.of(
-            settings, self, executors, plane, commands, data, upkeep, inference);
+            settings, self, executors, services, commands, data, upkeep, inference);
     localFeed =
         new LocalFeed(
             catalog,
@@ -287,7 +287,7 @@ public final class LocalNode {
     var report =
         new CollectionClusterInfoProvider(
             catalog, data.registry(), self, executors.management(), executors.reads());
-    cluster = plane.operations(report, data.registry(), loaded);
+    cluster = services.operations(report, data.registry(), loaded);
     openings = new CollectionLoadTimes(settings.nanoTime());
     var counts = new SnapshotOperationCounters();
     telemetry =
@@ -296,7 +296,7 @@ public final class LocalNode {
                 self,
                 catalog,
                 data.registry(),
-                plane.calls(),
+                services.calls(),
                 openings,
                 counts,
                 executors.management()));
@@ -306,10 +306,10 @@ public final class LocalNode {
             catalog::state,
             data.registry(),
             calls,
-            () -> plane.peers().bounded(settings.clock().instant()),
+            () -> services.peers().bounded(settings.clock().instant()),
             executors.management());
     incarnations =
-        new ShardIncarnations(self, catalog, commands, apis.routes(), plane.peers(), positions);
+        new ShardIncarnations(self, catalog, commands, apis.routes(), services.peers(), positions);
     backups = newBackups(foundation, counts);
     health = newHealth(backups.snapshots());
     standby = newStandby();
@@ -320,9 +320,9 @@ public final class LocalNode {
         new FindingMonitor(
             new FindingMonitor.Dependencies(
                 calls,
-                () -> plane.members(self),
-                plane.health()::diskError,
-                plane.peers()::clockSkews,
+                () -> services.members(self),
+                services.health()::diskError,
+                services.peers()::clockSkews,
                 settings.get(ClusterKeys.SILENCE_LIMIT),
                 settings.clock(),
                 settings.scheduler(),
@@ -350,7 +350,8 @@ public final class LocalNode {
   private QuotaAndIssueServices newUpkeep(NodeQuotaEnforcer quotas) {
     return new QuotaAndIssueServices(
         quotas,
-        new PeerQuotaChecker(quotas, plane.share(quotas, executors.gathers()), settings.nanoTime()),
+        new PeerQuotaChecker(
+            quotas, services.share(quotas, executors.gathers()), settings.nanoTime()),
         new IssueRegistry(
             catalog::state,
             data.registry()::find,
@@ -378,9 +379,9 @@ public final class LocalNode {
         catalog,
         new CatalogBarrier(catalog, commands),
         new FeedPeers(
-            self, plane.peers(), peer -> peer.equals(self) ? localFeed : plane.feedOf(peer)),
+            self, services.peers(), peer -> peer.equals(self) ? localFeed : services.feedOf(peer)),
         archive,
-        () -> plane.peers().bounded(settings.clock().instant()),
+        () -> services.peers().bounded(settings.clock().instant()),
         settings.scheduler(),
         executors.gathers());
   }
@@ -393,7 +394,7 @@ public final class LocalNode {
                 self,
                 catalog,
                 commands,
-                plane.peers(),
+                services.peers(),
                 data.registry(),
                 apis.collections(),
                 apis.restoration(),
@@ -408,8 +409,8 @@ public final class LocalNode {
                 settings.scheduler(),
                 executors.restores()),
             data.files(),
-            plane.files(),
-            plane.client(self, executors.gathers()),
+            services.files(),
+            services.client(self, executors.gathers()),
             data.replication().catchUp(),
             feed,
             apis.stamped(),
@@ -429,7 +430,7 @@ public final class LocalNode {
             catalog,
             data.registry(),
             cluster,
-            plane.peers(),
+            services.peers(),
             findings::findings,
             positions,
             snapshots.backups().schedules(),
@@ -444,8 +445,8 @@ public final class LocalNode {
             self,
             catalog,
             commands,
-            plane.peers(),
-            () -> plane.group().view().leader().map(MemberId::peer),
+            services.peers(),
+            () -> services.group().view().leader().map(MemberId::peer),
             apis.routes(),
             apis.collections(),
             apis.stamped(),
@@ -479,8 +480,9 @@ public final class LocalNode {
             settings,
             DISK,
             executors,
-            (self, plane) -> new LocalNode(system, settings, self, executors, plane).startAsPeer());
-    return node.plane
+            (self, services) ->
+                new LocalNode(system, settings, self, executors, services).startAsPeer());
+    return node.services
         .recovered()
         .thenCompose(_ -> journal(system, node.catalog()))
         .thenRun(node::exportRaftState)
@@ -491,9 +493,9 @@ public final class LocalNode {
 
   /** Starts serving other peers, then the control plane with the supervisors of the jobs. */
   private LocalNode startAsPeer() {
-    plane.serve(data, apis.updates(), localFeed, upkeep.issues());
+    services.serve(data, apis.updates(), localFeed, upkeep.issues());
     findings.start();
-    plane.start(
+    services.start(
         new CollectionSupervisor.Dependencies(
             catalog, newJobs(), settings.nanoTime(), CollectionSupervisor.IDLE_TIMEOUT));
     return this;
@@ -501,7 +503,7 @@ public final class LocalNode {
 
   /** Creates the jobs of the collection supervisors, in the order in which they are advanced. */
   private List<CollectionJob> newJobs() {
-    var jobs = new ArrayList<>(plane.newPlacementJobs());
+    var jobs = new ArrayList<>(services.newPlacementJobs());
     jobs.add(backups.newRestoreJob().after(serving));
     jobs.add(backups.newScheduler().after(serving));
     return List.copyOf(jobs);
@@ -513,8 +515,8 @@ public final class LocalNode {
             DISK,
             file,
             self,
-            plane.group(),
-            plane.metadata(),
+            services.group(),
+            services.metadata(),
             settings.scheduler(),
             executors.chores())
         .follow();
@@ -566,7 +568,7 @@ public final class LocalNode {
 
   /** Fails with a retryable error unless this node has caught up once, or does so shortly. */
   public CompletionStage<?> awaitMetadata() {
-    return plane.awaitMetadata();
+    return services.awaitMetadata();
   }
 
   /**
@@ -574,7 +576,7 @@ public final class LocalNode {
    * requests for points, and should be stopped. Dependent actions must not block.
    */
   public CompletionStage<?> whenSuperseded() {
-    return plane.whenSuperseded();
+    return services.whenSuperseded();
   }
 
   CatalogState catalog() {
@@ -591,7 +593,7 @@ public final class LocalNode {
   }
 
   MetadataServices metadataPlane() {
-    return plane;
+    return services;
   }
 
   DataPlane dataPlane() {
@@ -628,7 +630,7 @@ public final class LocalNode {
   }
 
   public JitWarmupDataSource warmup() {
-    return new JitWarmupDataSource(self, plane, data.registry(), apis);
+    return new JitWarmupDataSource(self, services, data.registry(), apis);
   }
 
   public SnapshotsApi snapshots() {
@@ -702,17 +704,17 @@ public final class LocalNode {
 
   private ClusterOverviewApi startOverview(
       RequestHistory requests, Supplier<PeerResources> resources) {
-    var events = new ClusterEventLog(catalog.state(), plane.peers().known(), settings.clock());
-    catalog.listen(state -> events.observe(state, plane.peers().known()));
-    plane.observePeers(events::observe);
+    var events = new ClusterEventLog(catalog.state(), services.peers().known(), settings.clock());
+    catalog.listen(state -> events.observe(state, services.peers().known()));
+    services.observePeers(events::observe);
     return new ClusterOverviewService(
         new ClusterOverviewService.Dependencies(
             self,
             catalog,
             data.registry(),
             cluster,
-            plane.peers(),
-            plane::coordinatorHost,
+            services.peers(),
+            services::coordinatorHost,
             calls,
             events,
             requests,
@@ -730,7 +732,7 @@ public final class LocalNode {
    */
   public CompletionStage<Void> handOver() {
     changes.stopWaiting();
-    return plane.handOver();
+    return services.handOver();
   }
 
   /** Flushes and closes all shards. Call it before terminating the actor system. */
@@ -741,7 +743,7 @@ public final class LocalNode {
         .stop()
         .thenCompose(_ -> data.stop())
         .thenRun(() -> clockFile.close(clock))
-        .thenCompose(_ -> plane.stop())
+        .thenCompose(_ -> services.stop())
         .thenRun(executors::stop)
         .thenRun(diskBudget::close);
   }

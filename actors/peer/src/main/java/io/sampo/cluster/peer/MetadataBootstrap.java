@@ -164,7 +164,7 @@ final class MetadataBootstrap {
         isRemoved
             ? new DisabledRaftGroup(membership.member(), settings.scheduler().nanoTime())
             : startRaft(membership, raft, transport, metadata);
-    var plane =
+    var services =
         new ClusterMetadataServices(
             new MemberParts(
                 setup,
@@ -180,19 +180,21 @@ final class MetadataBootstrap {
                 newHealth(executors),
                 executors));
     if (!isRemoved && membership.isSole()) {
-      register(setup, membership, plane);
+      register(setup, membership, services);
     }
-    return plane;
+    return services;
   }
 
   /** Registers the only peer of a cluster, unless its URI and version are unchanged. */
   private void register(
-      DistributedModeSettings setup, StoredMembership membership, ClusterMetadataServices plane) {
+      DistributedModeSettings setup,
+      StoredMembership membership,
+      ClusterMetadataServices services) {
     var known = membership.state().peers().of(starter.self());
     if (known
         .filter(peer -> peer.uri().equals(setup.uri()) && peer.version().equals(setup.version()))
         .isEmpty()) {
-      plane.announce(
+      services.announce(
           new PeerRegistry.Peer(
               membership.member().value(), setup.uri(), setup.version(), settings.uuids().get()));
     }

@@ -221,12 +221,12 @@ class ActorChaosTest {
   private void move() {
     var from = peers.stream().filter(ActorChaosTest::holdsFirstShard).findFirst().orElseThrow();
     var to = peers.stream().filter(peer -> !holdsFirstShard(peer)).findFirst().orElseThrow();
-    var way = new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, from.id(), to.id());
+    var route = new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, from.id(), to.id());
     var method = random.nextBoolean() ? TransferMethod.SNAPSHOT : TransferMethod.STREAM_RECORDS;
     get(
         from.node()
             .collections()
-            .changeShards("c", new ReplicaChangeRequest.Transfer(way, false, method), LIMIT));
+            .changeShards("c", new ReplicaChangeRequest.Transfer(route, false, method), LIMIT));
   }
 
   private void reshard() {

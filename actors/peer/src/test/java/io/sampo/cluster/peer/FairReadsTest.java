@@ -149,7 +149,7 @@ class FairReadsTest {
 
   private static Rejection failure(TestNode peer, PointRead<?> request) {
     var options = new ReadOptions(null, Duration.ofMillis(200), RequestContext.INTERNAL);
-    var failure = get(peer.node().points().read("c", request, options).handle((_, why) -> why));
+    var failure = get(peer.node().points().read("c", request, options).handle((_, cause) -> cause));
     return ((RejectedException) Futures.cause(failure)).rejection();
   }
 

@@ -72,8 +72,8 @@ class MovedFilesTest {
   }
 
   private static void transfer(TestNode asked, TestNode from, TestNode to, boolean keepsSource) {
-    var way = new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, from.id(), to.id());
-    var change = new ReplicaChangeRequest.Transfer(way, keepsSource, null);
+    var route = new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, from.id(), to.id());
+    var change = new ReplicaChangeRequest.Transfer(route, keepsSource, null);
     TestNode.get(asked.node().collections().changeShards("c", change, null));
   }
 

@@ -196,8 +196,8 @@ final class SimCluster {
     if (view.leads()) {
       history.leads(view.term(), view.self());
     }
-    if (view.condition() instanceof RaftMemberStatus.Condition.Failed(var why) && peer.runs()) {
-      history.violated("Raft failed on %s: %s".formatted(view.self(), why));
+    if (view.condition() instanceof RaftMemberStatus.Condition.Failed(var reason) && peer.runs()) {
+      history.violated("Raft failed on %s: %s".formatted(view.self(), reason));
     }
     stepListener.accept(peer);
   }

@@ -134,9 +134,9 @@ final class CollectionClients {
     read(request -> request.accept(entry));
   }
 
-  private void read(Consumer<Consumer<SimulatedPeer>> way) {
+  private void read(Consumer<Consumer<SimulatedPeer>> submit) {
     long begunNanos = cluster.time().nowNanos();
-    way.accept(entry -> {
+    submit.accept(entry -> {
       var life = entry.life();
       var found =
           cluster.lacks(SafetyMechanism.REREAD)

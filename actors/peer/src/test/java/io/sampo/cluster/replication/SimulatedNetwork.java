@@ -204,8 +204,8 @@ final class SimulatedNetwork {
           });
     }
 
-    void fail(Exception why) {
-      asker.run(() -> responses.forEach(response -> response.completeExceptionally(why)));
+    void fail(Exception cause) {
+      asker.run(() -> responses.forEach(response -> response.completeExceptionally(cause)));
     }
   }
 }

@@ -324,8 +324,8 @@ public final class MicroRaftGroup implements RaftGroup {
         }));
   }
 
-  private <T> CompletionStage<T> rejected(String why) {
-    return CompletableFuture.failedStage(new ConsensusException(Kind.REFUSED, why));
+  private <T> CompletionStage<T> rejected(String reason) {
+    return CompletableFuture.failedStage(new ConsensusException(Kind.REFUSED, reason));
   }
 
   @Override
@@ -414,8 +414,8 @@ public final class MicroRaftGroup implements RaftGroup {
   public void receive(byte[] message) {
     switch (codec.decode(message)) {
       case RaftCodec.Incoming.Foreign _ -> counters.foreign.increment();
-      case RaftCodec.Incoming.Damaged(var why) -> {
-        LOG.debug("Dropping a malformed Raft message: {}", why);
+      case RaftCodec.Incoming.Damaged(var reason) -> {
+        LOG.debug("Dropping a malformed Raft message: {}", reason);
         counters.undecodable.increment();
       }
       case RaftCodec.Incoming.Message(var decoded) -> enqueue(decoded);

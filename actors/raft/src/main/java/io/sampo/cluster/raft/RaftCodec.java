@@ -58,7 +58,7 @@ final class RaftCodec {
     /** A message from another cluster or addressed to another member. */
     record Foreign() implements Incoming {}
 
-    record Damaged(String why) implements Incoming {}
+    record Damaged(String reason) implements Incoming {}
   }
 
   byte[] encode(MemberId to, RaftMessage message) {

@@ -10,19 +10,19 @@ public final class PeerRequestException extends RuntimeException {
   private final boolean silent;
   private final boolean mayHaveArrived;
 
-  public PeerRequestException(String why) {
-    this(why, false, true);
+  public PeerRequestException(String reason) {
+    this(reason, false, true);
   }
 
-  private PeerRequestException(String why, boolean silent, boolean mayHaveArrived) {
-    super(why);
+  private PeerRequestException(String reason, boolean silent, boolean mayHaveArrived) {
+    super(reason);
     this.silent = silent;
     this.mayHaveArrived = mayHaveArrived;
   }
 
   /** Returns the error of a request that never left this process. */
-  public static PeerRequestException notSent(String why) {
-    return new PeerRequestException(why, false, false);
+  public static PeerRequestException notSent(String reason) {
+    return new PeerRequestException(reason, false, false);
   }
 
   static PeerRequestException silent(long member, boolean mayHaveArrived) {

@@ -445,7 +445,7 @@ class PeerNetworkTest {
   @Test
   void aPeerOfTheOldestSupportedReleaseIsServed() throws Exception {
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
-    try (var socket = connectAs(11)) {
+    try (var socket = connectAs(12)) {
       var in = new DataInputStream(socket.getInputStream());
       in.skipNBytes(in.readInt()); // the echo
       assertThat(HexFormat.of().formatHex(in.readNBytes(4 + 19)))

@@ -88,8 +88,8 @@ final class IndexHeapAccounting {
     return Math.clamp(length + (length >> 1) + 1L, (int) needed, MAX_ARRAY_LENGTH);
   }
 
-  private static RejectedException tooLarge(String why) {
-    return new RejectedException(new Rejection.TooLarge(why));
+  private static RejectedException tooLarge(String reason) {
+    return new RejectedException(new Rejection.TooLarge(reason));
   }
 
   int[] ints(int length) {

@@ -47,7 +47,7 @@ public final class NestedFieldPathResolver {
     }
   }
 
-  private static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.BadInput("Validation failed: " + why));
+  private static RejectedException rejected(String reason) {
+    return new RejectedException(new Rejection.BadInput("Validation failed: " + reason));
   }
 }

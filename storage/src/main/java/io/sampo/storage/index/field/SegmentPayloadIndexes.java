@@ -232,16 +232,16 @@ public final class SegmentPayloadIndexes {
   }
 
   /** Frees an index's memory and retains only its schema. Writer thread only. */
-  public void unload(JsonPath field, FieldSchema schema, Failure why) {
-    put(field, new PayloadIndexState.Unloaded(schema, why));
+  public void unload(JsonPath field, FieldSchema schema, Failure failure) {
+    put(field, new PayloadIndexState.Unloaded(schema, failure));
   }
 
   /** Unloads the heap indexes of a closed segment. Writer thread only. */
   public synchronized void unloadAll() {
-    var why = new Failure(new IllegalStateException("the segment is closed"), 0);
+    var failure = new Failure(new IllegalStateException("the segment is closed"), 0);
     slots.forEach((field, slot) -> {
       if (!(slot instanceof PayloadIndexState.Mapped)) {
-        unload(field, slot.schema(), why);
+        unload(field, slot.schema(), failure);
       }
     });
   }

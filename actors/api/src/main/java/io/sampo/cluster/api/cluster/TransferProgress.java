@@ -95,7 +95,8 @@ public record TransferProgress(
       }
     }
     come.lastFailure()
-        .ifPresent(why -> text.append(" | failed %d times: %s".formatted(come.failures(), why)));
+        .ifPresent(
+            reason -> text.append(" | failed %d times: %s".formatted(come.failures(), reason)));
   }
 
   private static String seconds(Duration time) {

@@ -15,8 +15,8 @@ public sealed interface ReplicaChangeRequest {
    * without one. Other requests are returned unchanged.
    */
   default ReplicaChangeRequest withDefaultMethod(@Nullable TransferMethod method) {
-    return this instanceof Transfer(var way, var keepsSource, var named) && named == null
-        ? new Transfer(way, keepsSource, method)
+    return this instanceof Transfer(var route, var keepsSource, var named) && named == null
+        ? new Transfer(route, keepsSource, method)
         : this;
   }
 

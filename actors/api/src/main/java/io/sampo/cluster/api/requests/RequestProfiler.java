@@ -63,9 +63,9 @@ public final class RequestProfiler {
       // A profile shows peers, shards and row counts, as the collection's cluster info does.
       rights
           .rejection(RequiredAccess.INSPECT, collection)
-          .ifPresent(why -> {
+          .ifPresent(reason -> {
             throw new RejectedException(
-                new Rejection.Forbidden("Cannot explain the request. " + why));
+                new Rejection.Forbidden("Cannot explain the request. " + reason));
           });
       level = ProfileStep.Level.EXPLAINED;
     }

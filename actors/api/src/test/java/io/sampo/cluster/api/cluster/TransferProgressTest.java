@@ -53,8 +53,8 @@ class TransferProgressTest {
   }
 
   private static String files(long bytes, long of, int failures) {
-    var why = failures == 0 ? Optional.<String>empty() : Optional.of("the link is broken");
-    var come = new FileTransferProgress(bytes, of, failures, why);
+    var reason = failures == 0 ? Optional.<String>empty() : Optional.of("the link is broken");
+    var come = new FileTransferProgress(bytes, of, failures, reason);
     return TransferProgress.ofFiles(ReplicaState.RECOVERY, TOOK, Optional.of(come)).comment();
   }
 

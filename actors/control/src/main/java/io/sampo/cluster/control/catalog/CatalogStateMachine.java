@@ -222,7 +222,8 @@ public final class CatalogStateMachine {
         .resolve(name)
         .map(entry ->
             switch (change.apply(entry)) {
-              case ConfigChangeResult.Rejected(var why) -> CatalogCommandDecision.reject(why);
+              case ConfigChangeResult.Rejected(var rejection) ->
+                  CatalogCommandDecision.reject(rejection);
               case ConfigChangeResult.Changed(var config) -> changed(state, entry, config);
             })
         .orElseGet(() -> CatalogCommandDecision.reject(Rejection.NotFound.collection(name)));

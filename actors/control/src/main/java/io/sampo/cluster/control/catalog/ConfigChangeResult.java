@@ -27,7 +27,7 @@ sealed interface ConfigChangeResult {
   /** The resulting configuration, which may equal the old one. */
   record Changed(CollectionConfig config) implements ConfigChangeResult {}
 
-  record Rejected(Rejection why) implements ConfigChangeResult {}
+  record Rejected(Rejection rejection) implements ConfigChangeResult {}
 
   /** Applies a PATCH request: sections are merged field by field, and metadata key by key. */
   static ConfigChangeResult merge(CollectionConfig config, CollectionDiff diff) {

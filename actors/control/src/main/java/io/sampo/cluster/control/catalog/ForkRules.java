@@ -72,7 +72,7 @@ final class ForkRules {
     }
     var diff = CollectionDiff.ofMetadata(start.metadata());
     return switch (ConfigChangeResult.merge(source.config(), diff)) {
-      case ConfigChangeResult.Rejected(var why) -> CatalogCommandDecision.reject(why);
+      case ConfigChangeResult.Rejected(var error) -> CatalogCommandDecision.reject(error);
       case ConfigChangeResult.Changed(var config) ->
           started(state.index() + 1, source, start, config);
     };

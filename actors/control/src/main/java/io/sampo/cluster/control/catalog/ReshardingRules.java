@@ -83,8 +83,8 @@ public final class ReshardingRules {
         : entry.key(key).map(ShardKeyEntry::shardIds).orElse(List.of());
   }
 
-  private static Optional<Rejection> rejection(String why) {
-    return Optional.of(new Rejection.BadRequest(why));
+  private static Optional<Rejection> rejection(String reason) {
+    return Optional.of(new Rejection.BadRequest(reason));
   }
 
   static CatalogCommandDecision start(CatalogState state, StartResharding start) {

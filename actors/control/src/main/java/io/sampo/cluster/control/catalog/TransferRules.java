@@ -243,8 +243,8 @@ final class TransferRules {
             start.requested()));
   }
 
-  static CatalogCommandDecision reject(String why) {
-    return CatalogCommandDecision.reject(new Rejection.BadRequest(why));
+  static CatalogCommandDecision reject(String reason) {
+    return CatalogCommandDecision.reject(new Rejection.BadRequest(reason));
   }
 
   private record Found(CollectionEntry entry, TransferEntry transfer) {

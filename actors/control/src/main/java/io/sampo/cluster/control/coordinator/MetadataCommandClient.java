@@ -207,12 +207,12 @@ public final class MetadataCommandClient {
                   + "s");
     }
 
-    private Rejection commitFailed(String why) {
+    private Rejection commitFailed(String reason) {
       return new Rejection.Internal(
           "Waiting for consensus operation commit failed. Timeout set at: "
               + allowed.toSeconds()
               + " seconds. "
-              + why);
+              + reason);
     }
   }
 }

@@ -86,7 +86,7 @@ public final class PeerRemovalRules {
     return outside.stream().filter(peer -> hosts.contains(peer.value())).findFirst();
   }
 
-  private static CatalogCommandDecision reject(Rejection why) {
-    return new CatalogCommandDecision(List.of(), false, Optional.of(why));
+  private static CatalogCommandDecision reject(Rejection rejection) {
+    return new CatalogCommandDecision(List.of(), false, Optional.of(rejection));
   }
 }

@@ -330,10 +330,10 @@ public final class ControlPlane<T> implements AutoCloseable {
       long nanos,
       Supplier<Hosted<T>> systems) {
     switch (action) {
-      case Action.Wait(var why) -> {
-        if (!why.equals(waitingFor)) {
-          LOG.debug("Control cluster: {}", why);
-          waitingFor = why;
+      case Action.Wait(var reason) -> {
+        if (!reason.equals(waitingFor)) {
+          LOG.debug("Control cluster: {}", reason);
+          waitingFor = reason;
         }
       }
       case Action.Form(var number) -> {
@@ -367,8 +367,8 @@ public final class ControlPlane<T> implements AutoCloseable {
         end(now);
         begin(systems.get());
       }
-      case Action.Recycle(var why) -> {
-        LOG.info("Restarting the control plane: {}", why);
+      case Action.Recycle(var reason) -> {
+        LOG.info("Restarting the control plane: {}", reason);
         current = null;
         end(now);
         begin(systems.get());
@@ -435,13 +435,15 @@ public final class ControlPlane<T> implements AutoCloseable {
    * Downs and quarantines a member. Downing alone would wait for Pekko's failure detector, whereas
    * a quarantined member is removed at once.
    */
-  private void drop(Incarnation<T> now, Member member, String why) {
-    LOG.info("Removing {} from the control cluster: {}", member.address(), why);
+  private void drop(Incarnation<T> now, Member member, String reason) {
+    LOG.info("Removing {} from the control cluster: {}", member.address(), reason);
     now.cluster.down(member.address());
     var classic = (ExtendedActorSystem) now.hosted.system().classicSystem();
     ((RemoteActorRefProvider) classic.provider())
         .quarantine(
-            member.address(), scala.Option.apply((Object) member.uniqueAddress().longUid()), why);
+            member.address(),
+            scala.Option.apply((Object) member.uniqueAddress().longUid()),
+            reason);
   }
 
   /**

@@ -75,7 +75,7 @@ final class PekkoClusterJoinStateMachine {
   /** What this peer does next to get into the Pekko cluster that hosts the coordinator. */
   sealed interface Action {
     /** Do nothing for now, for the given reason. */
-    record Wait(String why) implements Action {}
+    record Wait(String reason) implements Action {}
 
     /**
      * Form a new Pekko cluster alone, after committing its sequence {@code number} through Raft.
@@ -92,7 +92,7 @@ final class PekkoClusterJoinStateMachine {
     record HandOver(MemberId to) implements Action {}
 
     /** Replace the actor system with a new one. */
-    record Recycle(String why) implements Action {}
+    record Recycle(String reason) implements Action {}
 
     /** Hand the hosted actors over, leave the Pekko cluster and start a new actor system. */
     record Leave() implements Action {}

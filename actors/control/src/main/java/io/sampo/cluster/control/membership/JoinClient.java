@@ -55,8 +55,8 @@ public final class JoinClient {
   public static final class JoinFailedException extends Exception {
     private static final long serialVersionUID = 1;
 
-    JoinFailedException(String why) {
-      super(why);
+    JoinFailedException(String reason) {
+      super(reason);
     }
   }
 

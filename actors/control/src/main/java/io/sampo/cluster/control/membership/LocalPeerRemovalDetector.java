@@ -102,11 +102,11 @@ public final class LocalPeerRemovalDetector {
     }
   }
 
-  private void removed(String why) {
+  private void removed(String reason) {
     if (removed.compareAndSet(false, true)) {
       LOG.warn(
           "This peer was removed from its cluster, according to {}. Restart it with --bootstrap to rejoin",
-          why);
+          reason);
       try {
         onRemoval.run();
       } catch (StorageException e) {

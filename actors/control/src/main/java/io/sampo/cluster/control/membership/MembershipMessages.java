@@ -73,8 +73,8 @@ public final class MembershipMessages {
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasReplicas,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Lineage.Ancestor> ancestors,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ReplicaId> lost) {
-    static JoinReply reject(String why) {
-      return new JoinReply(why, 0, 0, new UUID(0, 0), PeerRegistry.NONE, null, null, null);
+    static JoinReply reject(String reason) {
+      return new JoinReply(reason, 0, 0, new UUID(0, 0), PeerRegistry.NONE, null, null, null);
     }
   }
 

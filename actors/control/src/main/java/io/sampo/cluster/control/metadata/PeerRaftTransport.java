@@ -46,11 +46,11 @@ public final class PeerRaftTransport implements RaftTransport {
   public void send(MemberId to, byte[] message) {
     var age = liveness.age(to, nanoTime.getAsLong());
     if (age.isPresent() && !isReachable(to)) {
-      var why = "no heartbeat for " + age.get().toMillis() + " ms";
+      var reason = "no heartbeat for " + age.get().toMillis() + " ms";
       failures.merge(
           to,
-          new RaftSendFailureStats(1, why, clock.instant()),
-          (before, now) -> new RaftSendFailureStats(before.count() + 1, why, now.latest()));
+          new RaftSendFailureStats(1, reason, clock.instant()),
+          (before, now) -> new RaftSendFailureStats(before.count() + 1, reason, now.latest()));
     } else {
       failures.remove(to);
     }

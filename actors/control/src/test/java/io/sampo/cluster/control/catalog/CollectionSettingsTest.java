@@ -53,7 +53,7 @@ class CollectionSettingsTest {
 
   private static String rejected(ConfigChangeResult result) {
     assertThat(result).isInstanceOf(ConfigChangeResult.Rejected.class);
-    return ((ConfigChangeResult.Rejected) result).why().text();
+    return ((ConfigChangeResult.Rejected) result).rejection().text();
   }
 
   private static String json(CollectionConfig config) {

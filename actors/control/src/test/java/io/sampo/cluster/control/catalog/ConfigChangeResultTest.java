@@ -17,7 +17,7 @@ class ConfigChangeResultTest {
         .isInstanceOfSatisfying(
             ConfigChangeResult.Rejected.class,
             rejected ->
-                assertThat(rejected.why().text())
+                assertThat(rejected.rejection().text())
                     .endsWith("name error: image (existing vectors: the unnamed vector)"));
   }
 }

@@ -100,8 +100,8 @@ public final class ShardKeyFixtures {
     var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
     decision
         .rejection()
-        .ifPresent(why -> {
-          throw new IllegalArgumentException(command + ": " + why.text());
+        .ifPresent(rejection -> {
+          throw new IllegalArgumentException(command + ": " + rejection.text());
         });
     var now = state;
     for (var event : decision.events()) {

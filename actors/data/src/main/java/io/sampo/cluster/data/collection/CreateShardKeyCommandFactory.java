@@ -84,7 +84,7 @@ final class CreateShardKeyCommandFactory {
         placement);
   }
 
-  private static void reject(Rejection why) {
-    throw new RejectedException(why);
+  private static void reject(Rejection rejection) {
+    throw new RejectedException(rejection);
   }
 }

@@ -34,8 +34,8 @@ final class ReplicaChangeCheck {
         .thenAccept(responding ->
             LastReplicaRule.guard(state, command, decision, responding::contains)
                 .rejection()
-                .ifPresent(why -> {
-                  throw new RejectedException(why);
+                .ifPresent(rejection -> {
+                  throw new RejectedException(rejection);
                 }));
   }
 

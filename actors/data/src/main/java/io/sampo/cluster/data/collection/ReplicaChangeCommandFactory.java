@@ -191,7 +191,7 @@ final class ReplicaChangeCommandFactory {
     }
   }
 
-  private static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.BadRequest(why));
+  private static RejectedException rejected(String reason) {
+    return new RejectedException(new Rejection.BadRequest(reason));
   }
 }

@@ -44,8 +44,8 @@ final class ReshardingPlanner {
     int target = start.target(shards.size());
     boolean up = target > shards.size();
     ReshardingRules.validateStart(entry, target, start.key())
-        .ifPresent(why -> {
-          throw new RejectedException(why);
+        .ifPresent(rejection -> {
+          throw new RejectedException(rejection);
         });
     if (start.up() != null && start.up() != up) {
       throw rejected(
@@ -149,7 +149,7 @@ final class ReshardingPlanner {
     return entry.holders(removed, state -> state == ReplicaState.ACTIVE).limit(1).toList();
   }
 
-  private static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.BadRequest(why));
+  private static RejectedException rejected(String reason) {
+    return new RejectedException(new Rejection.BadRequest(reason));
   }
 }

@@ -274,11 +274,11 @@ public record ReshardingRequestHandler(
         .thenCompose(all -> all ? CompletableFuture.<Void>completedFuture(null) : clean(shard));
   }
 
-  private static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.BadRequest(why));
+  private static RejectedException rejected(String reason) {
+    return new RejectedException(new Rejection.BadRequest(reason));
   }
 
-  private static <T> CompletionStage<T> reject(String why) {
-    return CompletableFuture.failedFuture(rejected(why));
+  private static <T> CompletionStage<T> reject(String reason) {
+    return CompletableFuture.failedFuture(rejected(reason));
   }
 }

@@ -254,7 +254,7 @@ public record ShardIncarnations(
                 new Rejection.NotFound("A collection was deleted during its restore")));
   }
 
-  private static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.BadRequest(why));
+  private static RejectedException rejected(String reason) {
+    return new RejectedException(new Rejection.BadRequest(reason));
   }
 }

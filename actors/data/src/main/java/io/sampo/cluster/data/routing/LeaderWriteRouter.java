@@ -372,7 +372,7 @@ final class LeaderWriteRouter {
         .here()
         .apply(id)
         .flatMap(ReplicaHandle::damage)
-        .<Rejection>map(why -> new Rejection.Internal("Failed to Update Points,  " + why))
+        .<Rejection>map(reason -> new Rejection.Internal("Failed to Update Points,  " + reason))
         .orElseGet(
             () -> new Rejection.ShardUnavailable("the replica of shard " + id.shard() + " starts"));
   }
@@ -578,7 +578,7 @@ final class LeaderWriteRouter {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  private static CompletionStage<UpdateResult> reject(Rejection why) {
-    return CompletableFuture.failedFuture(new RejectedException(why));
+  private static CompletionStage<UpdateResult> reject(Rejection rejection) {
+    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 }

@@ -82,7 +82,7 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
       throw new RejectedException(ShardLeadership.OUTDATED_METADATA);
     }
     var readers = router.rankedReaders();
-    if (readers.isEmpty() || dependencies.gate().isHandingOver(id)) {
+    if (readers.isEmpty() || dependencies.fence().isHandingOver(id)) {
       throw unavailable("no replica serves its points now");
     }
     var source = readers.get(number % readers.size());

@@ -23,9 +23,9 @@ public final class ReplicaNotServingException extends RejectedException {
   }
 
   /** Returns true if the failure only means a replica is not serving, so a retry may succeed. */
-  static boolean matches(Throwable why) {
-    return why instanceof ReplicaNotServingException
-        || (why instanceof RejectedException rejected
+  static boolean matches(Throwable cause) {
+    return cause instanceof ReplicaNotServingException
+        || (cause instanceof RejectedException rejected
             && (rejected.rejection() instanceof Rejection.ShardUnavailable
                 || rejected.rejection() instanceof Rejection.Precondition));
   }

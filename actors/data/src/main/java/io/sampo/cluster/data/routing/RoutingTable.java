@@ -62,8 +62,8 @@ public final class RoutingTable {
   /** Fails if clients must not write to the collection. */
   public void checkWritable(CollectionEntry entry) {
     StandbyRules.readOnly(catalog.state(), entry)
-        .ifPresent(why -> {
-          throw new RejectedException(why);
+        .ifPresent(rejection -> {
+          throw new RejectedException(rejection);
         });
   }
 

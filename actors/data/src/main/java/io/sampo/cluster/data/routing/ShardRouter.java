@@ -54,7 +54,7 @@ public final class ShardRouter {
       WriteLeader lead,
       CommitVerifier verifier,
       ReplicaDeactivator deactivation,
-      ReshardingWriteFence gate,
+      ReshardingWriteFence fence,
       Consumer<ReplicaId> lacksReplicas,
       Scheduler scheduler) {
 
@@ -66,7 +66,7 @@ public final class ShardRouter {
           peers,
           lead,
           deactivation,
-          gate,
+          fence,
           lacksReplicas,
           this::outOfService,
           scheduler);

@@ -55,7 +55,7 @@ final class TokenBucket {
         wait);
   }
 
-  private Optional<Rejection> rejected(String why, Duration wait) {
-    return Optional.of(new Rejection.RateLimited(kind + " rate limit exceeded" + why, wait));
+  private Optional<Rejection> rejected(String reason, Duration wait) {
+    return Optional.of(new Rejection.RateLimited(kind + " rate limit exceeded" + reason, wait));
   }
 }

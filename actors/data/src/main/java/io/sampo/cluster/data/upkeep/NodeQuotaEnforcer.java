@@ -130,8 +130,8 @@ public final class NodeQuotaEnforcer {
     return new PeerUsage(
         orNull(now.memory()),
         orNull(now.disk()),
-        rejection(null).orElse(null) instanceof Rejection.InsufficientStorage(var why)
-            ? why
+        rejection(null).orElse(null) instanceof Rejection.InsufficientStorage(var reason)
+            ? reason
             : null);
   }
 

@@ -164,27 +164,27 @@ public final class ShardUpdateDispatcher {
   }
 
   private CompletionStage<UpdateResult> send(
-      CollectionRouting target, List<Part> parts, RetryContext way) {
+      CollectionRouting target, List<Part> parts, RetryContext retry) {
     return UpdateResultMerger.gather(
-        parts.stream().map(part -> send(target, part, way).toCompletableFuture()).toList());
+        parts.stream().map(part -> send(target, part, retry).toCompletableFuture()).toList());
   }
 
   private CompletionStage<UpdateResult> send(
-      CollectionRouting target, Part part, RetryContext way) {
-    var id = new WriteId(way.id(), part.scope(), 0);
+      CollectionRouting target, Part part, RetryContext retry) {
+    var id = new WriteId(retry.id(), part.scope(), 0);
     var router = target.router(part.shard());
     var write =
         ShardWriteRequest.Points.of(
-                way.isClaim() ? NO_OP : part.request(), target.entry().ring(), id)
+                retry.isClaim() ? NO_OP : part.request(), target.entry().ring(), id)
             .withTarget(part.target());
     var step =
-        way.options().profile().begin("shard").set(ProfileDetail.SHARD, part.shard().value());
-    var options = way.options().within(step);
+        retry.options().profile().begin("shard").set(ProfileDetail.SHARD, part.shard().value());
+    var options = retry.options().within(step);
     return step.endAfter(
-            way.retried() ? router.retry(write, options) : router.write(write, options))
+            retry.retried() ? router.retry(write, options) : router.write(write, options))
         .exceptionallyCompose(failure ->
             Futures.cause(failure) instanceof PointsMovedException
-                ? later(target, part, way.retry(scheduler.nanoTime()))
+                ? later(target, part, retry.retry(scheduler.nanoTime()))
                 : CompletableFuture.failedFuture(failure));
   }
 
@@ -194,8 +194,8 @@ public final class ShardUpdateDispatcher {
    * owned.
    */
   private CompletionStage<UpdateResult> later(
-      CollectionRouting before, Part part, RetryContext way) {
-    if (scheduler.nanoTime() - way.untilNanos() > 0) {
+      CollectionRouting before, Part part, RetryContext retry) {
+    if (scheduler.nanoTime() - retry.untilNanos() > 0) {
       return CompletableFuture.failedFuture(
           new RejectedException(
               new Rejection.ShardUnavailable(
@@ -215,13 +215,13 @@ public final class ShardUpdateDispatcher {
                   : now.writers(part.request().shardKey()).getFirst();
           boolean sameKey = Objects.equals(ring.key(), part.key());
           if (sameKey && now.entry().ring() == before.entry().ring()) {
-            return send(now, part, way);
+            return send(now, part, retry);
           }
           var own = UpdateSelections.within(part.request(), UpdateSelections.ranges(part.scope()));
           // The receipts that a tenant's move has copied name only the new shard.
           var within =
               part.scope().stream().filter(slice -> sameKey || !slice.coversAll()).toList();
-          return send(now, split(List.of(ring), own, within), way);
+          return send(now, split(List.of(ring), own, within), retry);
         });
   }
 }

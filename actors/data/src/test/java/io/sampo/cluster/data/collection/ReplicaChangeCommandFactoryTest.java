@@ -37,7 +37,7 @@ class ReplicaChangeCommandFactoryTest {
 
   @Test
   void aReplicaThatIsThereGetsWhatItLacksFromTheLog() {
-    assertThat(plan(new Transfer(way(0, 1, 2), true, TransferMethod.WAL_DELTA)))
+    assertThat(plan(new Transfer(route(0, 1, 2), true, TransferMethod.WAL_DELTA)))
         .isEqualTo(start(2, true, TransferMethod.WAL_DELTA));
   }
 
@@ -45,10 +45,10 @@ class ReplicaChangeCommandFactoryTest {
   void allElseGetsFilesUnlessPointsAreAskedFor() {
     for (var method :
         new TransferMethod[] {null, TransferMethod.WAL_DELTA, TransferMethod.SNAPSHOT}) {
-      assertThat(plan(new Transfer(way(0, 1, 3), false, method)))
+      assertThat(plan(new Transfer(route(0, 1, 3), false, method)))
           .isEqualTo(start(3, false, TransferMethod.SNAPSHOT));
     }
-    assertThat(plan(new Transfer(way(0, 1, 3), false, TransferMethod.STREAM_RECORDS)))
+    assertThat(plan(new Transfer(route(0, 1, 3), false, TransferMethod.STREAM_RECORDS)))
         .isEqualTo(start(3, false, TransferMethod.STREAM_RECORDS));
   }
 
@@ -91,9 +91,9 @@ class ReplicaChangeCommandFactoryTest {
 
   @Test
   void theShardIsLookedForBeforeThePeers() {
-    rejects(way(7, 8, 9), null, "Bad request: Shard 7 of c does not exist");
-    rejects(way(0, 1, 9), null, "Bad request: Peer 9 does not exist");
-    rejects(way(0, 8, 2), null, "Bad request: Peer 8 does not exist");
+    rejects(route(7, 8, 9), null, "Bad request: Shard 7 of c does not exist");
+    rejects(route(0, 1, 9), null, "Bad request: Peer 9 does not exist");
+    rejects(route(0, 8, 2), null, "Bad request: Peer 8 does not exist");
   }
 
   @Test
@@ -104,7 +104,7 @@ class ReplicaChangeCommandFactoryTest {
         "Bad request: Target shard 1 can only be set for ReshardingStreamRecords or filtered"
             + " streaming records transfers");
     rejects(
-        way(0, 1, 2),
+        route(0, 1, 2),
         TransferMethod.RESHARDING_STREAM_RECORDS,
         "Wrong input: can't start resharding transfer, because resharding is not in progress");
   }
@@ -116,19 +116,19 @@ class ReplicaChangeCommandFactoryTest {
             CatalogFixtures.with(
                 List.of(Map.of(1L, ACTIVE, 2L, PARTIAL)),
                 List.of(new TransferEntry(17, 0, 1, 2, true, TransferMethod.STREAM_RECORDS))));
-    assertThat(plan(busy, new Abort(way(0, 1, 2))))
+    assertThat(plan(busy, new Abort(route(0, 1, 2))))
         .isEqualTo(
             new CatalogCommand.AbortTransfer(CatalogFixtures.COLLECTION_ID, 17, "user request"));
-    assertThat(plan(busy, new Restart(way(0, 1, 2), TransferMethod.WAL_DELTA)))
+    assertThat(plan(busy, new Restart(route(0, 1, 2), TransferMethod.WAL_DELTA)))
         .isEqualTo(
             new CatalogCommand.ReplaceTransfer(
                 CatalogFixtures.COLLECTION_ID, 17, TransferMethod.WAL_DELTA));
-    assertThatThrownBy(() -> plan(busy, new Restart(way(0, 1, 2), TransferMethod.STREAM_RECORDS)))
+    assertThatThrownBy(() -> plan(busy, new Restart(route(0, 1, 2), TransferMethod.STREAM_RECORDS)))
         .hasMessage(
             "Bad request: Cannot restart transfer for shard 0 from 1 to 2, its configuration did"
                 + " not change");
     for (var change :
-        List.of(new Abort(way(0, 1, 3)), new Restart(way(0, 1, 3), TransferMethod.WAL_DELTA))) {
+        List.of(new Abort(route(0, 1, 3)), new Restart(route(0, 1, 3), TransferMethod.WAL_DELTA))) {
       assertThatThrownBy(() -> plan(busy, change))
           .hasMessage("Not found: Shard transfer 1 -> 3 for collection c:0 does not exist");
     }
@@ -149,8 +149,8 @@ class ReplicaChangeCommandFactoryTest {
         .hasMessage("Bad request: Shard 4 of c does not exist");
   }
 
-  private static void rejects(TransferRoute way, @Nullable TransferMethod method, String text) {
-    assertThatThrownBy(() -> plan(new Transfer(way, true, method))).hasMessage(text);
+  private static void rejects(TransferRoute route, @Nullable TransferMethod method, String text) {
+    assertThatThrownBy(() -> plan(new Transfer(route, true, method))).hasMessage(text);
   }
 
   private static CatalogCommand plan(ReplicaChangeRequest change) {
@@ -161,7 +161,7 @@ class ReplicaChangeCommandFactoryTest {
     return ReplicaChangeCommandFactory.command(entry, change, KNOWN, _ -> true, Filter::toString);
   }
 
-  private static TransferRoute way(int shard, long from, long to) {
+  private static TransferRoute route(int shard, long from, long to) {
     return new TransferRoute(new ShardId(shard), null, new PeerId(from), new PeerId(to));
   }
 

@@ -47,8 +47,8 @@ class HedgedReadTest {
 
   @Test
   void anErrorCommonToAllReplicasFailsAtOnce() {
-    var why = new Rejection.BadInput("no such vector");
-    assertThatThrownBy(() -> join(1, List.of(bad(1, why), good(2))))
+    var rejection = new Rejection.BadInput("no such vector");
+    assertThatThrownBy(() -> join(1, List.of(bad(1, rejection), good(2))))
         .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("no such vector");
     assertThat(asked).containsExactly(1);
@@ -91,10 +91,10 @@ class HedgedReadTest {
     };
   }
 
-  private Supplier<CompletionStage<Integer>> bad(int number, Rejection why) {
+  private Supplier<CompletionStage<Integer>> bad(int number, Rejection rejection) {
     return () -> {
       asked.add(number);
-      return CompletableFuture.failedFuture(new RejectedException(why));
+      return CompletableFuture.failedFuture(new RejectedException(rejection));
     };
   }
 

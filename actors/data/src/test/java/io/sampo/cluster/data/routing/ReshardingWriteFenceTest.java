@@ -51,7 +51,7 @@ class ReshardingWriteFenceTest {
       new Catalog(
           CatalogFixtures.with(List.of(Map.of(1L, ACTIVE), Map.of(1L, ACTIVE)), List.of()),
           SystemScheduler.INSTANCE);
-  private final ReshardingWriteFence gate = new ReshardingWriteFence(catalog);
+  private final ReshardingWriteFence writeFence = new ReshardingWriteFence(catalog);
 
   private void agree(CatalogCommand command) {
     catalog.publish(CatalogFixtures.after(catalog.state(), command));
@@ -71,7 +71,7 @@ class ReshardingWriteFenceTest {
   }
 
   private boolean admits(PointSelector points, long ring) {
-    return gate.admits(
+    return writeFence.admits(
         SHARD, ShardWriteRequest.Points.of(new UpdateRequest.Delete(points, null), ring, null));
   }
 
@@ -127,15 +127,15 @@ class ReshardingWriteFenceTest {
     agree(StandbyKey.LINK.set(link));
     agree(StandbyKey.role(COLLECTION_ID).set(role));
 
-    assertThat(gate.admits(SHARD, follower)).isTrue();
-    assertThat(gate.admits(SHARD, ShardWriteRequest.Mirrored.of(0, 0, merge))).isFalse();
+    assertThat(writeFence.admits(SHARD, follower)).isTrue();
+    assertThat(writeFence.admits(SHARD, ShardWriteRequest.Mirrored.of(0, 0, merge))).isFalse();
     assertThat(admits(new PointSelector.Matching(Filter.ALL), 0)).isFalse();
 
     agree(StandbyKey.LINK.set(link.withTerm(2)));
-    assertThat(gate.admits(SHARD, follower)).isFalse();
+    assertThat(writeFence.admits(SHARD, follower)).isFalse();
 
     agree(StandbyKey.LINK.remove());
-    assertThat(gate.admits(SHARD, follower)).isFalse();
+    assertThat(writeFence.admits(SHARD, follower)).isFalse();
     assertThat(admits(new PointSelector.Matching(Filter.ALL), 0)).isTrue();
   }
 
@@ -181,11 +181,11 @@ class ReshardingWriteFenceTest {
     var gone = List.of(ReplicatedPoint.of(PointId.num(1), PointWriteTimestamps.deleted(stamp)));
     start(false);
     long number = running().number();
-    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isTrue();
-    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number - 1, copy))).isFalse();
+    assertThat(writeFence.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isTrue();
+    assertThat(writeFence.admits(SHARD, new ShardWriteRequest.Moved(number - 1, copy))).isFalse();
     agree(new AbortResharding(COLLECTION_ID, 0, "test"));
-    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
-    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, gone))).isTrue();
+    assertThat(writeFence.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
+    assertThat(writeFence.admits(SHARD, new ShardWriteRequest.Moved(number, gone))).isTrue();
   }
 
   @Test
@@ -201,9 +201,10 @@ class ReshardingWriteFenceTest {
         CatalogStateMachine.evolve(
             state, VectorVersionRules.record(state, decision.change(new UUID(3, 4)))));
 
-    assertThat(gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
+    assertThat(writeFence.admits(SHARD, new ShardWriteRequest.Moved(number, copy))).isFalse();
     assertThat(
-            gate.admits(SHARD, new ShardWriteRequest.Moved(number, copy, catalog.state().index())))
+            writeFence.admits(
+                SHARD, new ShardWriteRequest.Moved(number, copy, catalog.state().index())))
         .isTrue();
   }
 }

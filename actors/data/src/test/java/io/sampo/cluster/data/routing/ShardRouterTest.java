@@ -161,8 +161,8 @@ class ShardRouterTest {
     }
   }
 
-  private static ShardReader rejecting(Rejection why) {
-    return new StubShardView(_ -> CompletableFuture.failedFuture(new RejectedException(why)));
+  private static ShardReader rejecting(Rejection rejection) {
+    return new StubShardView(_ -> CompletableFuture.failedFuture(new RejectedException(rejection)));
   }
 
   /** Returns a view that sends each read to the next of {@code views}, repeating the last one. */
@@ -567,8 +567,8 @@ class ShardRouterTest {
     assertThat(handedTo).extracting(PeerId::value).containsExactly(2L, 3L, 2L, 3L, 2L);
   }
 
-  private static CompletionStage<UpdateResult> failedWrite(Rejection why) {
-    return CompletableFuture.failedFuture(new RejectedException(why));
+  private static CompletionStage<UpdateResult> failedWrite(Rejection rejection) {
+    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 
   /** Runs its tasks once per second of virtual time, whatever their delays. */

@@ -130,7 +130,7 @@ class UnfilledRoutesTest {
     assertThat(routes("c").holders(selector(tenant), List.of())).isEmpty();
   }
 
-  private void assertClosed(String collection, int tenant, String why) {
+  private void assertClosed(String collection, int tenant, String reason) {
     var routes = routes(collection);
     var selector = selector(tenant);
     for (var request :
@@ -138,7 +138,7 @@ class UnfilledRoutesTest {
             () -> routes.writers(selector),
             () -> routes.readers(selector),
             () -> routes.holders(selector, List.of(PointId.num(1))))) {
-      assertThatThrownBy(request).hasMessageContaining("temporarily unavailable: " + why);
+      assertThatThrownBy(request).hasMessageContaining("temporarily unavailable: " + reason);
     }
   }
 }

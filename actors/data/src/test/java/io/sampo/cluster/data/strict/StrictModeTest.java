@@ -149,11 +149,11 @@ class StrictModeTest {
 
   @ParameterizedTest
   @CsvSource({"0, 0, ''", "9, 1572863, ''", "10, 0, Max points count limit of 10 reached!"})
-  void aCollectionIsFullWhenALimitIsReached(long points, long vectorBytes, String why) {
+  void aCollectionIsFullWhenALimitIsReached(long points, long vectorBytes, String reason) {
     var rejection =
         mode(HnswConfig.DEFAULTS, Map.of()).full(new PointCountAndBytes(points, vectorBytes, 0));
-    assertThat(rejection.map(each -> each.text()).orElse("")).endsWith(why);
-    assertThat(rejection.isPresent()).isEqualTo(!why.isEmpty());
+    assertThat(rejection.map(each -> each.text()).orElse("")).endsWith(reason);
+    assertThat(rejection.isPresent()).isEqualTo(!reason.isEmpty());
   }
 
   @Test

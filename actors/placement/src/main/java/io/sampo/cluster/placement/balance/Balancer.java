@@ -334,7 +334,7 @@ public final class Balancer {
               "drop %s from peer %s".formatted(describe(shard, now), peer);
           case BalanceStep.Remove(var peer, _) -> "remove peer " + peer;
         };
-    return action + " (" + step.why() + ")";
+    return action + " (" + step.reason() + ")";
   }
 
   private static String describe(ReplicaId shard, BalancerClusterSnapshot now) {
@@ -472,12 +472,12 @@ public final class Balancer {
   }
 
   private CompletionStage<Boolean> requireNotLeaving(PeerId peer) {
-    var why =
+    var reason =
         "Cannot cancel the drain: peer "
             + peer
             + " is already leaving. Once it has left, start it with --bootstrap to have it rejoin";
     return dependencies.metadata().state().peers().isLeaving(peer)
-        ? CompletableFuture.failedStage(new RejectedException(new Rejection.BadRequest(why)))
+        ? CompletableFuture.failedStage(new RejectedException(new Rejection.BadRequest(reason)))
         : CompletableFuture.completedStage(true);
   }
 

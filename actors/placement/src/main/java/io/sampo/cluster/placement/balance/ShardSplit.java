@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param key {@code null} with automatic sharding
  * @param shardNumber the number of shards to end with
  */
-public record ShardSplit(String collection, @Nullable ShardKey key, int shardNumber, String why) {
+public record ShardSplit(
+    String collection, @Nullable ShardKey key, int shardNumber, String reason) {
   /**
    * Plans at most one split per collection. It doubles the shards until their mean size is within
    * the limit; the largest shard is no guide, because no split divides a huge point.

@@ -82,7 +82,7 @@ public final class ShardSplitter {
   private void start(CollectionEntry entry, ShardSplit split) {
     var action =
         "split collection %s into %d shards (%s)"
-            .formatted(entry.name(), split.shardNumber(), split.why());
+            .formatted(entry.name(), split.shardNumber(), split.reason());
     CompletableFuture.completedStage(split)
         .thenCompose(_ -> starter.start(entry, split))
         .whenComplete((_, failure) -> {

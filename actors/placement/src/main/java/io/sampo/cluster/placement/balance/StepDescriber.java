@@ -16,11 +16,11 @@ record StepDescriber(Function<UUID, String> collections) {
 
   BalanceReport.Step describe(BalanceStep step, boolean automatic) {
     return switch (step) {
-      case BalanceStep.Replicate(var shard, var from, var to, var why) ->
-          transfer("replicate_shard", shard, from, to, why, automatic);
-      case BalanceStep.Move(var shard, var from, var to, var why) ->
-          transfer("move_shard", shard, from, to, why, automatic);
-      case BalanceStep.Drop(var shard, var peer, var why) ->
+      case BalanceStep.Replicate(var shard, var from, var to, var reason) ->
+          transfer("replicate_shard", shard, from, to, reason, automatic);
+      case BalanceStep.Move(var shard, var from, var to, var reason) ->
+          transfer("move_shard", shard, from, to, reason, automatic);
+      case BalanceStep.Drop(var shard, var peer, var reason) ->
           new BalanceReport.Step(
               "drop_replica",
               collections.apply(shard.collection()),
@@ -30,11 +30,11 @@ record StepDescriber(Function<UUID, String> collections) {
               null,
               null,
               peer.value(),
-              why,
+              reason,
               automatic);
-      case BalanceStep.Remove(var peer, var why) ->
+      case BalanceStep.Remove(var peer, var reason) ->
           new BalanceReport.Step(
-              "remove_peer", null, null, null, null, null, null, peer.value(), why, automatic);
+              "remove_peer", null, null, null, null, null, null, peer.value(), reason, automatic);
     };
   }
 
@@ -48,12 +48,12 @@ record StepDescriber(Function<UUID, String> collections) {
         null,
         null,
         null,
-        split.why(),
+        split.reason(),
         automatic);
   }
 
   private BalanceReport.Step transfer(
-      String action, ReplicaId shard, PeerId from, PeerId to, String why, boolean automatic) {
+      String action, ReplicaId shard, PeerId from, PeerId to, String reason, boolean automatic) {
     return new BalanceReport.Step(
         action,
         collections.apply(shard.collection()),
@@ -63,7 +63,7 @@ record StepDescriber(Function<UUID, String> collections) {
         from.value(),
         to.value(),
         null,
-        why,
+        reason,
         automatic);
   }
 }

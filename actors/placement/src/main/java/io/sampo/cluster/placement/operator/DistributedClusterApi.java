@@ -282,7 +282,7 @@ public final class DistributedClusterApi implements ClusterApi {
     return dependencies.readiness().within(longest);
   }
 
-  private static <T> CompletionStage<T> rejected(Rejection why) {
-    return CompletableFuture.failedFuture(new RejectedException(why));
+  private static <T> CompletionStage<T> rejected(Rejection rejection) {
+    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 }

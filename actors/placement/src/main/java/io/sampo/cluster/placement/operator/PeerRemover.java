@@ -146,7 +146,7 @@ public record PeerRemover(
     return peer.equals(group.view().self().peer());
   }
 
-  private static CompletionStage<Boolean> rejected(Rejection why) {
-    return CompletableFuture.failedStage(new RejectedException(why));
+  private static CompletionStage<Boolean> rejected(Rejection rejection) {
+    return CompletableFuture.failedStage(new RejectedException(rejection));
   }
 }

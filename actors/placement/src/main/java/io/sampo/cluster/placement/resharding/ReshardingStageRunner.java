@@ -387,11 +387,11 @@ final class ReshardingStageRunner {
     return done;
   }
 
-  private static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.ShardUnavailable(why));
+  private static RejectedException rejected(String reason) {
+    return new RejectedException(new Rejection.ShardUnavailable(reason));
   }
 
-  private static CompletionStage<Void> reject(String why) {
-    return CompletableFuture.failedFuture(rejected(why));
+  private static CompletionStage<Void> reject(String reason) {
+    return CompletableFuture.failedFuture(rejected(reason));
   }
 }

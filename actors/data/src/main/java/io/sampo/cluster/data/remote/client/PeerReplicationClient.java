@@ -90,12 +90,12 @@ public final class PeerReplicationClient implements ReplicaClient {
     }
     var batch =
         new ReplicationCodec.Batch(replica, self, catalogIndex.getAsLong(), await, operations);
-    var way = copies.send(batch, limit);
+    var route = copies.send(batch, limit);
     List<List<RemoteWriteCompletionFutures>> sent = new ArrayList<>();
     operations.forEach(_ -> sent.add(new ArrayList<>()));
     for (var peer : peers) {
       var running = calls.update(peer, replica);
-      var results = way.apply(peer);
+      var results = route.apply(peer);
       var logged = results.logged();
       var applied = results.applied();
       logged.whenComplete((all, failure) ->

@@ -121,12 +121,12 @@ public final class ReplicationCodec {
 
   /** The result of one replicated operation: its number in the WAL, or an error. */
   public record Result(long operation, Optional<Rejection> refusal) {
-    public static Result of(Rejection why) {
-      return new Result(0, Optional.of(why));
+    public static Result of(Rejection rejection) {
+      return new Result(0, Optional.of(rejection));
     }
 
-    public static Result outdated(Rejection why) {
-      return new Result(OUTDATED, Optional.of(why));
+    public static Result outdated(Rejection rejection) {
+      return new Result(OUTDATED, Optional.of(rejection));
     }
 
     public boolean isOutdated() {
@@ -141,7 +141,8 @@ public final class ReplicationCodec {
       var rejection =
           result
               .refusal()
-              .map(why -> ShardCodec.write(new ShardResponse.Rejected(why), ShardResponse.class))
+              .map(
+                  error -> ShardCodec.write(new ShardResponse.Rejected(error), ShardResponse.class))
               .orElse(new byte[0]);
       rejections.add(rejection);
       size += Long.BYTES + Integer.BYTES + rejection.length;

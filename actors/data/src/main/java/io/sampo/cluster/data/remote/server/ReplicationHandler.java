@@ -118,7 +118,7 @@ record ReplicationHandler(
     return switch (result) {
       case WalCatchUp.Result.CaughtUp _ -> StepResult.DONE;
       case WalCatchUp.Result.WalTruncated _ -> StepResult.WAL_TRUNCATED;
-      case WalCatchUp.Result.LogFailed(var why) -> throw new RejectedException(why);
+      case WalCatchUp.Result.LogFailed(var rejection) -> throw new RejectedException(rejection);
     };
   }
 

@@ -175,15 +175,15 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
         });
   }
 
-  private static RuntimeException rejected(PeerId peer, Throwable why) {
-    if (why instanceof PointsMovedException moved) {
+  private static RuntimeException rejected(PeerId peer, Throwable cause) {
+    if (cause instanceof PointsMovedException moved) {
       return moved;
     }
-    return why instanceof RejectedException rejected
+    return cause instanceof RejectedException rejected
         ? new RejectedException(rejected.rejection())
         : new NoResponseException(
-            new Rejection.Internal("peer " + peer + " cannot answer: " + why.getMessage()),
-            !(why instanceof ConnectException));
+            new Rejection.Internal("peer " + peer + " cannot answer: " + cause.getMessage()),
+            !(cause instanceof ConnectException));
   }
 
   @Override

@@ -224,14 +224,14 @@ public final class BalancePlanner {
             .filter(replica -> replica.getValue() == ReplicaHealth.LOST)
             .map(replica -> "; the replica on peer %s is lost".formatted(replica.getKey()))
             .findFirst();
-    var why =
+    var reason =
         "the shard needs %d replicas and has %d%s"
             .formatted(shard.placed.wanted(), staying, lost.orElse(""));
-    return simulated.source(shard).map(from -> new Replicate(shard.id(), from, to, why));
+    return simulated.source(shard).map(from -> new Replicate(shard.id(), from, to, reason));
   }
 
-  private static Optional<BalanceStep> drop(Shard shard, PeerId peer, String why) {
-    return Optional.of(new Drop(shard.id(), peer, why));
+  private static Optional<BalanceStep> drop(Shard shard, PeerId peer, String reason) {
+    return Optional.of(new Drop(shard.id(), peer, reason));
   }
 
   /**

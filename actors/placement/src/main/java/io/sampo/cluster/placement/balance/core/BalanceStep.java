@@ -6,17 +6,17 @@ import io.sampo.storage.model.PeerId;
 /** One action of a balance plan, with its reason. */
 public sealed interface BalanceStep {
   /** Returns a human-readable explanation of this step, without a final period. */
-  String why();
+  String reason();
 
   /** Adds a replica of a shard. */
-  record Replicate(ReplicaId shard, PeerId from, PeerId to, String why) implements BalanceStep {}
+  record Replicate(ReplicaId shard, PeerId from, PeerId to, String reason) implements BalanceStep {}
 
   /** Moves a replica to another peer. */
-  record Move(ReplicaId shard, PeerId from, PeerId to, String why) implements BalanceStep {}
+  record Move(ReplicaId shard, PeerId from, PeerId to, String reason) implements BalanceStep {}
 
   /** Drops a replica that is not needed. */
-  record Drop(ReplicaId shard, PeerId peer, String why) implements BalanceStep {}
+  record Drop(ReplicaId shard, PeerId peer, String reason) implements BalanceStep {}
 
   /** Removes a fully drained peer from the cluster. */
-  record Remove(PeerId peer, String why) implements BalanceStep {}
+  record Remove(PeerId peer, String reason) implements BalanceStep {}
 }

@@ -134,7 +134,7 @@ class BalancePlannerTest {
     assertThat(plan(oneLow, true))
         .startsWith(
             new BalanceStep.Move(shards.get(1).shard(), ONE, TWO, "peer 1 is low on disk space"))
-        .filteredOn(step -> step.why().contains("disk"))
+        .filteredOn(step -> step.reason().contains("disk"))
         .hasSize(1);
     assertThat(plan(oneLow, false)).isEmpty();
     assertThat(plan(allLow, true)).isEmpty();
