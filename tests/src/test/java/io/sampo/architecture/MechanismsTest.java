@@ -40,7 +40,7 @@ class MechanismsTest {
 
   private static final Pattern DOUBLED_PAUSE =
       Pattern.compile(
-          "\\b2L? \\* %1$s(?![\\w.(])|\\b%1$s(?: \\*=? 2L?\\b| <<=? [a-z1]|\\.multipliedBy\\((?:2|1L? <<))"
+          "\\b2L? \\* %1$s(?![\\w.(])|\\b%1$s(?: \\*=? 2L?\\b(?! /)| <<=? [a-z1]|\\.multipliedBy\\((?:2|1L? <<))"
                   .formatted(PAUSE)
               + "|(?:<< |pow\\(2, )(?:Math\\.min\\()?\\(?(?:attempt|failure|retries|tries)");
 

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
+import io.sampo.cluster.control.formation.RaftDowningProvider;
 import io.sampo.cluster.wire.ControlPortGuard;
 import io.sampo.cluster.wire.NetworkSettings;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
  */
 public final class PekkoConfig {
   /** The downing provider, which Pekko instantiates by class name. */
-  private static final String DOWNING = "io.sampo.cluster.control.formation.RaftDowningProvider";
+  private static final String DOWNING = RaftDowningProvider.class.getName();
 
   /** Artery's frame limit; must hold the largest coordinator command. */
   private static final String MAX_FRAME = "1 MiB";
