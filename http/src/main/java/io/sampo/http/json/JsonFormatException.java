@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,15 @@ public final class JsonFormatException extends RuntimeException {
     super(null, null, false, false);
     this.what = what;
     this.path = path;
+  }
+
+  /** Runs the reader of a field, and prepends the field's name to the path of its error. */
+  public static <T> T readMember(String name, Supplier<T> reader) {
+    try {
+      return reader.get();
+    } catch (JsonFormatException e) {
+      throw e.inMember(name);
+    }
   }
 
   /** Returns a copy with the field name prepended to the path. */

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonFormatException.readMember;
+
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonHeapSizeEstimates;
@@ -56,7 +58,7 @@ public final class PointVectorReader {
       var vectors = new LinkedHashMap<String, VectorValue>();
       in.beginObject();
       for (var name = in.nextName(); name != null; name = in.nextName()) {
-        vectors.put(name, vector(each));
+        vectors.put(name, readMember(name, () -> vector(each)));
       }
       return vectors;
     } catch (JsonFormatException e) {

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonFormatException.readMember;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
@@ -64,15 +66,9 @@ final class UpsertRequestReader {
     in.beginObject();
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       switch (name) {
-        case "points" -> points = list(this::point);
-        case "batch" -> columns = columns();
-        case "update_mode" -> {
-          var given = in.value();
-          mode =
-              given.isNull()
-                  ? UpdateMode.UPSERT
-                  : JsonValueConverters.enumValue(given, UpdateMode.class);
-        }
+        case "points" -> points = readMember(name, () -> list(this::point));
+        case "batch" -> columns = readMember(name, this::columns);
+        case "update_mode" -> mode = readMember(name, this::updateMode);
         default -> common(name);
       }
     }
@@ -81,6 +77,13 @@ final class UpsertRequestReader {
       throw new JsonFormatException("Invalid PointInsertOperations format");
     }
     return new UpdateRequest.Upsert(all, mode, filter, shardKey);
+  }
+
+  private UpdateMode updateMode() {
+    var given = in.value();
+    return given.isNull()
+        ? UpdateMode.UPSERT
+        : JsonValueConverters.enumValue(given, UpdateMode.class);
   }
 
   static UpdateRequest.UpdateVectors updateVectors(JsonReader in, FieldValidationContext at) {
@@ -92,7 +95,7 @@ final class UpsertRequestReader {
     begin("UpdateVectors");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       if (name.equals("points")) {
-        updates = list(this::pointVectors);
+        updates = readMember(name, () -> list(this::pointVectors));
       } else {
         common(name);
       }
@@ -118,11 +121,14 @@ final class UpsertRequestReader {
     switch (name) {
       case "shard_key" -> {
         var given = in.value();
-        shardKey = given.isNull() ? null : IdReader.shardKeys(given);
+        shardKey = given.isNull() ? null : readMember(name, () -> IdReader.shardKeys(given));
       }
       case "update_filter" -> {
         var given = in.value();
-        filter = given.isNull() ? null : FilterReader.filter(given, at.member("update_filter"));
+        filter =
+            given.isNull()
+                ? null
+                : readMember(name, () -> FilterReader.filter(given, at.member("update_filter")));
       }
       default -> in.skip();
     }
@@ -157,9 +163,9 @@ final class UpsertRequestReader {
     begin("PointStruct");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       switch (name) {
-        case "id" -> id = IdReader.id(in.value());
-        case "vector", "vectors" -> named = vectors.vectors(place(index));
-        case "payload" -> payload = payload();
+        case "id" -> id = readMember(name, this::id);
+        case "vector", "vectors" -> named = readMember(name, () -> vectors.vectors(place(index)));
+        case "payload" -> payload = readMember(name, this::payload);
         default -> in.skip();
       }
     }
@@ -172,12 +178,16 @@ final class UpsertRequestReader {
     begin("PointVectors");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       switch (name) {
-        case "id" -> id = IdReader.id(in.value());
-        case "vector", "vectors" -> named = newVectors(place(index));
+        case "id" -> id = readMember(name, this::id);
+        case "vector", "vectors" -> named = readMember(name, () -> newVectors(place(index)));
         default -> in.skip();
       }
     }
     return new PointVectors(given(id, "id"), given(named, "vector"));
+  }
+
+  private PointId id() {
+    return IdReader.id(in.value());
   }
 
   private Map<String, VectorValue> newVectors(FieldValidationContext place) {
@@ -261,11 +271,7 @@ final class UpsertRequestReader {
    * in a field name. Real syntax errors are also reported here, with their position.
    */
   private Payload slowPayload() {
-    try {
-      return in.convert(value -> Payloads.encode(((Json.Obj) value).toMap()));
-    } catch (JsonFormatException e) {
-      throw e.inMember("payload");
-    }
+    return in.convert(value -> Payloads.encode(((Json.Obj) value).toMap()));
   }
 
   /**
@@ -322,10 +328,13 @@ final class UpsertRequestReader {
     begin("Batch");
     for (var name = in.nextName(); name != null; name = in.nextName()) {
       switch (name) {
-        case "ids" -> ids = list(_ -> IdReader.id(in.value()));
-        case "vectors" -> named = vectorColumns(at.member("batch"));
+        case "ids" -> ids = readMember(name, () -> list(_ -> id()));
+        case "vectors" -> named = readMember(name, () -> vectorColumns(at.member("batch")));
         case "payloads" ->
-            payloads = in.peek() == JsonReader.Kind.NULL ? none() : list(_ -> payload());
+            payloads =
+                in.peek() == JsonReader.Kind.NULL
+                    ? none()
+                    : readMember(name, () -> list(_ -> payload()));
         default -> in.skip();
       }
     }
@@ -345,7 +354,7 @@ final class UpsertRequestReader {
     var named = new LinkedHashMap<String, List<VectorValue>>();
     in.beginObject();
     for (var name = in.nextName(); name != null; name = in.nextName()) {
-      named.put(name, list(_ -> vectors.vector(each)));
+      named.put(name, readMember(name, () -> list(_ -> vectors.vector(each))));
     }
     return named;
   }

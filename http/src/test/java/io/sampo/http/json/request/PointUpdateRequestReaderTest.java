@@ -188,7 +188,41 @@ class PointUpdateRequestReaderTest {
                 FieldValidationContext.root()))
         .hasMessage(
             "value -1 is not a valid point ID, valid values are either an unsigned integer or a"
-                + " UUID at `operations[0].upsert[0]`");
+                + " UUID at `operations[0].upsert.points[0].id`");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {'points':[{'id':1,'vector':[1]},{'id':2,'vector':['x']}]} | points[1].vector
+          {'points':[{'id':1,'vector':{'a':[1],'b':[null]}}]}        | points[0].vector.b
+          {'points':[{'id':1,'vector':[1],'payload':[]}]}            | points[0].payload
+          {'points':[{'id':1,'vector':[1],'payload':{'a':}}]}        | points[0].payload
+          {'points':[],'update_mode':'replace'}                      | update_mode
+          {'points':[],'update_filter':5}                            | update_filter
+          {'points':[],'shard_key':true}                             | shard_key
+          {'batch':{'ids':[1,-2]}}                                   | batch.ids[1]
+          {'batch':{'vectors':[[1],['x']]}}                          | batch.vectors[1]
+          {'batch':{'vectors':{'a':[['x']]}}}                        | batch.vectors.a[0]
+          {'batch':{'payloads':[{},5]}}                              | batch.payloads[1]
+          """)
+  void formatErrorsOfAnUpsertHaveTheWholePath(String body, String path) {
+    var in = reader(body.replace('\'', '"'));
+
+    assertThatThrownBy(() -> PointUpdateRequestReader.upsert(in, FieldValidationContext.root()))
+        .hasMessageEndingWith(" at `" + path + "`");
+  }
+
+  @Test
+  void formatErrorsOfAVectorUpdateHaveTheWholePath() {
+    var in = reader("{\"points\":[{\"id\":1,\"vector\":{\"a\":[null]}}]}");
+
+    assertThatThrownBy(
+            () -> PointUpdateRequestReader.updateVectors(in, FieldValidationContext.root()))
+        .hasMessageEndingWith(" at `points[0].vector.a`");
   }
 
   @Test
