@@ -83,9 +83,17 @@ final class ExampleRunner {
         || INTERPRETERS.keySet().stream().anyMatch(language -> !page.examples(language).isEmpty());
   }
 
+  /** Runs only the first shell block of a page, and checks the result that the page shows. */
+  void runFirstShellBlock(String page) throws IOException, InterruptedException {
+    runShell(examples("sh", page).subList(0, 1));
+  }
+
   /** Runs the pages' shell blocks in one shell, and checks the results that the pages show. */
   void runShell(String... pages) throws IOException, InterruptedException {
-    var examples = examples("sh", pages);
+    runShell(examples("sh", pages));
+  }
+
+  private void runShell(List<Example> examples) throws IOException, InterruptedException {
     var script = new StringBuilder(SHELL_PRELUDE);
     for (int i = 0; i < examples.size(); i++) {
       script.append("{\n%s} >\"$OUTPUTS/%d.out\"\n".formatted(examples.get(i).code(), i));

@@ -55,7 +55,7 @@ class GuideExamplesTest {
   @Test
   void readmeLoadsAndSearchesAFile(@TempDir Path directory) throws Exception {
     Files.createSymbolicLink(directory.resolve("bin"), Page.ROOT.resolve("bin"));
-    new ExampleRunner(directory, server).runShell("README.md");
+    new ExampleRunner(directory, server).runFirstShellBlock("README.md");
   }
 
   @ParameterizedTest

@@ -13,11 +13,23 @@ import org.junit.jupiter.api.io.TempDir;
 class OperationsExamplesTest {
   @Test
   @Tag("long")
-  void backupAndForkExamplesWork(@TempDir Path directory) throws Exception {
+  void readmeClusterSurvivesAKilledPeer(@TempDir Path directory) throws Exception {
+    Files.createSymbolicLink(directory.resolve("bin"), Page.ROOT.resolve("bin"));
+    try (var server = SampoProcess.start(directory)) {
+      new ExampleRunner(directory, server).runShell("README.md");
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void backupForkAndArchiveExamplesWork(@TempDir Path directory) throws Exception {
     try (var server = SampoProcess.start(directory)) {
       new ExampleRunner(directory, server)
           .runShell(
-              "docs/guides/tutorial.md", "docs/operations/backups.md", "docs/operations/forks.md");
+              "docs/guides/tutorial.md",
+              "docs/operations/backups.md",
+              "docs/operations/forks.md",
+              "docs/operations/archives.md");
     }
   }
 

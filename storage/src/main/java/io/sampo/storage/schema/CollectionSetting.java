@@ -99,7 +99,7 @@ public record CollectionSetting<T>(
               Enables the [change stream](../guides/changes.md). Peers retain the collection's
               operations for `retain_sec` seconds, if they have the space. With `{}`, it is off.
               Unless `archive` is `false`, they are also archived in the backup store, with base
-              backups, for a [restore to a moment](../operations/backups.md#restore-to-a-moment).
+              backups, for a [restore to a moment](../operations/archives.md).
               """));
 
   private static <T> CollectionSetting<T> declare(CollectionSetting<T> setting) {
