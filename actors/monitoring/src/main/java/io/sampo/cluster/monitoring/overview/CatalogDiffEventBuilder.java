@@ -12,6 +12,7 @@ import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.CollectionConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +65,7 @@ final class CatalogDiffEventBuilder {
 
   private void compare(CollectionEntry old, CollectionEntry entry) {
 
-    if (old.hasSameReshardingState(entry) && !old.config().equals(entry.config())) {
+    if (old.hasSameReshardingState(entry) && !settingsOf(old).equals(settingsOf(entry))) {
       collection(Kind.COLLECTION_UPDATED, entry, "has new settings");
     }
     if (!old.indexes().equals(entry.indexes())) {
@@ -80,6 +81,25 @@ final class CatalogDiffEventBuilder {
         replica(entry.name(), shard, peer, before.get(peer), after.get(peer));
       }
     }
+  }
+
+  /**
+   * Returns a configuration without its {@code metadata}, where clients keep data of their own,
+   * such as the progress of a load. The settings that a client sets there are also stored apart.
+   */
+  private static CollectionConfig settingsOf(CollectionEntry entry) {
+    var config = entry.config();
+    return new CollectionConfig(
+        config.params(),
+        config.hnsw(),
+        config.optimizers(),
+        config.wal(),
+        config.quantization(),
+        config.strictMode(),
+        null,
+        config.rescoring(),
+        config.settings(),
+        config.versions());
   }
 
   private void resharding(CollectionEntry old, CollectionEntry entry) {

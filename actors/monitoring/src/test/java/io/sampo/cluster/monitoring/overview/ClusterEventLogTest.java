@@ -11,6 +11,8 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.CollectionSetting;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -79,6 +81,18 @@ class ClusterEventLogTest {
             Kind.REPLICA_ADDED,
             Kind.RESHARDING_ABORTED,
             Kind.REPLICA_REMOVED);
+  }
+
+  @Test
+  void metadataIsAChangeOfSettingsOnlyIfItSetsOne() {
+    apply(new CatalogCommand.UpdateCollection("c", CollectionDiff.ofMetadata(Map.of("rows", 7L))));
+    assertThat(changes()).isEmpty();
+
+    var setting = CollectionDiff.ofMetadata(Map.of(CollectionSetting.RECALL.key(), 0.9));
+    apply(new CatalogCommand.UpdateCollection("c", setting));
+    assertThat(changes())
+        .extracting(ClusterEvent.Change::message)
+        .containsExactly("Collection c has new settings");
   }
 
   @Test
