@@ -7,6 +7,7 @@ import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.node.cli.CommandRun;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,24 @@ class TenantTokenTest {
         assertThat(error(ACME, route, body)).isEqualTo(DENIED.formatted(other, "docs"));
       }
     }
+  }
+
+  @Test
+  void theTokenCommandMakesATenantsTokenAndWarnsOfUnknownNames() throws Exception {
+    var made =
+        CommandRun.of(
+            Map.of("SAMPO_URL", "http://127.0.0.1:" + node.restPort(), "SAMPO_API_KEY", KEY),
+            "token --read docs --read later --tenant acme --tenant 7".split(" "));
+    var token = made.assertExit(0).out().strip();
+
+    assertThat(made.err().lines().filter(line -> line.startsWith("warning")))
+        .containsExactly(
+            "warning: Collection 'docs' has no shard key 7 yet",
+            "warning: There is no collection or alias 'later' yet");
+    assertThat(ok(token, "POST " + DOCS + "/points/count", "{}").path("count").asInt())
+        .isEqualTo(3);
+    assertThat(error(token, "POST " + DOCS + "/points/delete", "{'points': [1]}"))
+        .startsWith("403 ");
   }
 
   @Test

@@ -20,11 +20,15 @@ abstract class ClientCommand {
 
   @Spec private @Nullable CommandSpec spec;
 
+  /** Returns true if the command line has this option. */
+  final boolean isGiven(String option) {
+    return Objects.requireNonNull(spec).commandLine().getParseResult().hasMatchedOption(option);
+  }
+
   /** Warns of each of these options that was given, although it has no effect for this cause. */
   final void warnUnused(Session session, String cause, String... options) {
-    var parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
     for (var option : options) {
-      if (parsed.hasMatchedOption(option)) {
+      if (isGiven(option)) {
         session.warn(option + " has no effect " + cause);
       }
     }

@@ -35,6 +35,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       SearchCommand.class,
       ExportCommand.class,
       ChangesCommand.class,
+      TokenCommand.class,
       CompletionCommand.class
     })
 public final class OperatorCommands {

@@ -85,6 +85,23 @@ public final class RestClient implements AutoCloseable {
     this.http = builder.build();
   }
 
+  private RestClient(RestClient other, String apiKey) {
+    this.base = other.base;
+    this.apiKey = Optional.of(apiKey);
+    this.proxy = other.proxy;
+    this.requestTimeout = other.requestTimeout;
+    this.http = other.http;
+  }
+
+  /** Returns a client with another key or token. Closing either client closes both. */
+  public RestClient withApiKey(String key) {
+    return new RestClient(this, key);
+  }
+
+  public Optional<String> apiKey() {
+    return apiKey;
+  }
+
   /**
    * Percent-encodes a name as one URL path segment. Dots are encoded too, so that {@code ..} is not
    * interpreted as the parent path.
