@@ -59,7 +59,7 @@ service:
   enable_static_content: true
   # Directory to serve there instead, such as Qdrant's web UI. Its files need no API key.
   static_content_dir: null
-  # Tells Qdrant's web UI to hide its page for making tokens.
+  # Hides the page for making tokens, in the dashboard and in Qdrant's web UI.
   hide_jwt_dashboard: false
   # Adds the bytes that a request read, wrote and compared to its response.
   hardware_reporting: false

@@ -10,6 +10,18 @@ declare namespace Api {
     shard_keys?: Record<string, Id[]>;
   }
 
+  interface TokenSettings {
+    jwt_rbac?: boolean;
+    hide_jwt_dashboard?: boolean;
+  }
+
+  /** An entry in a token's `access` claim. */
+  interface Grant {
+    collection: string;
+    access: string;
+    shard_keys?: Id[];
+  }
+
   interface Overview {
     peer_id: number;
     distributed: boolean;

@@ -23,6 +23,8 @@ export class ApiError extends Error {
  */
 export const setCredential = (credential) => sessionStorage.setItem(CREDENTIAL, credential);
 
+export const getCredential = () => sessionStorage.getItem(CREDENTIAL) ?? "";
+
 /**
  * A template tag that percent-encodes the values in a path.
  * @param {TemplateStringsArray} parts
@@ -31,7 +33,7 @@ export const setCredential = (credential) => sessionStorage.setItem(CREDENTIAL, 
 export const path = (parts, ...values) => String.raw(parts, ...values.map(encodeURIComponent));
 
 /** @param {string} target */
-function resolve(target) {
+export function resolve(target) {
   // Browsers collapse dot segments, which would send the request and the key to another resource.
   if (/^[^?]*[/\\](\.|%2e){1,2}([/\\?#]|$)/i.test(`/${target}`.replace(/\s/g, ""))) {
     throw new Error('A browser cannot request a path that has "." or ".." as a segment.');
@@ -45,11 +47,12 @@ function resolve(target) {
  * @param {string} target
  * @param {string | FormData} [body]
  * @param {AbortSignal} [signal]
+ * @param {HeadersInit} [extraHeaders] a key or token among them replaces the stored one
  */
-export async function send(method, target, body, signal) {
-  const headers = new Headers();
-  const credential = sessionStorage.getItem(CREDENTIAL);
-  if (credential) headers.set("api-key", credential);
+export async function send(method, target, body, signal, extraHeaders) {
+  const headers = new Headers(extraHeaders);
+  if (getCredential() && !headers.has("api-key") && !headers.has("authorization"))
+    headers.set("api-key", getCredential());
   if (typeof body === "string") headers.set("content-type", "application/json");
   return fetch(resolve(target), { method, headers, body, signal, cache: "no-store" }).catch(() => {
     throw new Error("The server does not respond.");
@@ -60,7 +63,7 @@ export async function send(method, target, body, signal) {
  * Throws the server's error message unless the request succeeded.
  * @param {Response} response
  */
-async function checked(response) {
+export async function checked(response) {
   if (response.ok) return response;
   const type = response.headers.get("content-type") ?? "";
   const text = await response.text();
@@ -97,9 +100,7 @@ export const fetchFile = async (target) => (await checked(await send("GET", targ
  * @param {string} name
  */
 export async function download(target, name) {
-  const href = sessionStorage.getItem(CREDENTIAL)
-    ? URL.createObjectURL(await fetchFile(target))
-    : resolve(target);
+  const href = getCredential() ? URL.createObjectURL(await fetchFile(target)) : resolve(target);
   Object.assign(document.createElement("a"), { href, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

@@ -7,6 +7,7 @@ import { CollectionsView } from "../collections/view.js";
 import { ConsoleView } from "../console/view.js";
 import { HealthView } from "../health/view.js";
 import { PointsView } from "../points/view.js";
+import { TokensView, useTokenSettings } from "../tokens/view.js";
 import { div, h, p, useErrorBoundary, useLayoutEffect } from "../ui/dom.js";
 import { icon } from "../ui/icons.js";
 import { asError, loaded, useGet } from "../ui/resource.js";
@@ -28,6 +29,7 @@ const VIEWS = /** @type {const} */ ([
   { id: "backups", title: "Backups", component: BackupsView },
   { id: "health", title: "Health", component: HealthView },
   { id: "console", title: "Console", component: ConsoleView },
+  { id: "tokens", title: "Tokens", component: TokensView },
 ]);
 
 export const brand = () => div("brand", h("img", { src: "logo.svg", alt: "" }), "Sampo");
@@ -42,8 +44,12 @@ export function Shell() {
   /** @type {Resource<Api.Overview>} */
   const resource = useGet("/cluster/overview", OVERVIEW_POLL_MS);
   const [failure, reset] = useErrorBoundary(reportError);
-  const offered = VIEWS.filter(({ id }) => id !== "cluster" || can.readAll());
-  const current = offered.find(({ id }) => id === (view || "cluster")) ?? COLLECTIONS;
+  const offersTokens = !useTokenSettings().data?.hide_jwt_dashboard && can.manage();
+  const offered = VIEWS.filter(
+    ({ id }) => (id !== "cluster" || can.readAll()) && (id !== "tokens" || offersTokens),
+  );
+  const wanted = view || (resource.data && (resource.data.distributed ? "cluster" : "collections"));
+  const current = offered.find(({ id }) => id === wanted) ?? COLLECTIONS;
   const collection = params.get("collection") ?? "";
   useLayoutEffect(() => {
     document.title = `${current.title} · Sampo`;
@@ -57,7 +63,7 @@ export function Shell() {
       "a",
       {
         href: routeTo(id, id === "collections" ? {} : { collection }),
-        "aria-current": id === current.id && "page",
+        "aria-current": !!wanted && id === current.id && "page",
       },
       icon(id),
       title,

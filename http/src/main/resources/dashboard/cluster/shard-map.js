@@ -10,6 +10,8 @@ import { peerName, peersByZone, replicaCondition } from "./model.js";
 const PAGE_SIZE = 8;
 /** A cell shows this many replicas until it is expanded. */
 const COLLAPSED_REPLICAS = 24;
+/** With more shards, a row has no room for the word before each id. */
+const MAX_SPELLED_SHARDS = 3;
 
 /**
  * Shows each replica in the row of its collection and the column of its peer.
@@ -72,6 +74,8 @@ function Replicas({ overview, collection, peerId }) {
           .toSorted((a, b) => +(a.tone === "good") - +(b.tone === "good"))
           .slice(0, COLLAPSED_REPLICAS);
   const peer = peerName(overview, peerId);
+  // A bare id would read as a count.
+  const prefix = collection.shards.length > MAX_SPELLED_SHARDS ? "#" : "Shard ";
   const chips = shown.map(({ shard, replica, state, tone }) => {
     const label = `Shard ${shard.shard_id} of ${collection.name} on ${peer}: ${state}`;
     return h(
@@ -83,7 +87,7 @@ function Replicas({ overview, collection, peerId }) {
         "aria-label": label,
         onClick: () => showReplica({ overview, collection, shard, replica }),
       },
-      tone === "good" ? shard.shard_id : `#${shard.shard_id} ${state}`,
+      `${prefix}${shard.shard_id}${tone === "good" ? "" : ` ${state}`}`,
     );
   });
   return div(

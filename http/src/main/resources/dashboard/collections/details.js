@@ -3,16 +3,16 @@ import { path } from "../api/client.js";
 import { routeTo } from "../app/router.js";
 import { collectionCondition } from "../cluster/model.js";
 import { div, h } from "../ui/dom.js";
-import { bytes, count, plural } from "../ui/format.js";
+import { bytes, count, plural, sum } from "../ui/format.js";
 import { loaded, useGet } from "../ui/resource.js";
 import { badge, button, link, notice, pageHeader, stat } from "../ui/widgets.js";
 import { deleteCollection, forkCollection } from "./actions.js";
 import { aliasesCard } from "./aliases.js";
 import { indexesCard } from "./indexes.js";
-import { MemoryReport } from "./memory.js";
+import { memoryCard, useMemory } from "./memory.js";
 import { Optimizer } from "./optimizer.js";
 import { settingsCard } from "./settings.js";
-import { vectorsCard } from "./vectors.js";
+import { vectorsCard, vectorsOf } from "./vectors.js";
 /** @import { Resource } from "../ui/resource.js" */
 
 /** @param {{overview: Api.Overview, collection: Api.Collection}} props */
@@ -20,6 +20,7 @@ export function CollectionDetails({ overview, collection }) {
   const { name } = collection;
   /** @type {Resource<Api.CollectionInfo>} */
   const resource = useGet(path`/collections/${name}`, 5000);
+  const memory = useMemory(name);
   return [
     pageHeader(
       name,
@@ -39,7 +40,7 @@ export function CollectionDetails({ overview, collection }) {
           count(collection.points_count),
           `in ${plural(info.segments_count, "segment")}`,
         ),
-        stat("Indexed vectors", count(info.indexed_vectors_count), "the others are scanned"),
+        indexStat(info, memory.data),
         stat("Size", bytes(collection.size_bytes), "vectors and payloads"),
         stat(
           "Shards",
@@ -55,11 +56,30 @@ export function CollectionDetails({ overview, collection }) {
           can.readCollection(name) && h(Optimizer, { name }),
           indexesCard(name, info),
           aliasesCard(collection),
-          can.readCollection(name) && h(MemoryReport, { name }),
+          can.readCollection(name) && memoryCard(memory),
         ),
       ),
     ]),
   ];
+}
+
+/**
+ * Says how much is indexed. The server's count includes every sparse vector, so beside those only
+ * the memory report tells whether the dense vectors have an index.
+ * @param {Api.CollectionInfo} info
+ * @param {Api.Memory | undefined} memory
+ */
+function indexStat({ config, indexed_vectors_count }, memory) {
+  const vectors = vectorsOf(config);
+  const indexed = count(indexed_vectors_count);
+  if (vectors.every(({ dense }) => dense))
+    return stat("Indexed vectors", indexed, "the others are scanned");
+  if (!memory || !vectors.some(({ dense }) => dense))
+    return stat("Indexed vectors", indexed, "including all sparse vectors");
+  const size = sum(memory.vectors, ({ index }) => index.disk_bytes);
+  return size > 0
+    ? stat("Dense index", bytes(size), "of all replicas")
+    : stat("Dense index", "None", "dense vectors are scanned");
 }
 
 /** @param {Api.Config} config */

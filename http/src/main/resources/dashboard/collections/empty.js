@@ -6,15 +6,16 @@ import { div } from "../ui/dom.js";
 import { button, empty, link } from "../ui/widgets.js";
 import { createSample, SAMPLE_NAME } from "./sample.js";
 
+export const addSample = () =>
+  ask({
+    title: "Add a sample collection",
+    text: `This creates “${SAMPLE_NAME}”: invented coffees, with vectors that describe their taste.`,
+    verb: "Add sample",
+    run: createSample,
+    done: "The sample is ready. Explore it under Points, or in the Console.",
+  });
+
 export function welcome() {
-  const addSample = () =>
-    ask({
-      title: "Add a sample collection",
-      text: `This creates “${SAMPLE_NAME}”: invented coffees, with vectors that describe their taste.`,
-      verb: "Add sample",
-      run: createSample,
-      done: "The sample is ready. Explore it under Points.",
-    });
   return div(
     "card",
     can.manage()

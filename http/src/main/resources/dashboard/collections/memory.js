@@ -1,7 +1,8 @@
-import { path } from "../api/client.js";
+import { can } from "../api/access.js";
+import { path, request } from "../api/client.js";
 import { span } from "../ui/dom.js";
 import { bytes } from "../ui/format.js";
-import { loaded, useGet } from "../ui/resource.js";
+import { loaded, useResource } from "../ui/resource.js";
 import { table } from "../ui/table.js";
 import { card, notice } from "../ui/widgets.js";
 /** @import { Resource } from "../ui/resource.js" */
@@ -23,10 +24,23 @@ function parts(report) {
   ];
 }
 
-/** @param {{name: string}} props */
-export function MemoryReport({ name }) {
-  /** @type {Resource<Api.Memory>} */
-  const resource = useGet(path`/collections/${name}/memory`, 30_000);
+/**
+ * Loads a collection's memory report, if the credential may read it.
+ * @param {string} name
+ * @returns {Resource<Api.Memory>}
+ */
+export const useMemory = (name) =>
+  useResource(
+    (signal) =>
+      can.readCollection(name)
+        ? request("GET", path`/collections/${name}/memory`, undefined, signal)
+        : Promise.reject(new Error("A tenant cannot read the memory report.")),
+    [name],
+    30_000,
+  );
+
+/** @param {Resource<Api.Memory>} resource */
+export function memoryCard(resource) {
   return card(
     "Memory and disk",
     span("small muted", "All replicas"),

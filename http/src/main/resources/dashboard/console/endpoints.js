@@ -24,7 +24,7 @@ export const endpointsOf = (api) =>
   );
 
 /** @param {string} target */
-const segments = (target) => target.replace(/^\/|\?.*/g, "").split("/");
+const segments = (target) => target.replace(/^(\w+:\/\/[^/]*)?\/|\?.*/g, "").split("/");
 
 /**
  * Finds the endpoint that a request would reach.
@@ -62,26 +62,29 @@ export function suggestEndpoints(endpoints, text) {
 }
 
 /**
- * Fills a path template with the values that were typed, or else with the given collection.
- * @param {string} template
- * @param {string} text
- * @param {string | undefined} collection
+ * Lists the paths that continue a typed one, and keep the values that it has.
+ * @param {Endpoint[]} endpoints
+ * @param {string} method
+ * @param {string} target
  */
-export function fillTemplate(template, text, collection) {
-  const typed = text.startsWith("/") ? segments(text) : [];
-  const filled = segments(template)
-    .map((part, i) => (part.startsWith("{") && typed[i]) || part)
-    .join("/");
-  return `/${collection ? filled.replace("{collection_name}", encodeURIComponent(collection)) : filled}`;
+export function completePath(endpoints, method, target) {
+  const typed = segments(target);
+  /** @param {Endpoint} endpoint */
+  const filled = ({ template }) =>
+    `/${segments(template)
+      .map((part, i) => (part.startsWith("{") && typed[i]) || part)
+      .join("/")}`;
+  return suggestEndpoints(endpoints, `/${typed.join("/")}`)
+    .filter((endpoint) => endpoint.method === method)
+    .map(filled)
+    .filter((path) => path.length > target.length);
 }
 
 /**
  * Returns whether a request deletes or restores data, judging by its path and its commands.
- * @param {string} method
- * @param {string} target
- * @param {string} body
+ * @param {{method: string, target: string, body: string}} call
  */
-export const isDestructive = (method, target, body) =>
+export const isDestructive = ({ method, target, body }) =>
   method === "DELETE" ||
   (method !== "GET" &&
     (/\/(delete|clear|cleanup|restore|recover\w*)\/?(\?|$)/.test(target) ||

@@ -2,6 +2,7 @@ import { send } from "../api/client.js";
 import { parseVerbatim, pretty } from "../api/json.js";
 import { count } from "../ui/format.js";
 import { asError } from "../ui/resource.js";
+/** @import { Call } from "./script.js" */
 
 /** @typedef {{tone: Tone, status: string, text: string, profile?: Api.Profile}} Outcome */
 
@@ -40,15 +41,14 @@ function profileOf(text) {
 
 /**
  * Sends a request as it was typed, and describes the response or the failure.
- * @param {string} method
- * @param {string} target
- * @param {string} body
+ * @param {Call} call
+ * @param {AbortSignal} signal
  * @returns {Promise<Outcome>}
  */
-export async function execute(method, target, body) {
+export async function execute({ method, target, headers, body }, signal) {
   const start = performance.now();
   try {
-    const response = await send(method, target, body || undefined);
+    const response = await send(method, target, body || undefined, signal, headers);
     const text = await readText(response);
     return {
       tone: response.ok ? "good" : "bad",
@@ -57,6 +57,8 @@ export async function execute(method, target, body) {
       profile: profileOf(text),
     };
   } catch (thrown) {
+    if (signal.aborted)
+      return { tone: "warn", status: "Stopped", text: "The server may still finish the request." };
     return { tone: "bad", status: "Failed", text: asError(thrown).message };
   }
 }

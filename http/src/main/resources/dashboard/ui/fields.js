@@ -73,6 +73,13 @@ export const select = (label, name, choices, hint) =>
   field(label, h("select", { name }, options(choices)), hint);
 
 /**
+ * The values that a browser offers in an input whose `list` is this id.
+ * @param {string} id
+ * @param {string[]} values
+ */
+export const suggestions = (id, values) => h("datalist", { id }, options(values));
+
+/**
  * A drop-down list outside a form, which takes effect at once.
  * @param {string} label
  * @param {Choice[]} choices

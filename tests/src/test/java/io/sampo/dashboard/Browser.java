@@ -168,6 +168,13 @@ final class Browser implements AutoCloseable {
       return this;
     }
 
+    /** As {@link #fill}, but in one step instead of key by key. */
+    Region paste(String name, String text) {
+      await(() -> control(name).sendKeys(Keys.chord(Keys.CONTROL, "a")));
+      driver.executeCdpCommand("Input.insertText", Map.of("text", text));
+      return this;
+    }
+
     Region attach(String name, Path file) {
       await(() -> control(name).sendKeys(file.toString()));
       return this;

@@ -13,6 +13,9 @@ import org.openqa.selenium.chrome.ChromeOptions;
 
 /** Starts the browser that is installed on this machine. Nothing is downloaded. */
 final class Chromium {
+  /** A name for loopback that the browser treats as any other host: it is not a secure context. */
+  static final String REMOTE_HOST = "sampo.test";
+
   private Chromium() {}
 
   /** Starts a headless browser, or skips the tests with a message if there is none. */
@@ -37,7 +40,10 @@ final class Chromium {
                 "--disable-background-networking",
                 "--disable-component-update",
                 "--disable-sync",
-                "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost")
+                "--no-proxy-server",
+                "--host-resolver-rules=MAP "
+                    + REMOTE_HOST
+                    + " 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost")
             .setExperimentalOption(
                 "prefs", Map.of("download.default_directory", downloads.toString()));
     if (System.getProperty("user.name").equals("root")) {

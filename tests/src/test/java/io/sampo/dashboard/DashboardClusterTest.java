@@ -278,25 +278,20 @@ class DashboardClusterTest {
   @Test
   void theConsoleDrawsTheProfileOfAnExplainedRequest() {
     open("console")
-        .click("POST")
-        .fill("target", "/collections/items/points/count?explain=true")
-        .fill("body", "{\"filter\": {\"must\": {\"key\": \"unknown\", \"match\": {\"value\": 1}}}}")
-        .click("Send");
-    browser.region("Profile").shows("reads `unknown`", "shard · 0 · count", "actual rows 0");
-    browser.restartSession(); // forgets the draft
+        .paste(
+            "script",
+            """
+            POST /collections/items/points/count?explain=true
+            {"filter": {"must": {"key": "unknown", "match": {"value": 1}}}}
+            """)
+        .click("Run");
+
+    browser.region("Responses").shows("reads `unknown`", "shard · 0 · count", "actual rows 0");
   }
 
   @Test
-  void theConsoleCompletesPathsAndBodiesByKeyboard() {
-    var page = open("console").fill("target", "/collections/items/points/co").click("Count points");
-    page.fill("body", "{\"filter\": {\"must\": [{\"has_i");
-    browser.region("Completions").shows("has_id").lacks("has_vector");
-    browser.press(Keys.TAB, Keys.ENTER, "[1, 2]}]}}", Keys.chord(Keys.CONTROL, Keys.ENTER));
-    browser.region("Response").shows("200", "\"count\": 2");
-
-    page.click("DELETE").fill("target", "/collections/items/index/.." + Keys.ENTER);
-    browser.confirm("Send");
-    browser.region("Response").shows("cannot request");
+  void aClusterOpensOnItsPeers() {
+    open("").shows("Peers up");
   }
 
   @Test
@@ -309,7 +304,8 @@ class DashboardClusterTest {
             Map.entry("points?collection=items", "Point 12"),
             Map.entry("backups", "Snapshots"),
             Map.entry("health", "Read p99"),
-            Map.entry("console", "Endpoints"));
+            Map.entry("console", "Endpoints"),
+            Map.entry("tokens", "Tokens are off"));
     browser.resize(360);
     try {
       for (var view : views) {

@@ -28,8 +28,9 @@ final class PrefixProxy implements AutoCloseable {
     server.start();
   }
 
-  URI url() {
-    return URI.create("http://localhost:" + server.getAddress().getPort() + PREFIX);
+  /** Returns the node's address under a name for loopback. */
+  URI url(String host) {
+    return URI.create("http://" + host + ":" + server.getAddress().getPort() + PREFIX);
   }
 
   private void forward(HttpExchange exchange, URI node) throws IOException {
