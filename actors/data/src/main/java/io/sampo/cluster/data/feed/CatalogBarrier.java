@@ -8,18 +8,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Tells a catalog index that this peer has yet to apply from one that its cluster has lost. The
- * indexes of the other peers cannot show that: after a failover, none may have applied the last
- * commit. Blocks; thread-safe.
+ * Finds out whether a catalog index that this peer lacks is still to come, or was lost in a
+ * rollback. It commits a command that changes nothing: once that is applied, this peer has every
+ * committed index. Asking the other peers would not do, because after a failover none of them may
+ * have applied the last commit. Blocks; thread-safe.
  */
 public final class CatalogBarrier {
-  /** Removes a key that never exists. The coordinator commits even that, so it is not stale. */
+  /**
+   * Removes a key that never exists. The coordinator commits even a command without effect, so its
+   * response cannot come from a deposed coordinator.
+   */
   private static final CatalogCommand NO_CHANGE = new CatalogCommand.SetKey("sampo/barrier", null);
 
   private final Catalog catalog;
   private final Supplier<CompletionStage<?>> commit;
 
-  /** Whether the latest commit has succeeded. Guarded by {@code this}. */
+  /** The latest barrier commit, which yields true if it has succeeded. Guarded by {@code this}. */
   private CompletionStage<Boolean> latest = CompletableFuture.completedFuture(false);
 
   public CatalogBarrier(Catalog catalog, MetadataCommandClient metadata) {
@@ -33,8 +37,8 @@ public final class CatalogBarrier {
   }
 
   /**
-   * Waits for an index that some peer has applied. Returns false if the cluster has not committed
-   * it, and throws if this peer cannot tell.
+   * Waits until this peer has applied a catalog index that a reader has seen. Returns false if the
+   * cluster's present history has no such index, and throws if this peer cannot tell.
    */
   public boolean await(long index) {
     if (catalog.state().index() >= index) {
@@ -44,7 +48,7 @@ public final class CatalogBarrier {
     if (ClusterFeed.awaitIndex(catalog, index)) {
       return true;
     }
-    boolean isCurrent = FeedPeers.join(after(earlier));
+    boolean isCurrent = FeedPeers.join(commitAfter(earlier));
     boolean isApplied = catalog.state().index() >= index;
     if (!isApplied && !isCurrent) {
       throw LocalFeed.unavailable("this peer lacks current metadata");
@@ -56,8 +60,11 @@ public final class CatalogBarrier {
     return latest;
   }
 
-  /** Callers that have waited together share a commit, so readers cannot flood the Raft log. */
-  private synchronized CompletionStage<Boolean> after(CompletionStage<Boolean> earlier) {
+  /**
+   * Returns a commit that began after {@code earlier}, and starts one if there is none. Callers
+   * that have waited at the same time share it, so that readers cannot flood the Raft log.
+   */
+  private synchronized CompletionStage<Boolean> commitAfter(CompletionStage<Boolean> earlier) {
     if (latest.equals(earlier)) {
       latest = commit.get().handle((_, failure) -> failure == null);
     }

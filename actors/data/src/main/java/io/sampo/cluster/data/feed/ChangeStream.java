@@ -21,17 +21,29 @@ import java.util.concurrent.Semaphore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The change stream: it runs the rounds of a request until one has a page. Thread-safe. */
+/**
+ * Serves the change stream. For each request, it runs rounds of the feed until one yields changes
+ * or the request's timeout has passed. Thread-safe.
+ */
 public final class ChangeStream implements ChangesApi {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeStream.class);
 
-  /** Requests that may run or wait on this peer: a quarter of its REST connections. */
+  /**
+   * The most requests that may run or wait on this peer, which is a quarter of its REST
+   * connections.
+   */
   private static final int MAX_READERS = 1024;
 
-  /** How long a request tries an unavailable shard, even if it does not wait for changes. */
+  /**
+   * The minimum time for which a request retries an unavailable shard, even if its own timeout is
+   * shorter.
+   */
   private static final Duration MIN_PATIENCE = Duration.ofSeconds(2);
 
-  /** The heap of a decoded cursor and of its successor, per character. */
+  /**
+   * The heap to reserve per character of an encoded cursor. It covers the decoded cursor and the
+   * next one.
+   */
   private static final long CURSOR_BYTES_PER_CHAR = 8;
 
   private final ChangesAdmission admission;
@@ -39,7 +51,10 @@ public final class ChangeStream implements ChangesApi {
   private final Executor executor;
   private final Semaphore readers = new Semaphore(MAX_READERS);
 
-  /** Hashes of the requests whose gaps are logged, since a reader may repeat one for ever. */
+  /**
+   * Hashes of the requests whose gaps have been logged. Each is logged once, because a client may
+   * repeat a failed request for ever.
+   */
   private final Set<Integer> loggedGaps = ConcurrentHashMap.newKeySet();
 
   private volatile boolean stopping;
@@ -80,12 +95,17 @@ public final class ChangeStream implements ChangesApi {
     }
   }
 
-  /** Returns the stream's cursor at a position of the feed. */
+  /**
+   * Returns the encoded cursor with which a client reads the changes after a cursor of the feed.
+   */
   public static String cursorOf(String collection, FeedCursor position) {
     return StreamCursor.at(collection, position, null).encode();
   }
 
-  /** Fails the requests that wait, now and later, so that they do not delay a shutdown. */
+  /**
+   * Fails the requests that are waiting for changes, and any that would wait later, so that they do
+   * not delay a shutdown.
+   */
   public void stopWaiting() {
     stopping = true;
     feed.waiter().wakeAll();

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Checks a request for changes against its collection, the client's rights and strict mode. Blocks.
  */
 record ChangesAdmission(Catalog catalog, Admission limits) {
-  /** Returns the request's cursor, once it is known to be of this collection and client. */
+  /**
+   * Decodes a request's cursor. Throws unless it belongs to this collection, and the client may
+   * read its shard keys.
+   */
   StreamCursor checkCursor(
       String collection, String text, ChangesApi.Request request, Rights rights) {
     var cursor = StreamCursor.decode(text);
@@ -38,7 +41,10 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
     return keys;
   }
 
-  /** Charges the request like a scroll, and returns it within the limits of strict mode. */
+  /**
+   * Counts the request against the rate limit as a scroll, and returns it with the limits of strict
+   * mode applied.
+   */
   ChangesApi.Request admit(CollectionEntry entry, ChangesApi.Request request) {
     checkRequest(entry, request);
     return limits.changes(entry, request);
@@ -54,13 +60,17 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
           "collection `%s` has no change stream; set `sampo_changes` in its metadata, as in {\"retain_sec\": 3600}"
               .formatted(entry.name()));
     }
-    // A reader goes on after one of its vectors is deleted.
+    // Only a reader's first request must name existing vectors, so that it can continue after one
+    // of them is deleted.
     if (request.cursor() == null) {
       RequestVectorValidator.selected(entry.config().params(), request.vectors());
     }
   }
 
-  /** A token may name keys that are created later, but a request must not hide a typing error. */
+  /**
+   * Throws if the request names a shard key that does not exist, which is probably a typing error.
+   * Keys that come from an access token ({@code areNamed} is false) may be created later.
+   */
   private static void checkExist(CollectionEntry entry, Set<ShardKey> keys, boolean areNamed) {
     if (keys.isEmpty()) {
       throw badRequest("`shard_key` names no key");
@@ -79,7 +89,10 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
     }
   }
 
-  /** The keys of a cursor are not secret, so they are checked at every request. */
+  /**
+   * Throws unless the client may read these shard keys. Every request is checked, because a cursor
+   * is no credential: a client could have built it, or got it from another.
+   */
   private static void checkRights(String collection, @Nullable Set<ShardKey> keys, Rights rights) {
     var own = rights.shardKeys(collection).orElse(null);
     if (own != null && (keys == null || !own.containsAll(keys))) {
@@ -98,11 +111,15 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
     }
   }
 
-  /** A request that has worked gets a gap when its name passes to another collection. */
+  /**
+   * Throws if the cursor belongs to another collection. That is a gap if the name may have passed
+   * from the cursor's collection to this one, and otherwise the client's mistake.
+   */
   private void checkCollection(String collection, StreamCursor cursor) {
     var uuid = cursor.feed().collection();
     if (!resolve(collection).uuid().equals(uuid)) {
-      // This peer may lag. The index of another cluster's cursor never comes.
+      // This peer's catalog may be older than the cursor, so wait for it. The wait times out if the
+      // cursor comes from another cluster.
       ClusterFeed.awaitIndex(catalog, cursor.feed().index());
     }
     var entry = resolve(collection);

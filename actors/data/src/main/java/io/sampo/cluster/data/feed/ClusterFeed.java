@@ -27,10 +27,55 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The feed, on top of the catalog and the peers. Thread-safe. */
+/// The feed of a collection, read from the WALs of all peers. It keeps no state about its readers:
+/// each holds its own {@link FeedCursor}, and may continue on any peer. Thread-safe. See
+/// `docs/contributing/protocols.md#the-feed`.
+///
+/// ## Terms
+///
+/// - The *plan* of a round is the reader's cursor, brought up to one version of the catalog.
+/// - A log is *live* if its shard exists and is not still being filled. The log of a removed shard
+///   has an *end* instead, which the catalog has recorded.
+/// - The *source* of a live log is the in-sync replica whose head sets how far the round reads it.
+///   A live log without a source is *unavailable*.
+/// - The *required* operations are those that a source must have. Only the change stream requires
+///   any, because it reads points from its sources (see {@link StreamCursor}).
+///
+/// ## Steps of a round
+///
+/// 1. **Plan.** Wait for the cursor's catalog index, and derive the {@link FeedPlan}.
+/// 2. **Choose.** Ask the peers for their heads, and choose the sources. If a peer's catalog is
+///    later and changes the plan, repeat this step with the new plan.
+/// 3. **Check.** Look for a gap in the plan, in the reshardings that have ended, and in the logs in
+///    which the cursor has operations that the source lacks.
+/// 4. **Fetch.** Read what the cursor lacks from any peer's WAL, or else from the archive.
+/// 5. **Wait.** If there is nothing new, wait until a source or the catalog changes, and start
+///    again.
+///
+/// The change stream shares steps 1 and 2 through {@link #begin}, and runs the others itself.
+///
+/// | State of a log | Result of the round |
+/// |---|---|
+/// | The cursor covers the head or end | Nothing to read |
+/// | The cursor is behind, and a WAL or the archive has the next operations | Those operations |
+/// | The cursor is behind, and all respond that they lack them | A {@link Gap} |
+/// | The cursor has operations that the replicas on all peers lack | A {@link Gap}, perhaps with a rollback |
+/// | It is live and has no source, or a peer that may have the next operations fails | The log is unavailable, and the others are read |
+///
+/// ## Invariants
+///
+/// - The plan is at least as new as the catalog of every source's peer.
+/// - Every source has the required operations.
+/// - A log is fetched only if the cursor is behind in it, and each fetch that succeeds returns at
+///   least one operation. So a reader that gets operations makes progress.
+/// - The next cursor has a position in exactly the plan's logs, and no position moves back.
+/// - A peer that does not respond is never a reason for a gap.
+/// - No step opens a closed replica.
 public final class ClusterFeed implements OperationFeed {
 
-  /** Each further attempt at a round needs another change of the collection's shards. */
+  /**
+   * The attempts to begin a round. One fails only if the collection's shards change while it runs.
+   */
   private static final int MAX_ATTEMPTS = 5;
 
   /** The number of logs that a read fetches concurrently. */
@@ -67,10 +112,10 @@ public final class ClusterFeed implements OperationFeed {
     if (plan.entry().runningRestore().isPresent()) {
       throw LocalFeed.unavailable("the collection is being restored");
     }
-    var heads = peers.union(plan);
+    var heads = peers.readHeads(plan);
     for (var log : plan.live()) {
       if (!heads.containsKey(log)) {
-        throw LocalFeed.unavailable(noReplica(log));
+        throw LocalFeed.unavailable(describeNoReplica(log));
       }
     }
     return plan.cursor().with(heads);
@@ -82,7 +127,7 @@ public final class ClusterFeed implements OperationFeed {
     if (plan.gap() != null) {
       return Optional.empty();
     }
-    var heads = peers.union(plan);
+    var heads = peers.readHeads(plan);
     return plan.live().stream().allMatch(heads::containsKey)
         ? Optional.of(plan.cursor().with(heads).with(plan.ends()))
         : Optional.empty();
@@ -94,7 +139,7 @@ public final class ClusterFeed implements OperationFeed {
     return index.isPresent() && awaitIndex(catalog, index.getAsLong());
   }
 
-  static String noReplica(ShardLog log) {
+  static String describeNoReplica(ShardLog log) {
     return "no in-sync replica of shard %s responds".formatted(log.shard());
   }
 
@@ -116,7 +161,12 @@ public final class ClusterFeed implements OperationFeed {
     }
   }
 
-  /** Reads one round. Unlike its plan, {@code from} still has the removed shards that are read. */
+  /**
+   * Reads the operations of one round.
+   *
+   * @param from the reader's cursor. Unlike the plan's, it still has the removed shards that the
+   *     reader has finished, which the {@link MigrationCheck} needs.
+   */
   private FeedResult read(FeedRound round, FeedCursor from, long maxBytes) {
     var cursor = round.plan().cursor();
     var ahead =
@@ -151,6 +201,7 @@ public final class ClusterFeed implements OperationFeed {
               return found;
             }
             case LogResult.Operations read -> {
+              assert !read.operations().isEmpty() : "an empty fetch of " + read.log();
               var checked = migration.including(round.plan(), read);
               if (checked.isEmpty()) {
                 return Gap.ofLoss(read.log());
@@ -174,6 +225,9 @@ public final class ClusterFeed implements OperationFeed {
       }
     }
     var next = cursor.with(advanced).with(migration);
+    assert next.positions().keySet().equals(cursor.positions().keySet())
+        : "a log outside the plan was read";
+    assert next.covers(cursor) : "a position has moved back";
     return new FeedResult.Page(
         round.plan().deletedKeys(),
         logs,
@@ -182,10 +236,14 @@ public final class ClusterFeed implements OperationFeed {
         unavailable.stream().map(ShardLog::shard).toList());
   }
 
-  /** Returns the writes that a rollback has lost, which another gap must not hide. */
+  /**
+   * Looks for writes that the reader has, and that a rollback has taken from the cluster. Their gap
+   * takes precedence over the one that was {@code found}, because a standby repairs any other gap
+   * by a comparison, which would delete their last copy.
+   */
   private Optional<Gap> findLostWrites(Gap found, FeedCursor from, FeedRound round) {
     var plan = round.plan();
-    var heads = new HashMap<>(peers.union(plan));
+    var heads = new HashMap<>(peers.readHeads(plan));
     heads.putAll(plan.ends());
     var ahead =
         from.positions().keySet().stream()
@@ -197,10 +255,11 @@ public final class ClusterFeed implements OperationFeed {
     }
     for (var log : plan.live()) {
       if (!heads.containsKey(log) && ahead.contains(log)) {
-        throw LocalFeed.unavailable(noReplica(log));
+        throw LocalFeed.unavailable(describeNoReplica(log));
       }
     }
-    // A restore gives a new incarnation its points without any operation.
+    // An incarnation that the cluster has lost also counts as lost writes, even if its log is
+    // empty: a restore fills a shard without logging any operation.
     var restored =
         from.positions().keySet().stream()
             .filter(log -> log.incarnation() > 0 && !plan.cursor().positions().containsKey(log));
@@ -215,7 +274,10 @@ public final class ClusterFeed implements OperationFeed {
     return waiter;
   }
 
-  /** Returns the gap if no replica of one of these logs has the required operations any more. */
+  /**
+   * Returns a gap if, for one of these logs, the replicas on all peers together lack operations
+   * that the reader requires. Of several gaps, it returns the one with the most harmful rollback.
+   */
   Optional<Gap> findLoss(
       FeedRound round, Collection<ShardLog> logs, Function<ShardLog, VersionVector> required) {
     return logs.stream()
@@ -224,12 +286,14 @@ public final class ClusterFeed implements OperationFeed {
   }
 
   LogResult fetch(FeedRound round, ShardLog log, long maxBytes, int maxPoints) {
+    assert !round.plan().cursor().known(log).covers(round.end(log)) : "nothing to fetch of " + log;
     return fetcher.fetch(round, log, maxBytes, maxPoints);
   }
 
   /**
-   * Starts a round whose sources have the required operations. A source that knows a later catalog
-   * may serve other logs, so the plan must hold there too.
+   * Plans a round, and chooses for each log a source that has the {@code required} operations. If a
+   * source's peer has a later catalog, the collection's shards may have changed. The round is then
+   * planned again with that catalog.
    */
   FeedRound begin(FeedCursor cursor, Function<ShardLog, VersionVector> required) {
     if (peers.membership().isRemoved()) {
@@ -241,9 +305,14 @@ public final class ClusterFeed implements OperationFeed {
         return new FeedRound(plan, new FeedPeers.Sources(Map.of(), Set.of(), cursor.index()));
       }
       var sources = peers.choose(plan, required);
-      var state = stateAt(sources.index());
+      var state = awaitState(sources.index());
       var latest = state.index() == plan.cursor().index() ? plan : plan(cursor, state);
       if (latest.equals(plan) || plan.matches(latest)) {
+        assert latest.cursor().index() >= sources.index() : "the plan is older than a source";
+        assert sources.byLog().entrySet().stream()
+                .allMatch(source ->
+                    source.getValue().head().versions().covers(required.apply(source.getKey())))
+            : "a source lacks required operations";
         return new FeedRound(latest, sources);
       }
       plan = latest;
@@ -251,7 +320,10 @@ public final class ClusterFeed implements OperationFeed {
     throw LocalFeed.unavailable("the shards of the collection are changing");
   }
 
-  /** The plan has a gap if the cursor's index is one that the cluster has lost. */
+  /**
+   * Plans a round, once this peer has the cursor's catalog index or knows that the cluster has lost
+   * it. In the second case, the plan has a gap.
+   */
   private FeedPlan plan(FeedCursor cursor) {
     boolean _ = barrier.await(cursor.index());
     return plan(cursor, catalog.state());
@@ -261,7 +333,7 @@ public final class ClusterFeed implements OperationFeed {
     return FeedPlan.of(cursor, entry(state, cursor.collection()), state.index());
   }
 
-  private CatalogState stateAt(long index) {
+  private CatalogState awaitState(long index) {
     if (!awaitIndex(catalog, index)) {
       throw LocalFeed.unavailable("this peer lacks current metadata");
     }
@@ -269,8 +341,9 @@ public final class ClusterFeed implements OperationFeed {
   }
 
   /**
-   * Returns false if this peer does not apply the index in time. A cursor's index may never come,
-   * so it waits for a condition, which leaves nothing behind.
+   * Waits for a catalog index, and returns false if this peer does not apply it in time. It waits
+   * with a predicate, because {@link Catalog#await(long, Duration)} would keep an entry for a
+   * cursor's index that never comes.
    */
   static boolean awaitIndex(Catalog catalog, long index) {
     return catalog.state().index() >= index

@@ -48,12 +48,12 @@ final class CurrentPoints {
     this.seen = new HashMap<>(seen);
   }
 
-  /** Returns the operations that the points read so far may reflect. */
+  /** Returns, by log, the operations whose effects the points that were read so far may show. */
   Map<ShardLog, VersionVector> seen() {
     return seen;
   }
 
-  /** Returns those of the points that exist. */
+  /** Reads points of one shard key, and returns those that exist. */
   Map<PointId, PointRecord> read(
       @Nullable ShardKey key, Collection<PointId> ids, ChangesApi.Request request) {
     var ring = ShardKeyHashRing.of(key, round.plan().readers(key));
@@ -72,7 +72,7 @@ final class CurrentPoints {
     return found;
   }
 
-  /** Omits the selected vectors that have been deleted. */
+  /** Reads points from one shard, without those of the request's vectors that have been deleted. */
   private FeedPeer.Points read(ShardLog log, List<PointId> ids, ChangesApi.Request request) {
     var vectors =
         request.vectors() instanceof VectorSelector.Named(var names)
@@ -81,7 +81,8 @@ final class CurrentPoints {
     try {
       return read(log, new FeedPeer.Selection(ids, null, 0, request.payload(), vectors));
     } catch (RejectedException e) {
-      // The replica is ahead of the round's catalog, or behind it, and so lacks a vector.
+      // The replica lacks a selected vector because its catalog is newer or older than the round's.
+      // A later round will agree with it.
       throw e.rejection() instanceof Rejection.BadInput && vectors instanceof VectorSelector.Named
           ? LocalFeed.unavailable("the vectors of the collection are changing")
           : e;
@@ -93,7 +94,10 @@ final class CurrentPoints {
     return params.vectors().byName().containsKey(name) || params.sparseVectors().containsKey(name);
   }
 
-  /** Returns the first ids that a shard stores, from {@code from} on. It may not own them all. */
+  /**
+   * Returns the first ids that a shard stores, from {@code from} on. During a resharding, they
+   * include points that another shard owns.
+   */
   List<PointId> list(ShardId shard, @Nullable PointId from, int limit) {
     var selection =
         new FeedPeer.Selection(List.of(), from, limit, PayloadSelector.NONE, VectorSelector.NONE);
@@ -103,8 +107,9 @@ final class CurrentPoints {
   }
 
   /**
-   * Throws if the new owner lacks a write that a point's old shard has. The reader may have seen it
-   * on a replica that was isolated during the handover, and the resharding forwards it later.
+   * Throws if a moved point's new owner lacks a write that its old shard has. The reader may have
+   * seen that write on a replica that was isolated during the handover, so the point would go back
+   * in time. The resharding forwards the write later.
    */
   private void checkMigrated(ReshardingHashRings rings, ShardLog owner, List<PointId> ids) {
     var left = new ArrayList<ReplicatedPoint>();

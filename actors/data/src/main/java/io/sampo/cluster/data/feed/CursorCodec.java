@@ -33,7 +33,10 @@ final class CursorCodec {
   static final Rejection MALFORMED =
       new Rejection.BadRequest("the cursor is malformed; pass it exactly as a response gave it");
 
-  /** Enough for 10,000 restarts of a shard's peers. */
+  /**
+   * The limit of an encoded version vector. Each start of a replica can add a writer to it, and
+   * this fits 10,000 of them.
+   */
   private static final int MAX_VERSIONS_BYTES = 256 << 10;
 
   private static final byte ABSENT = 0;
@@ -43,7 +46,10 @@ final class CursorCodec {
 
   private static final int HAS_KEYS = 1;
 
-  /** Release 0.3.0 cannot read this field, but vectors have no version while a peer runs it. */
+  /**
+   * The flag of a cursor with a vector version. Release 0.3.0 cannot read such a cursor, but never
+   * gets one, because the version is 0 while a peer runs that release.
+   */
   private static final int HAS_VECTOR_VERSION = 2;
 
   interface Writer {
@@ -144,7 +150,8 @@ final class CursorCodec {
     for (int left = in.readInt(); left > 0; left--) {
       var log = new ShardLog(new ShardId(in.readInt()), in.readLong(), readKey(in));
       if (keys != null && !keys.contains(log.key())) {
-        throw new RejectedException(MALFORMED); // rights are checked against the keys
+        // A client's rights are checked against the keys, so no log may belong to another key.
+        throw new RejectedException(MALFORMED);
       }
       positions.put(log, readVersions(in));
       if (in.readBoolean()) {

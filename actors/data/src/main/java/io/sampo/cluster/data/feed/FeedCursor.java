@@ -13,12 +13,16 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of a collection that a reader has. It is valid on every peer.
+ * A reader's place in the feed: the operations of a collection that it has. It is valid on every
+ * peer.
  *
- * @param index the catalog index at which {@code positions} had all logs with unread operations
- * @param keys the shard keys that it follows, or {@code null} for the whole collection
- * @param migration what the reshardings have yet to confirm
- * @param vectorVersion the version of the collection's vectors at {@code index}
+ * @param index the catalog index that the cursor is up to date with. At that index, every log with
+ *     unread operations had a position.
+ * @param keys the shard keys that the reader follows, or {@code null} for the whole collection
+ * @param positions by log, the operations that the reader has
+ * @param migration the operations that the reader has, and that a running resharding has yet to
+ *     move
+ * @param vectorVersion the collection's vector version at {@code index}
  */
 public record FeedCursor(
     UUID collection,
@@ -48,7 +52,10 @@ public record FeedCursor(
     return positions.getOrDefault(log, VersionVector.NONE);
   }
 
-  /** Returns true if this cursor has all operations of another. It omits logs that have ended. */
+  /**
+   * Returns true if this cursor has all operations of another. A log that only the other has counts
+   * as finished, unless this cursor's catalog index is older.
+   */
   public boolean covers(FeedCursor other) {
     return other.positions.entrySet().stream()
         .allMatch(position ->

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * An operation as its shard has logged it.
  *
  * @param time when its leader accepted it, by the wall clock; the stamp may be later
- * @param vectorVersion the version of the collection's vectors under which it was accepted
+ * @param vectorVersion the collection's vector version when the operation was accepted
  */
 public record FeedOperation(
     Stamp stamp, UpdateOperation update, Origin origin, Instant time, long vectorVersion) {

@@ -18,9 +18,15 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** What the feed asks of one peer, which may be this one. Thread-safe and non-blocking. */
+/**
+ * The requests that the feed sends to one peer, which may be this one. Thread-safe and
+ * non-blocking.
+ */
 public interface FeedPeer {
-  /** How long {@link #awaitChange} waits at most. Readers then choose their replicas again. */
+  /**
+   * The longest wait of {@link #awaitChange}. The reader then starts a new round, which may choose
+   * other sources.
+   */
   Duration MAX_WAIT = Duration.ofSeconds(5);
 
   /** How long a search of the WAL or a read of points may take. */
@@ -30,10 +36,12 @@ public interface FeedPeer {
   Duration CATALOG_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * What an open or closed replica has logged.
+   * What a replica has logged. A closed replica reports it without being opened.
    *
-   * @param inSync false if it is Dead, being filled, or may be stale
-   * @param floor includes those of its operations that its WAL may lack
+   * @param inSync false if the replica is Dead, is being filled, or may be stale
+   * @param versions all operations that the replica has
+   * @param floor the old part of {@code versions}, which the peer's WAL may no longer have. The WAL
+   *     has all other operations.
    */
   record Head(ShardId shard, boolean inSync, VersionVector versions, VersionVector floor) {}
 
@@ -43,7 +51,7 @@ public interface FeedPeer {
   /**
    * A read of stored points, including those that have expired or wait for their index.
    *
-   * @param ring the hash ring by which the shard owns the points
+   * @param ring the number of the ring by which the reader expects the shard to own the points
    * @param required operations that the result must reflect
    */
   record PointQuery(long incarnation, long ring, VersionVector required, Selection selection) {}
@@ -64,29 +72,42 @@ public interface FeedPeer {
     }
   }
 
-  /** Points that reflect no operation outside of {@code versions}. */
+  /**
+   * Points that were read from a replica. They show the effects of no operation outside {@code
+   * versions}.
+   */
   record Points(List<PointRecord> points, VersionVector versions) {}
 
-  /** Returns the heads of those shards that the peer has, once it has applied the catalog index. */
+  /**
+   * Waits until the peer has applied the catalog index, and returns the heads of its replicas of
+   * these shards.
+   */
   CompletionStage<Heads> heads(UUID collection, long index, List<ShardId> shards);
 
   /**
-   * Completes when a replica has logged more than is given, when the collection has changed after
-   * the catalog index, or after {@link #MAX_WAIT}.
+   * Completes when one of the peer's replicas has operations beyond its entry in {@code heads},
+   * when the collection has changed after the catalog index, or after {@link #MAX_WAIT}.
    */
   CompletionStage<Void> awaitChange(UUID collection, long index, Map<ShardId, VersionVector> heads);
 
-  /** Completes when no operation that the replica has logged can be discarded any more. */
+  /**
+   * Completes when all operations that the replica has logged so far are there to stay. In a
+   * linearizable collection, a new leader may discard those that were never acknowledged.
+   */
   CompletionStage<Void> awaitCommitted(ReplicaId id);
 
-  /** Searches the peer's WAL, whether or not it has the replica. */
+  /**
+   * Searches the peer's WAL for a shard's operations. The WAL may still have some after the peer
+   * has dropped its replica.
+   */
   CompletionStage<List<OperationLogged>> history(ReplicaId id, HistorySearch.Query query);
 
-  /** Reads points from an in-sync replica, which opens it. */
+  /** Reads points from the peer's replica, which must be in sync. This opens a closed replica. */
   CompletionStage<Points> points(ReplicaId id, PointQuery query, Reservation memory);
 
   /**
-   * Reads the stamps of the selected ids in the same way. It includes tombstones, and no content.
+   * Reads the stamps of the selected ids like {@link #points}. The result includes tombstones, and
+   * has no payloads or vectors.
    */
   CompletionStage<List<ReplicatedPoint>> stamps(ReplicaId id, PointQuery query, Reservation memory);
 }

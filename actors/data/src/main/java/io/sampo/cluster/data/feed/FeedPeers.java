@@ -36,17 +36,18 @@ import java.util.stream.Stream;
 /**
  * Finds out what the replicas of a collection have logged, with one request per peer. Blocks.
  *
- * @param clients returns the access to a peer, which may be this one
+ * @param clients returns the client for a peer, which may be this one
  */
 public record FeedPeers(
     PeerId self, ClusterMembershipView membership, Function<PeerId, FeedPeer> clients) {
-  /** A replica from which to read. */
+  /** The in-sync replica from which a round reads one log. */
   record Source(PeerId peer, FeedPeer.Head head) {}
 
   /**
-   * The replicas from which to read.
+   * The sources of one round.
    *
-   * @param behind the shards whose replicas have responded, but lack required operations
+   * @param behind the logs without a source, although an in-sync replica has responded: it lacks
+   *     required operations
    * @param index the highest catalog index of the peers that have responded
    */
   record Sources(Map<ShardLog, Source> byLog, Set<ShardLog> behind, long index) {}
@@ -55,7 +56,10 @@ public record FeedPeers(
     return clients.apply(peer);
   }
 
-  /** Chooses one in-sync replica of each log that has the required operations, if there is one. */
+  /**
+   * Chooses a source for each live log: an in-sync replica that has the required operations. It
+   * prefers this peer's, and asks a further replica only where the previous one was not suitable.
+   */
   Sources choose(FeedPlan plan, Function<ShardLog, VersionVector> required) {
     var chosen = new TreeMap<ShardLog, Source>();
     var behind = new TreeSet<ShardLog>();
@@ -91,8 +95,11 @@ public record FeedPeers(
     return new Sources(chosen, behind, index);
   }
 
-  /** Returns the operations of all in-sync replicas that respond, for each log that has one. */
-  Map<ShardLog, VersionVector> union(FeedPlan plan) {
+  /**
+   * Returns, by live log, the union of the heads of its in-sync replicas that respond. A log
+   * without such a replica is left out.
+   */
+  Map<ShardLog, VersionVector> readHeads(FeedPlan plan) {
     var byPeer = new HashMap<PeerId, Map<ShardId, ShardLog>>();
     for (var log : plan.live()) {
       candidates(plan.entry(), log.shard())
@@ -111,7 +118,8 @@ public record FeedPeers(
 
   /**
    * Returns a gap if every peer responds, and their replicas together lack some of these
-   * operations. It asks twice, because a dropped replica may hand them over between two responses.
+   * operations. The peers are asked twice, because a dropped replica may hand the operations over
+   * to a peer that has just responded, and be gone before its own peer responds.
    */
   Optional<Gap> findLoss(FeedPlan plan, ShardLog log, VersionVector operations) {
     Predicate<VersionVector> lacksSome = held -> !held.covers(operations);
@@ -129,7 +137,10 @@ public record FeedPeers(
                 writer -> isLogged(id, writer, held, operations)));
   }
 
-  /** Returns true if a writer's own WAL has the first of its operations that are not held. */
+  /**
+   * Returns true if the WAL of a writer's own peer has the first of its {@code operations} that the
+   * replicas lack. They have only those that are {@code held}.
+   */
   private boolean isLogged(
       ReplicaId id, VersionVector.Clock writer, VersionVector held, VersionVector operations) {
     var wanted = new VersionVector(Map.of(writer, operations.of(writer)));
@@ -137,11 +148,16 @@ public record FeedPeers(
       return !join(of(writer.peer()).history(id, new HistorySearch.Query(held, wanted, 1, 1)))
           .isEmpty();
     } catch (RejectedException | StorageException _) {
-      return false; // in doubt, a standby keeps its points
+      // In doubt, report a rollback, after which a standby keeps its points.
+      return false;
     }
   }
 
-  /** Returns the operations of a log on all peers, or empty if one of them cannot tell. */
+  /**
+   * Returns the union of the heads of a log's replicas on all peers, whether in sync or not.
+   * Returns empty if a peer does not respond, has a later catalog than the plan, or does not report
+   * a replica that it should have.
+   */
   private Optional<VersionVector> askAll(FeedPlan plan, ShardLog log) {
     var byPeer = new HashMap<PeerId, Map<ShardId, ShardLog>>();
     membership.known().forEach(peer -> byPeer.put(peer, Map.of(log.shard(), log)));
@@ -164,8 +180,9 @@ public record FeedPeers(
   }
 
   /**
-   * Returns the highest catalog index in a majority of voters that have applied {@code index}, or
-   * empty if none responds. Heartbeats would show a majority for some time after it is lost.
+   * Asks the voters to apply a catalog index, and returns the highest index among the first
+   * majority that has done so. Returns empty if no majority responds. Heartbeats could not replace
+   * this request, because they show a majority for some time after it is lost.
    */
   OptionalLong askMajority(UUID collection, long index) {
     var voters = membership.voters();
@@ -213,7 +230,7 @@ public record FeedPeers(
     return responses;
   }
 
-  /** Waits for a request that has a timeout, and throws its error. */
+  /** Waits for a request, which must have a timeout of its own, and throws its error unwrapped. */
   static <T> T join(CompletionStage<T> request) {
     try {
       return request.toCompletableFuture().join();

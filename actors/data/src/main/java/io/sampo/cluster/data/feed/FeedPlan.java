@@ -23,11 +23,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cursor that has been brought up to a version of the catalog, as a pure function.
+ * The logs that a round has to read. A plan is a pure function of the reader's cursor and one
+ * version of the catalog.
  *
- * @param cursor has a position in each log that the reader has to read
- * @param ends the last version vector of each of those logs whose shard was removed
- * @param deletedKeys the shard keys whose logs have been dropped from the cursor
+ * @param cursor the reader's cursor at that version, with a position in each log that it has to
+ *     read
+ * @param ends for each of those logs whose shard was removed, all operations that it ever had
+ * @param deletedKeys the shard keys that were deleted since the reader's cursor, and whose logs the
+ *     plan's cursor lacks
  * @param gap why the reader cannot continue, or {@code null}
  */
 record FeedPlan(
@@ -36,7 +39,10 @@ record FeedPlan(
     Map<ShardLog, VersionVector> ends,
     List<ShardKey> deletedKeys,
     @Nullable Gap gap) {
-  /** Adds the logs that have begun since the cursor's index, and drops those that are finished. */
+  /**
+   * Plans a round for a cursor. The plan adds the logs that have begun since the cursor's catalog
+   * index, and drops those of removed shards that the reader has finished.
+   */
   static FeedPlan of(FeedCursor cursor, CollectionEntry entry, long index) {
     var positions = new TreeMap<ShardLog, VersionVector>();
     var ends = new HashMap<ShardLog, VersionVector>();
@@ -74,7 +80,8 @@ record FeedPlan(
           && retired.getFirst().index() > cursor.index()) {
         gaps.add(new Gap(first, "more shards were removed than the catalog remembers"));
       }
-      // The catalog records no removal of a key's original shards unless there is a change stream.
+      // Without sampo_changes, the catalog does not record the shards that a resharding removes. A
+      // key that is new to the reader may then have had shards whose operations it would miss.
       if (first.key() != null
           && !cursor.positions().containsKey(first)
           && entry.ring() > cursor.index()
@@ -85,7 +92,8 @@ record FeedPlan(
     var deleted = new LinkedHashSet<ShardKey>();
     for (var log : unmatched.keySet()) {
       var key = log.key();
-      // The shards of a key that was created again have higher ids.
+      // The log's key was deleted if it is absent, or if its shards have higher ids than the log's:
+      // a key that is created again gets new ids.
       if (key != null
           && entry.key(key).filter(now -> now.firstShard() <= log.shard().value()).isEmpty()) {
         deleted.add(key);
@@ -156,7 +164,10 @@ record FeedPlan(
     return shards.map(shard -> logOf(entry, shard)).toList();
   }
 
-  /** Returns the log of the first shard of each hash ring, in ascending order. */
+  /**
+   * Returns the log of the first shard of each ring, in ascending order. The catalog keeps a ring's
+   * removed and resharded shards under that shard.
+   */
   static List<ShardLog> firstLogs(CollectionEntry entry, @Nullable Set<ShardKey> keys) {
     if (!entry.isKeyed()) {
       return keys == null ? List.of(logOf(entry, entry.shardIds().getFirst())) : List.of();
@@ -180,7 +191,10 @@ record FeedPlan(
     return retired;
   }
 
-  /** Returns the resharding that has produced the hash ring for reads, or 0. */
+  /**
+   * Returns the number of the ring that reads use, which is that of the resharding that has
+   * produced it, or 0.
+   */
   static long readRing(CollectionEntry entry) {
     var change = entry.resharding();
     return change != null && change.stage().readsUseNewRing() ? change.number() : entry.ring();
@@ -197,7 +211,10 @@ record FeedPlan(
     return ReshardingHashRings.of(entry).filter(rings -> Objects.equals(rings.change().key(), key));
   }
 
-  /** Returns the logs to read from replicas. That omits new shards which are still being filled. */
+  /**
+   * Returns the live logs, which need a source. That omits removed shards, and new ones that are
+   * still being filled.
+   */
   List<ShardLog> live() {
     return cursor.positions().keySet().stream().filter(this::isLive).toList();
   }
@@ -208,14 +225,19 @@ record FeedPlan(
         && (cursor.known(log).size() > 0 || !isBeingFilled(log.shard()));
   }
 
-  /** A shard with only Dead replicas and listeners' copies is not empty, but unavailable. */
+  /**
+   * Returns true if a shard has no in-sync replica yet, but one that is receiving its first points.
+   * A shard with only Dead replicas and listeners is not being filled: it is unavailable.
+   */
   private boolean isBeingFilled(ShardId shard) {
     var states = entry.replicas(shard).values();
     return states.stream().noneMatch(ReplicaState::mayLeadWrites)
         && states.stream().anyMatch(state -> state != ReplicaState.DEAD && !state.holdsData());
   }
 
-  /** Returns the first live log with at least this shard id that begins a hash ring. */
+  /**
+   * Returns the live log of the next ring's first shard, among the shards with at least this id.
+   */
   Optional<ShardLog> nextRing(int shard) {
     return cursor.positions().tailMap(new ShardLog(new ShardId(shard), 0, null)).keySet().stream()
         .filter(log ->

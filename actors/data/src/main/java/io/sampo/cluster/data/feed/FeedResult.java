@@ -10,7 +10,8 @@ public sealed interface FeedResult permits FeedResult.Page, Gap {
    * The next operations.
    *
    * @param deletedKeys shard keys that were deleted before these operations, and may exist again
-   * @param pending the number of operations that {@code next} lacks in the available shards
+   * @param pending the number of operations that remain after {@code next}, in the shards that
+   *     could be read
    * @param unavailable the shards that cannot be read now
    */
   record Page(

@@ -6,9 +6,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** One look at a collection: the logs to read, and how far each of them goes. */
+/**
+ * One round of the feed: the logs to read, and the sources whose heads tell how far each log goes.
+ */
 record FeedRound(FeedPlan plan, FeedPeers.Sources sources) {
-  /** Returns all operations of a log, or none if it has no source. */
+  /**
+   * Returns how far a log goes in this round: its source's head, or the recorded end of a removed
+   * shard. Returns no operations if the log is unavailable.
+   */
   VersionVector end(ShardLog log) {
     var source = sources.byLog().get(log);
     return source == null
@@ -16,7 +21,10 @@ record FeedRound(FeedPlan plan, FeedPeers.Sources sources) {
         : source.head().versions();
   }
 
-  /** Returns the logs with unread operations. They take turns at being first. */
+  /**
+   * Returns the logs with unread operations. Their order rotates with the cursor's progress, so
+   * that a busy log cannot fill every page and starve the others.
+   */
   List<ShardLog> behind() {
     var positions = plan.cursor().positions();
     var logs = new ArrayList<ShardLog>();
@@ -39,7 +47,7 @@ record FeedRound(FeedPlan plan, FeedPeers.Sources sources) {
     return sources.behind().contains(log)
         ? "the replicas of shard %s that respond lack writes that this cursor has seen"
             .formatted(log.shard())
-        : ClusterFeed.noReplica(log);
+        : ClusterFeed.describeNoReplica(log);
   }
 
   /** Returns the number of operations that a cursor lacks. */

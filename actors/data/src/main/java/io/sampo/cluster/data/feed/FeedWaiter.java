@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/** Lets readers wait at the peers from which they read. Thread-safe. */
+/**
+ * Lets a reader wait for new operations, with a long poll to each peer that has one of its sources.
+ * Thread-safe.
+ */
 final class FeedWaiter {
   /** How soon a waiting reader tries an unavailable shard again. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(250);
@@ -21,7 +24,10 @@ final class FeedWaiter {
   private final FeedPeers peers;
   private final Scheduler scheduler;
 
-  /** Readers that wait for the same share a request, so abandoned ones do not pile up. */
+  /**
+   * The running polls. Readers that wait for the same heads share one, so that the polls of readers
+   * that have given up do not pile up.
+   */
   private final Map<Wait, CompletableFuture<Void>> waits = new ConcurrentHashMap<>();
 
   private record Wait(
@@ -32,11 +38,16 @@ final class FeedWaiter {
     this.scheduler = scheduler;
   }
 
-  /** Waits until another round may find more, or until the deadline. */
+  /**
+   * Waits until another round may find more, or until the deadline.
+   *
+   * @param retries true if a shard was unavailable, which limits the wait to {@link #RETRY_DELAY}
+   */
   void await(FeedRound round, boolean retries, Deadline deadline) {
     var cursor = round.plan().cursor();
     var byPeer = new HashMap<PeerId, Map<ShardId, VersionVector>>();
-    byPeer.put(peers.self(), new HashMap<>()); // for changes of the catalog
+    // This peer is always polled, because it reports changes of the catalog.
+    byPeer.put(peers.self(), new HashMap<>());
     round
         .sources()
         .byLog()

@@ -25,7 +25,10 @@ final class HistoryFetcher {
   private final FeedArchive archive;
   private final InstantSource clock;
 
-  /** The peer that last had old operations of a replica. It spares the others a futile search. */
+  /**
+   * By shard, the peer whose WAL last had its old operations. That peer is asked first, which
+   * spares the others a search in vain.
+   */
   private final Map<ReplicaId, PeerId> holders = new ConcurrentHashMap<>();
 
   HistoryFetcher(FeedPeers peers, FeedArchive archive, InstantSource clock) {
@@ -34,7 +37,10 @@ final class HistoryFetcher {
     this.clock = clock;
   }
 
-  /** Reads at least one operation of a log in which the round's cursor is behind. */
+  /**
+   * Reads the next operations of a log in which the round's cursor is behind. The result has at
+   * least one operation, or is a gap.
+   */
   LogResult fetch(FeedRound round, ShardLog log, long maxBytes, int maxPoints) {
     var entry = round.plan().entry();
     var id = entry.replica(log.shard());
@@ -43,7 +49,8 @@ final class HistoryFetcher {
     if (source != null && entry.config().settings().isLinearizable()) {
       FeedPeers.join(peers.of(source.peer()).awaitCommitted(id));
     }
-    // Old operations come first, or a steady flow of new ones would hide that they are missing.
+    // If the cursor lacks operations that may be older than the source's WAL, fetch only those.
+    // Otherwise a steady flow of new operations would hide that the old ones are gone.
     boolean isOld = source == null || !known.covers(source.head().floor());
     var end = round.end(log);
     var query =
@@ -68,7 +75,10 @@ final class HistoryFetcher {
     return new LogResult.Operations(log, found, known, FeedRound.countLacking(known, end));
   }
 
-  /** Returns nothing only if all peers and the archive have responded that they have nothing. */
+  /**
+   * Asks the peers in order, and then the archive, until one has the next operations. An empty
+   * result means that all have responded and have none. If one has failed instead, this throws.
+   */
   private List<FeedOperation> search(
       ReplicaId id, ShardLog log, HistorySearch.Query query, List<PeerId> order) {
     String failure = null;

@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Tells this peer's WAL which flushed operations the readers of the feed need. The WAL opens while
- * the node starts, so at first all are needed. Thread-safe.
+ * Tells this peer's WAL which flushed operations it must keep for the feed's readers. The WAL opens
+ * before the catalog is loaded, and must keep all of them until then. Thread-safe.
  */
 public final class HistoryRetention {
   private final Supplier<CatalogState> catalog;
@@ -37,12 +37,15 @@ public final class HistoryRetention {
     this.clock = clock;
   }
 
-  /** Notes that the catalog is loaded, so that other history may go. */
+  /** Notes that the catalog is loaded. From now on, the WAL may drop what no collection retains. */
   public void markComplete() {
     isComplete = true;
   }
 
-  /** Returns the time from which a replica's events are needed, or {@link Long#MAX_VALUE}. */
+  /**
+   * Returns the time from which the WAL must keep a replica's events, by the clock that dates its
+   * files. Returns {@link Long#MAX_VALUE} if no reader needs any.
+   */
   public long sinceMillis(String persistenceId) {
     if (!isComplete) {
       return 0;

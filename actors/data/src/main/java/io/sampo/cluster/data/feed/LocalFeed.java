@@ -45,7 +45,7 @@ public final class LocalFeed implements FeedPeer {
   /** The waiting readers by collection. No set is empty. */
   private final Map<UUID, Set<Waiter>> waiters = new ConcurrentHashMap<>();
 
-  /** Compared by identity. */
+  /** One waiting poll. It is no record, because equal polls must be separate entries of a set. */
   private static final class Waiter {
     final CompletableFuture<Void> woken = new CompletableFuture<>();
     final Optional<CollectionEntry> entry;
@@ -76,8 +76,8 @@ public final class LocalFeed implements FeedPeer {
     this.committed = committed;
     this.scheduler = scheduler;
     this.executor = executor;
-    replicas.onLogged(this::logged);
-    catalog.listenToCollections(this::changed);
+    replicas.onLogged(this::onLogged);
+    catalog.listenToCollections(this::onCatalogChanged);
   }
 
   @Override
@@ -143,7 +143,7 @@ public final class LocalFeed implements FeedPeer {
             .isPresent();
   }
 
-  private void logged(ReplicaId id) {
+  private void onLogged(ReplicaId id) {
     var waiting = waiters.get(id.collection());
     if (waiting != null) {
       waiting.stream()
@@ -152,7 +152,7 @@ public final class LocalFeed implements FeedPeer {
     }
   }
 
-  private void changed(CatalogState state) {
+  private void onCatalogChanged(CatalogState state) {
     waiters.forEach((collection, waiting) ->
         waiting.stream()
             .filter(waiter -> !waiter.entry.equals(state.collection(collection)))
@@ -180,7 +180,7 @@ public final class LocalFeed implements FeedPeer {
   public CompletionStage<Points> points(ReplicaId id, PointQuery query, Reservation memory) {
     return read(id, query, request(query.selection()), memory)
         .thenCompose(points -> {
-          var versions = serving(id, query).log().versionVector();
+          var versions = requireServing(id, query).log().versionVector();
           return awaitCommitted(id).thenApply(_ -> new Points(points, versions));
         });
   }
@@ -197,9 +197,10 @@ public final class LocalFeed implements FeedPeer {
       ReplicaId id, PointQuery query, ShardReadRequest<A> request, Reservation memory) {
     var deadline = Deadline.in("Changes", READ_TIMEOUT).reserving(memory);
     return CompletableFuture.completedFuture(id)
-        .thenCompose(_ -> serving(id, query).log().settled())
+        .thenCompose(_ -> requireServing(id, query).log().settled())
         .thenComposeAsync(
-            _ -> serving(id, query).reads().data().stored().read(request, deadline), executor);
+            _ -> requireServing(id, query).reads().data().stored().read(request, deadline),
+            executor);
   }
 
   private static ShardReadRequest<List<PointRecord>> request(Selection selection) {
@@ -213,8 +214,12 @@ public final class LocalFeed implements FeedPeer {
         : new ShardReadRequest.Retrieve(selection.ids(), selection.payload(), selection.vectors());
   }
 
-  /** A point that has moved away would look deleted, so the shard must still own it. */
-  private ReplicaHandle serving(ReplicaId id, PointQuery query) {
+  /**
+   * Returns the replica for a query, or throws unless it is in sync, has the required operations,
+   * and still has the query's ring and incarnation. After a change of the ring, a point that has
+   * moved away would look deleted.
+   */
+  private ReplicaHandle requireServing(ReplicaId id, PointQuery query) {
     boolean isOwner =
         catalog
             .state()

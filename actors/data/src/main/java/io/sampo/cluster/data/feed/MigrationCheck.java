@@ -18,20 +18,24 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds out whether the reshardings have moved all writes that a reader has seen in their sources.
- * They miss those of a replica that was dropped while it was isolated. Pure.
+ * Finds out whether the reshardings have moved all writes that a reader has seen in their source
+ * shards. A resharding misses the writes of a replica that was isolated and then dropped, and a
+ * reader of that replica then has a gap. Pure.
  *
- * @param ring the last resharding whose switch of reads the reader has passed, or 0
- * @param unconfirmed what it had seen in the sources at that switch, until that resharding ends.
- *     Later operations count only if they write points that have left.
+ * @param ring the number of the last resharding whose new ring the reader has used, or 0
+ * @param unconfirmed by log of that resharding's source shards, the operations that the reader had
+ *     seen when reads switched to the new ring. Later operations are added only if they write
+ *     points that have left the shard. It is empty once the resharding has ended.
  */
 public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed) {
-  /** Returns the check of a reader that has seen nothing before a resharding. */
+  /** Returns the check of a reader that uses this ring, and has no unconfirmed operations. */
   static MigrationCheck after(long ring) {
     return new MigrationCheck(ring, Map.of());
   }
 
-  /** Returns the gap if a resharding has ended without an operation that the reader has seen. */
+  /**
+   * Returns a gap if a resharding has ended without moving an operation that the reader has seen.
+   */
   Optional<Gap> findLoss(FeedPlan plan, Function<ShardLog, VersionVector> seen) {
     for (var first : FeedPlan.firstLogs(plan.entry(), plan.cursor().keys())) {
       var sources = plan.entry().epochsOf(first.shard()).migrated();
@@ -66,7 +70,9 @@ public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed
     return source.resharding() > ring || (source.resharding() == ring && !unconfirmed.isEmpty());
   }
 
-  /** Returns the check for the rounds after one with this plan, in which no loss was found. */
+  /**
+   * Returns the check for the next round, after {@link #findLoss} has found nothing in this one.
+   */
   MigrationCheck advance(FeedPlan plan, Function<ShardLog, VersionVector> seen) {
     var entry = plan.entry();
     long next = Math.max(ring, FeedPlan.readRing(entry));
@@ -86,8 +92,9 @@ public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed
   }
 
   /**
-   * Returns the check of a reader that applies these operations, or empty if one is a lost write. A
-   * dropped replica can deliver writes to points that have left its shard at any time.
+   * Returns the check after the reader has applied these operations. A dropped replica can at any
+   * time deliver writes to points that have left its shard. Such a write becomes unconfirmed while
+   * the resharding runs. After that it is lost, and the result is empty.
    */
   Optional<MigrationCheck> including(FeedPlan plan, LogResult.Operations read) {
     if (ring == 0) {
@@ -109,15 +116,17 @@ public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed
   }
 
   /**
-   * Returns the writes to points of other shards that no ended resharding has migrated. It includes
-   * the earlier operations of their writers, so that it has no more holes than the cursor.
+   * Returns those of the operations that write points which have left their shard, unless a
+   * finished resharding has moved them. The result includes the reader's earlier operations of the
+   * same writers, so that it has no more holes than the cursor.
    */
   private static VersionVector findMovedWrites(FeedPlan plan, LogResult.Operations read) {
     var log = read.log();
     var migrated = migrated(plan, log);
     var owners = ShardKeyHashRing.of(log.key(), plan.readers(log.key()));
     var resharding = plan.reshardingOf(log.key());
-    // A replica may log a write by the new ring before its peer knows that ring.
+    // A point that the next ring gives to this shard has not left it: a replica may log a write
+    // that was routed by that ring before this peer knows it.
     Predicate<PointId> hasLeft =
         id ->
             !owners.owner(id).equals(log.shard())

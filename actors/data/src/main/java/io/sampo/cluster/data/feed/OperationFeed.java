@@ -21,17 +21,22 @@ public interface OperationFeed {
   FeedCursor head(UUID collection, @Nullable Set<ShardKey> keys);
 
   /**
-   * Returns what a reader has to reach: the ends of its removed shards, and the operations of all
-   * in-sync replicas that respond. Returns empty if it has a gap, or a shard has no such replica.
+   * Returns the cursor that a reader has to reach to be up to date. It has the ends of the removed
+   * shards, and the operations of all in-sync replicas that respond. Returns empty if the reader
+   * has a gap, or a shard has no such replica.
    */
   Optional<FeedCursor> end(FeedCursor cursor);
 
   /**
-   * Exchanges catalog indexes with a majority of the voters. If it returns true, they have applied
-   * what this peer had before the call, and this peer what they had.
+   * Exchanges catalog indexes with a majority of the voters, and returns true if that has
+   * succeeded. Those voters have then applied the index that this peer had before the call, and
+   * this peer has applied theirs.
    */
   boolean syncCatalog(UUID collection);
 
-  /** Reads about {@code maxBytes} of what the cursor lacks, and waits while it lacks nothing. */
+  /**
+   * Reads about {@code maxBytes} of the operations that the cursor lacks. If there are none, it
+   * waits for new ones for up to {@code wait}.
+   */
   FeedResult read(FeedCursor cursor, long maxBytes, Duration wait);
 }

@@ -34,15 +34,21 @@ final class PageBuilder {
 
   private static final long FETCH_BYTES = 2L << 20;
 
-  /** The points of the first read. Later reads grow by a factor, while their points are small. */
+  /**
+   * The number of points in a page's first read, when their size is unknown. Later reads grow by
+   * {@link #READ_GROWTH} while the points are small.
+   */
   private static final int FIRST_READ_POINTS = 16;
 
   private static final int READ_GROWTH = 4;
 
-  /** A smaller share of a page is not worth a log's requests. */
+  /**
+   * The fewest changes that one log may add to a page with room for them. Fewer would not be worth
+   * the requests to its source.
+   */
   private static final int MIN_SHARE = 64;
 
-  /** After this time, no further log is begun. */
+  /** The time after which a page takes no further log or part of the scan. */
   private static final Duration MAX_TIME = Duration.ofSeconds(5);
 
   private record Delivered(@Nullable ShardKey key, PointId id) {}
@@ -51,10 +57,10 @@ final class PageBuilder {
   private final FeedRound round;
   private final ChangesApi.Request request;
   private final Reservation memory;
-  private final String name;
+  private final StreamCursor cursor;
   private final MigrationCheck migration;
   private final CurrentPoints points;
-  private final Deadline late = Deadline.in("Changes", MAX_TIME);
+  private final Deadline deadline = Deadline.in("Changes", MAX_TIME);
   private final List<Change> changes = new ArrayList<>();
   private final Set<Delivered> delivered = new HashSet<>();
   private final Map<ShardLog, VersionVector> advanced = new HashMap<>();
@@ -86,21 +92,25 @@ final class PageBuilder {
     this.round = round;
     this.request = request;
     this.memory = memory;
-    this.name = cursor.name();
+    this.cursor = cursor;
     this.migration = cursor.feed().migration().advance(round.plan(), cursor::required);
     this.points = new CurrentPoints(feed.peers(), round, cursor.seen(), memory);
     this.cuts = new HashMap<>(cursor.cuts());
-    // The deletion of a vector changes all points, and names none.
+    // Deleting a vector changes all points, but no operation lists them. The scan starts again to
+    // deliver them.
     this.scan = hasLostVector(cursor.feed().index()) ? StreamCursor.Scan.START : cursor.scan();
   }
 
-  /** Reads what the available shards have, or throws {@link Rejection.Gone}. */
+  /**
+   * Builds the page from the shards that are available. After a gap, it fails with {@link
+   * Rejection.Gone}.
+   */
   Result build() {
     round.plan().deletedKeys().forEach(key -> changes.add(new Change.DeleteShardKey(key)));
     round.unavailable().stream()
         .findFirst()
         .ifPresent(log -> failure = new Rejection.ShardUnavailable(round.describeUnavailable(log)));
-    // A scan and the changes share the page, so that neither keeps the other from advancing.
+    // While a scan runs, the logs get only half of the page, so that both advance.
     int limit = scan == null ? request.limit() : Math.ceilDiv(request.limit(), 2);
     var logs = round.behind();
     for (int i = 0; i < logs.size() && hasRoom(limit); i++) {
@@ -116,23 +126,24 @@ final class PageBuilder {
     }
     var next = round.plan().cursor().with(advanced).with(migration);
     return new Result(
-        changes,
-        new StreamCursor(name, next, points.seen(), cuts, scan),
-        round.pending(next),
-        failure);
+        changes, cursor.advance(next, points.seen(), cuts, scan), round.pending(next), failure);
   }
 
   private boolean hasRoom(int limit) {
-    return changes.size() < limit && bytes < MAX_PAGE_BYTES && late.remainingNanos() > 0;
+    return changes.size() < limit && bytes < MAX_PAGE_BYTES && deadline.remainingNanos() > 0;
   }
 
-  /** Returns false if the step has failed in a way that a later round may not. */
+  /**
+   * Runs a step. If it fails in a way that a later round may not, this records the failure and
+   * returns false. It throws any other failure.
+   */
   private boolean attempt(Runnable step) {
     try {
       step.run();
       return true;
     } catch (RejectedException e) {
-      // The next page starts with a smaller read.
+      // A read that is too large only ends a page that has changes, because the next page starts
+      // with a smaller read.
       boolean endsPage = e.rejection() instanceof Rejection.TooLarge && !changes.isEmpty();
       if (!e.rejection().isTransient() && !endsPage) {
         throw e;
@@ -175,7 +186,13 @@ final class PageBuilder {
         .orElse(0);
   }
 
-  /** Moves the log's position past the operations whose ids are among the first {@code taken}. */
+  /**
+   * Moves a log's position past the operations whose points are all delivered, and records a cut
+   * for the one that is delivered in part.
+   *
+   * @param ids for each operation, its points that earlier pages have not delivered
+   * @param taken how many of those, in order, this page has delivered
+   */
   private void advance(
       ShardLog log, List<FeedOperation> operations, List<List<PointId>> ids, int taken) {
     var known = round.plan().cursor().known(log);
@@ -195,7 +212,8 @@ final class PageBuilder {
       known = known.with(operation.stamp());
       if (operation.update() instanceof UpdateOperation.DeleteVectorName(var vector)
           && selects(vector)) {
-        scan = StreamCursor.Scan.START; // logged beside a peer of 0.3.0
+        // Shards logged the deletions of vectors while a peer ran 0.3.0.
+        scan = StreamCursor.Scan.START;
       }
     }
     cuts.put(log, begun.stream().limit(StreamCursor.MAX_CUTS).toList());
@@ -225,7 +243,10 @@ final class PageBuilder {
   }
 
   /**
-   * Adds up to {@code max} changes for the first of these ids, and returns how many it has passed.
+   * Reads the points with these ids in order, and adds up to {@code max} changes for them. Returns
+   * how many of the ids are done, including those that the page already had.
+   *
+   * @param reportsMissing true to report a point that does not exist as deleted
    */
   private int deliver(@Nullable ShardKey key, List<PointId> ids, int max, boolean reportsMissing) {
     int limit = changes.size() + max;
@@ -271,7 +292,10 @@ final class PageBuilder {
     largestPointBytes = Math.max(largestPointBytes, size);
   }
 
-  /** Scans the next points of one hash ring in id order, which no resharding changes. */
+  /**
+   * Delivers the next points of the scan. It goes through one ring at a time, in the order of the
+   * ids across all of its shards, so that a resharding does not affect its position.
+   */
   private void scan(StreamCursor.Scan from) {
     var first = round.plan().nextRing(from.firstShard()).orElse(null);
     if (first == null) {

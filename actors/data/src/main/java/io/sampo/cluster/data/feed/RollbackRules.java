@@ -8,13 +8,17 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the signs that a cluster has returned to an older state than a cursor's, as on older
- * volumes. Its catalog index may have passed the cursor's since, by other changes. Pure.
+ * Finds the signs that a cluster was rolled back to a state from before a cursor. Comparing catalog
+ * indexes is not enough, because other changes may since have raised the cluster's index beyond the
+ * cursor's. Pure.
  */
 final class RollbackRules {
   private RollbackRules() {}
 
-  /** Returns true if the entry at this index cannot descend from the one that the cursor saw. */
+  /**
+   * Returns true if the collection's entry at this catalog index cannot be a later version of the
+   * one that the cursor has seen.
+   */
   static boolean hasLostMetadata(FeedCursor cursor, CollectionEntry entry, long index) {
     long vectors = entry.config().versions().version();
     return index < cursor.index()
@@ -23,7 +27,11 @@ final class RollbackRules {
         || cursor.positions().keySet().stream().anyMatch(log -> isUnknown(log, cursor, entry));
   }
 
-  /** The ids of a key's shards are never reused, and an incarnation is a catalog index. */
+  /**
+   * Returns true if the catalog's history cannot have had a log of the cursor. The ids of keyed
+   * shards only grow, and never pass to another key. And an incarnation is a catalog index, so the
+   * cursor must know each current one that is not after its own index.
+   */
   private static boolean isUnknown(ShardLog log, FeedCursor cursor, CollectionEntry entry) {
     if (!entry.hasShard(log.shard())) {
       return log.key() != null && log.shard().value() > entry.lastKeyed();
@@ -34,11 +42,12 @@ final class RollbackRules {
   }
 
   /**
-   * Returns the gap of a reader that has seen operations which no replica has. A peer logs what it
-   * writes, so it was rolled back if it still has the shard, but not these operations in its WAL.
-   * Otherwise its replica was dropped, and perhaps added again.
+   * Returns the gap of a reader that has seen operations which no replica has. It is a rollback if
+   * the peer that wrote them still has the shard but lacks them in its WAL, because a peer logs
+   * what it writes. Otherwise that peer's replica was dropped with them, and perhaps added again.
    *
-   * @param isLogged tests whether a writer's WAL has its first lost operation
+   * @param left the operations that the replicas have
+   * @param isLogged tests whether the WAL of a writer's peer has the first of its lost operations
    */
   static Gap ofLoss(
       CollectionEntry entry,
@@ -54,8 +63,9 @@ final class RollbackRules {
   }
 
   /**
-   * Returns the gap of a reader that has seen operations which a resharding has not migrated. Their
-   * writer may have been dropped and have a new replica by now, unless it is the only host.
+   * Returns the gap of a reader that has seen operations which a resharding has not moved. It is a
+   * rollback only if their writer's peer is the only one with replicas of the collection. Any other
+   * peer's replica may have been dropped with them.
    */
   static Gap ofUnmigrated(
       CollectionEntry entry, ShardLog log, VersionVector seen, VersionVector migrated) {
