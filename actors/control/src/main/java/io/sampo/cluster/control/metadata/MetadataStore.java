@@ -57,7 +57,11 @@ public final class MetadataStore {
 
   private static final byte SPLIT_MARKER = '#';
 
-  /** So many shards take about as many bytes as the recent command results in every write. */
+  /**
+   * The most shards that a collection's own record holds. This many take about as many bytes as the
+   * results of recent commands, which every change rewrites anyway. Splitting a smaller collection
+   * would save little.
+   */
   static final int MAX_INLINE_SHARDS = 64;
 
   private final KeyValueStore store;

@@ -32,9 +32,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats some of the searches of this peer's replicas exactly, and gives searches without a beam
- * the one that meets their collection's target. It has no timer and no queue: a search that arrives
- * while the {@link SamplingBudget} has room becomes the one sample in progress. Thread-safe.
+ * Measures and tunes the recall of searches on this peer's replicas. It measures by repeating a
+ * sample of them as exact searches. If a collection has a target recall, a search that sets no
+ * {@code hnsw_ef} gets a beam that the samples show to reach it.
+ *
+ * <p>The sampler has no timer and no queue: a search that arrives while the {@link SamplingBudget}
+ * has room becomes the one sample in progress. Thread-safe.
  */
 public final class RecallSampler {
   private static final Logger LOG = LoggerFactory.getLogger(RecallSampler.class);
@@ -136,7 +139,7 @@ public final class RecallSampler {
       start(
           replica,
           new RecallSample(
-              own, tuned, shardsBeside(entry, replica.shard()), target > 0 && !hasBeam),
+              own, tuned, countShardsOfRing(entry, replica.shard()), target > 0 && !hasBeam),
           now);
     }
     return tuned;
@@ -156,7 +159,8 @@ public final class RecallSampler {
         : series.computeIfAbsent(key, _ -> new RecallSeries(now));
   }
 
-  private static int shardsBeside(CollectionEntry entry, ShardId shard) {
+  /** Returns the number of shards in a shard's ring, including that shard. */
+  private static int countShardsOfRing(CollectionEntry entry, ShardId shard) {
     int shards =
         entry.isKeyed()
             ? entry.keyOf(shard).flatMap(entry::key).map(key -> key.shards().size()).orElse(1)

@@ -56,7 +56,10 @@ public final class StampedWriter {
     return new StampedWriter(catalog, routes, followerTerm);
   }
 
-  /** Merges states whose vectors are as they are stored. */
+  /**
+   * Merges point states into one shard key. Their vectors are stored unchanged, so they must be in
+   * the stored form already: normalized, if the distance is cosine.
+   */
   public void merge(UUID collection, @Nullable ShardKey key, List<ReplicatedPoint> states) {
     var batch = begin(collection);
     batch.add(key, states);
