@@ -13,13 +13,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the standby's own absent replicas from undoing a comparison. Such a replica may be the only
- * one that has logged a failed merge, and would hand it to the others when it returns. Methods
+ * Keeps the standby's absent replicas, which are out of sync or on a peer that is down, from
+ * undoing a comparison. Such a replica may be the only one that has logged a failed merge. On its
+ * return, it would hand that merge to the others, after their points have been compared. Methods
  * block.
  */
 record AbsentReplicas(Site site, UUID collection) {
   /**
-   * Starts a new incarnation of each shard that has an absent replica, which is then rebuilt.
+   * Starts a new incarnation of each shard that has an absent replica, so that this replica's data
+   * are discarded, and it is copied from the others.
    *
    * @return those shards
    */
@@ -27,10 +29,11 @@ record AbsentReplicas(Site site, UUID collection) {
     var entry = site.entry(collection);
     var shards =
         entry.shardIds().stream()
-            .filter(shard -> absent(entry, shard).findAny().isPresent())
+            .filter(shard -> findAbsent(entry, shard).findAny().isPresent())
             .collect(Collectors.toSet());
     if (!shards.isEmpty()) {
-      // Fails if a shard has no live replica, whose stale ones may be its last copies.
+      // This fails if a shard has no live in-sync replica. Its absent ones may then be its last
+      // copies, and must not be discarded.
       new ReplicaVersions(site).awaitLevel(entry);
     }
     var incarnations =
@@ -39,12 +42,17 @@ record AbsentReplicas(Site site, UUID collection) {
     return shards;
   }
 
-  /** Fails if a replica is absent that {@link #exclude} has not outdated. */
+  /**
+   * Fails if an absent replica's data could still be merged, because it became absent after {@link
+   * #exclude} had looked.
+   *
+   * @param renewed the result of {@link #exclude}
+   */
   void checkExcluded(Set<ShardId> renewed) {
     var entry = site.entry(collection);
     for (var shard : entry.shardIds()) {
       var carriedOver = entry.epochsOf(shard).inherited();
-      if (absent(entry, shard)
+      if (findAbsent(entry, shard)
           .anyMatch(peer -> !renewed.contains(shard) || carriedOver.containsKey(peer.value()))) {
         throw StandbyErrors.unavailable(
             "a replica of shard %s of collection `%s` has just failed"
@@ -53,14 +61,17 @@ record AbsentReplicas(Site site, UUID collection) {
     }
   }
 
-  /** Omits the replicas that cannot have led a write. */
-  private Stream<PeerId> absent(CollectionEntry entry, ShardId shard) {
-    var set = site.replicas().sets().of(entry.replica(shard));
+  /**
+   * Returns the peers of a shard's absent replicas. Listeners and initializing replicas are left
+   * out, because they lead no writes, and so cannot be alone in having one.
+   */
+  private Stream<PeerId> findAbsent(CollectionEntry entry, ShardId shard) {
+    var set = site.commitVerifier().sets().of(entry.replica(shard));
     return set.states().entrySet().stream()
         .filter(replica ->
             replica.getValue() != ReplicaState.LISTENER
                 && replica.getValue() != ReplicaState.INITIALIZING)
         .map(Map.Entry::getKey)
-        .filter(peer -> !set.isInSync(peer) || !site.peers().allows(PeerUse.WORK, peer));
+        .filter(peer -> !set.isInSync(peer) || !site.membership().allows(PeerUse.WORK, peer));
   }
 }

@@ -14,8 +14,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides for each alias of a followed collection whether it can be copied now, or differs. It
- * leaves the aliases of other collections alone.
+ * Copies the remote's aliases of followed collections, and reports as differences those that cannot
+ * be copied now. It leaves the aliases of other collections alone.
  */
 record AliasMirror(CatalogState catalog, StandbyLink link, Listing listing) {
   List<CatalogCommand> commands() {
@@ -27,7 +27,7 @@ record AliasMirror(CatalogState catalog, StandbyLink link, Listing listing) {
     return commands;
   }
 
-  /** Returns the differences that remain after the commands. */
+  /** Returns the differences that remain after the {@link #commands} are committed. */
   List<Difference> differences() {
     return aliases().stream()
         .filter(alias -> change(alias).isEmpty())
@@ -46,7 +46,11 @@ record AliasMirror(CatalogState catalog, StandbyLink link, Listing listing) {
     return target != null && link.covers(target) ? target : null;
   }
 
-  /** An alias in use moves only to a collection that has all its points. */
+  /**
+   * Returns the change that brings a local alias in line with the remote's, if one is needed and
+   * allowed now. An existing alias moves only when its new collection is fully copied, so that
+   * clients never read an incomplete one.
+   */
   Optional<AliasAction> change(String alias) {
     var own = catalog.aliases().get(alias);
     var wanted = wanted(alias);

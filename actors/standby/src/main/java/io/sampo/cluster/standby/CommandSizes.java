@@ -12,15 +12,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps a standby's commands within the size of a Raft log entry. */
 final class CommandSizes {
-  /** What fits an entry of the Raft log, beside the other fields of a command. */
+  /**
+   * The most bytes of commands that go into one entry of the Raft log. The remaining quarter is for
+   * the command that wraps them.
+   */
   private static final int MAX_PACKED_BYTES = RaftGroup.MAX_OPERATION_BYTES * 3 / 4;
 
-  /** Leaves room for the link in a command. */
+  /**
+   * The longest cursor that is committed, however well it compresses. It leaves room for the link,
+   * which the same command carries.
+   */
   private static final int MAX_CURSOR_CHARS = 512 << 10;
 
   private CommandSizes() {}
 
-  /** Splits commands into parts that fit a change, even if they cannot be compressed. */
+  /**
+   * Splits commands into parts that each fit an entry of the Raft log, even without compression.
+   */
   static List<List<CatalogCommand>> split(List<CatalogCommand> commands) {
     var parts = new ArrayList<List<CatalogCommand>>();
     long bytes = 0;
@@ -37,8 +45,9 @@ final class CommandSizes {
   }
 
   /**
-   * Returns a cursor if it is small enough to commit. It grows with the shards and their writers,
-   * and a follower that starts without one compares all points.
+   * Returns the cursor, or {@code null} if it is too large to commit. A cursor grows with the
+   * shards and their writers. Leaving it out is safe, because a follower that starts without one
+   * compares all points.
    */
   static @Nullable String storable(@Nullable String cursor) {
     return cursor == null

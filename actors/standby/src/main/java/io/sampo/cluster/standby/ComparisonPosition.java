@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param shard the key's first shard, or 0 with automatic sharding
  */
 record ComparisonPosition(int shard, @Nullable ShardKey key, @Nullable PointId after) {
-  /** Returns the first position that is not before the text's, or empty at the end. */
+  /**
+   * Parses the position in a checkpoint. If its shard key is done or deleted, the result is the
+   * start of the next key, and empty if there is none.
+   */
   static Optional<ComparisonPosition> parse(String text, CollectionEntry entry) {
     var parts = text.split("/", -1);
     int shard = text.equals(Checkpoint.FIRST_PAGE) ? 0 : Integer.parseInt(parts[0]);
@@ -31,7 +34,10 @@ record ComparisonPosition(int shard, @Nullable ShardKey key, @Nullable PointId a
                 key.firstShard(), key.key(), key.firstShard() == shard ? after : null));
   }
 
-  /** Returns the text of the position after {@code last} or, without it, after this shard key. */
+  /**
+   * Returns the text of the position after the point {@code last}, or after this whole shard key if
+   * that is {@code null}. Returns {@code null} at the end of the collection.
+   */
   @Nullable String next(@Nullable PointId last, CollectionEntry entry) {
     var text = last == null ? Integer.toString(shard + 1) : shard + "/" + last;
     return parse(text, entry).isPresent() ? text : null;

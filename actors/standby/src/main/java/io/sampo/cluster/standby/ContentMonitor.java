@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for differences that a listing does not show, in one followed collection per second. A
- * follower that works has its source's definition, so it compares the numbers of points. For one
- * that fails it compares the definitions.
+ * Looks for differences between the sites that a listing does not show, and visits one followed
+ * collection per second. If its follower works, the definitions are equal, so the monitor compares
+ * the numbers of points. If its follower fails, the monitor compares the definitions.
  */
 final class ContentMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(ContentMonitor.class);
@@ -32,8 +32,8 @@ final class ContentMonitor {
   private static final Duration ROUND_PAUSE = Duration.ofSeconds(3);
 
   /**
-   * What a visit has found. It counts if the next one finds the same, and no operation has arrived
-   * in between, so it was not the lag.
+   * A difference that a visit has found. It is reported only if the next visit finds the same one
+   * and no operation has arrived in between, which shows that it is not just the follower's lag.
    */
   private record Finding(
       Follower follower,
@@ -51,14 +51,18 @@ final class ContentMonitor {
   private final Map<UUID, Follower> followers;
   private final Map<UUID, Finding> findings = new ConcurrentHashMap<>();
 
-  /** Creates a monitor for a map that changes, of the followers by local collection. */
+  /**
+   * Creates a monitor.
+   *
+   * @param followers by local collection; the link's driver keeps changing this map
+   */
   ContentMonitor(Site site, Remote remote, Map<UUID, Follower> followers) {
     this.site = site;
     this.remote = remote;
     this.followers = followers;
   }
 
-  /** Blocks until it is stopped. */
+  /** Visits the collections in turn. Blocks until {@code stopped} returns true. */
   void run(Supplier<Optional<Listing>> listing, BooleanSupplier stopped) {
     BooleanSupplier running =
         () -> !stopped.getAsBoolean() && !Thread.currentThread().isInterrupted();

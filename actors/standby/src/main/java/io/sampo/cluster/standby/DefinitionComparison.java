@@ -62,7 +62,10 @@ final class DefinitionComparison {
         .toList();
   }
 
-  /** A standby does not copy the unfilled keys, nor the number of shards. */
+  /**
+   * Returns the names of the shard keys to compare. A standby copies neither unfilled keys nor a
+   * key's number of shards, so those are no differences.
+   */
   private static Map<String, Boolean> keys(Definition definition) {
     return definition.keys().stream()
         .filter(key -> !key.unfilled())

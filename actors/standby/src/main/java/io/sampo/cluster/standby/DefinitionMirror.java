@@ -25,8 +25,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a collection its source's definition. Replicas of 0.3.0 change before the catalog, so that
- * a repetition after a crash finds what is left to do. Methods block.
+ * Gives a followed collection its source's definition. While a peer runs 0.3.0, a change of the
+ * schema is written to the replicas before it is committed, so that after a crash the catalog still
+ * shows what is left to do. Methods block.
  */
 record DefinitionMirror(Site site, UUID collection, long term) {
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(4);
@@ -58,9 +59,10 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         .forEach(key -> commands.add(new CatalogCommand.DropShardKey(entry.name(), key)));
     commit(commands);
     if (!commands.isEmpty()) {
-      // The next writes may have a new vector, which a peer rejects until its catalog has it.
+      // Wait for the other peers, because the next merge may use a new vector, which a peer rejects
+      // until its catalog has it.
       StandbyWaits.await(
-          site.peers()
+          site.membership()
               .awaitCatalog(site.catalog().state().index(), CATALOG_TIMEOUT)
               .exceptionally(_ -> null));
     }
@@ -90,7 +92,10 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     });
   }
 
-  /** A sparse vector's settings change without losing its values. */
+  /**
+   * Returns true if a vector can keep its values. Any two sparse vectors count as the same, because
+   * their settings can be changed in place.
+   */
   private static boolean isSame(@Nullable NewVector one, @Nullable NewVector other) {
     return Objects.equals(one, other)
         || (one instanceof NewVector.Sparse && other instanceof NewVector.Sparse);
@@ -113,7 +118,8 @@ record DefinitionMirror(Site site, UUID collection, long term) {
   }
 
   /**
-   * Leaves out the unfilled keys: an Active copy would take the requests of their fallback keys.
+   * Creates the source's shard keys that are missing here. Unfilled keys are left out: their copies
+   * would be Active and empty, and would take the requests that their fallback keys must serve.
    */
   private void createKeys(Definition source) {
     for (var key : source.keys()) {
@@ -132,7 +138,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
 
   private void write(UpdateOperation change) {
     if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_4)) {
-      site.stamped().inTerm(term).changeSchema(collection, change);
+      site.writer().inTerm(term).changeSchema(collection, change);
     }
   }
 

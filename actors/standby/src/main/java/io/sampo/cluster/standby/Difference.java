@@ -10,17 +10,20 @@ import org.jspecify.annotations.Nullable;
  * A way in which a standby differs from its source, apart from its lag.
  *
  * @param name the collection or alias
- * @param remedy what an operator must do; {@code null} if it ends by itself, or with another one
+ * @param remedy what an operator must do; {@code null} if the difference ends by itself, or with
+ *     the remedy of another
  */
 public record Difference(Kind kind, String name, String description, @Nullable String remedy) {
   private static final int MAX_SUMMARIZED = 3;
 
   public enum Kind {
-    /** Only one site has it, or the sites have different ones. */
+    /** Only one site has the collection, or the sites have different ones under its name. */
     COLLECTION,
-    /** Its vectors, payload indexes, shard keys or settings. */
+    /** The collection's vectors, payload indexes, shard keys or settings differ. */
     DEFINITION,
-    /** The replicas of a shard key. Clients read the same. */
+    /**
+     * A shard key has fewer replicas than on the source. This does not affect what clients read.
+     */
     REPLICAS,
     ALIAS,
     POINTS

@@ -26,19 +26,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides where the export of a former primary begins in its feed: after what the remote has
- * received, or at this cluster's last promotion if that is later. Operations before that promotion
- * came from the remote, or were discarded in an earlier failback. Methods block.
+ * Decides where in its own feed a diverged collection's export begins. That is after the operations
+ * that the remote has received, or at this cluster's last promotion or switchover if that is later.
+ * Earlier operations came from the remote, or were discarded when the collection last began to
+ * follow it. Methods block.
  */
 record ExportCursors(Site site) {
   private static final Logger LOG = LoggerFactory.getLogger(ExportCursors.class);
 
-  /** A promotion is urgent, and a missing cursor only makes a later export begin too early. */
+  /**
+   * How long a promotion waits for the cursors. It is urgent, and a missing cursor only makes a
+   * later export include too much.
+   */
   private static final Duration MAX_PROMOTION_DELAY = Duration.ofSeconds(5);
 
   private static final int MAX_CONCURRENT_COLLECTIONS = 16;
 
-  /** Returns the command that records the end of a read-only collection's feed. */
+  /**
+   * Returns the command that records the present end of a collection's own feed, before the
+   * collection becomes writable.
+   */
   CatalogCommand mark(UUID collection) {
     var cursor = CommandSizes.storable(site.feed().head(collection, null).encode());
     return StandbyKey.switchover(collection).set(new SwitchoverPoint(cursor, site.state().index()));
@@ -55,7 +62,7 @@ record ExportCursors(Site site) {
     var marks = new ConcurrentLinkedQueue<CatalogCommand>();
     var workers =
         Stream.generate(
-                () -> CompletableFuture.runAsync(() -> markEach(waiting, marks), site.threads()))
+                () -> CompletableFuture.runAsync(() -> markEach(waiting, marks), site.executor()))
             .limit(MAX_CONCURRENT_COLLECTIONS)
             .toArray(CompletableFuture<?>[]::new);
     StandbyWaits.await(
@@ -82,7 +89,10 @@ record ExportCursors(Site site) {
     }
   }
 
-  /** Returns the cursor of a diverged collection, or empty if the remote may lack any point. */
+  /**
+   * Returns the cursor at which a diverged collection's export begins. Returns empty if the remote
+   * may lack any of its points, so that all must be exported.
+   */
   Optional<FeedCursor> find(UUID collection, Remote remote, Listing.Item source) {
     if (!collection.equals(source.promotedFrom())) {
       return Optional.empty();
@@ -102,7 +112,10 @@ record ExportCursors(Site site) {
         .or(() -> received);
   }
 
-  /** Returns a collection's checkpoint, if that has a cursor in the feed of this source. */
+  /**
+   * Returns a local collection's checkpoint, if its cursor is in the feed of the remote's
+   * collection {@code source}.
+   */
   Optional<Checkpoint> checkpointIn(UUID source, UUID collection) {
     return StandbyKey.checkpoint(collection)
         .get(site.state())
@@ -110,7 +123,10 @@ record ExportCursors(Site site) {
             last.cursor() != null && FeedCursor.decode(last.cursor()).collection().equals(source));
   }
 
-  /** A remote that has returned on older volumes lacks writes that it once sent. */
+  /**
+   * Returns true if the remote has lost writes that it sent before this checkpoint. The export must
+   * then include operations from before the promotion.
+   */
   private static boolean isRolledBack(Remote remote, Checkpoint last) {
     var known =
         new SourceRequest.Known(Objects.requireNonNull(last.cursor()), last.sourceIndex(), "");

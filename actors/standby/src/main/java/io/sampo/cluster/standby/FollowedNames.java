@@ -10,7 +10,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * A link with the names that it was told to follow.
+ * A link, with the names that the operator has asked it to follow. The link itself lists only
+ * collections, to which these names are resolved.
  *
  * @param names collections and aliases; empty for all
  */
@@ -26,8 +27,9 @@ record FollowedNames(StandbyLink link, List<String> names) {
   }
 
   /**
-   * Lets the link follow what the names mean in a listing. An alias's earlier collections stay
-   * while they exist: they serve it until the new one is copied, and it may move back.
+   * Returns a copy whose link follows the collections that the names mean in a listing. An alias's
+   * former collection stays followed while it exists, because it serves the alias until the new one
+   * is copied, and the alias may move back.
    */
   FollowedNames resolve(Listing listing) {
     var collections = new TreeSet<>(link.collections());
@@ -36,7 +38,7 @@ record FollowedNames(StandbyLink link, List<String> names) {
     return new FollowedNames(link.withCollections(List.copyOf(collections)), names);
   }
 
-  /** Returns true if the remote decides what this name means. */
+  /** Returns true if a name is followed, as a collection or as an alias. */
   boolean includes(String name) {
     return link.covers(name) || names.contains(name);
   }

@@ -32,14 +32,59 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Performs the actions of one collection's {@link FollowerStateMachine}, on a thread of its own.
- */
+/// Keeps one collection of a standby equal to its source, on a thread of its own. The pure {@link
+/// FollowerStateMachine} chooses each action, and has the table of transitions. This class performs
+/// the action, and reports its outcome. See `docs/contributing/protocols.md#following`.
+///
+/// ## Terms
+///
+/// - The {@link Checkpoint} has the follower's cursor, its floor and the position of any
+///   comparison. The *current* one is in memory, and the *saved* one in the catalog, where the next
+///   follower starts.
+/// - A *copy* is a point's present state on the source, stamped with the floor.
+/// - The follower's *term* changes with the link's term and with the collection's role. Each of its
+///   merges and commits carries the term, and is rejected once that has ended.
+/// - A merge is *in doubt* if it may have reached only some replicas.
+///
+/// ## States
+///
+/// | State | Holds while | Ends |
+/// |---|---|---|
+/// | Copying | The checkpoint has a comparison: at first, and after each gap | After the comparison's last page |
+/// | Following | It has a cursor and no comparison | With a gap |
+/// | Drained | It is following, and has read to the end of a fenced source's feed | With a gap, a failure, a new definition, or a read that is not behind the fence or not complete |
+/// | Stopped | Its term has ended, or the source has lost writes and the collection has diverged | Never |
+///
+/// ## Steps
+///
+/// 1. **Open** takes a cursor at the end of the feed, and starts a comparison with a floor above
+///    the stamps of both sites.
+/// 2. **Read** gets the next operations, or the source's new definition, which it applies.
+/// 3. **Merge** writes the operations that are after the floor to all in-sync replicas.
+/// 4. **Fetch** copies the points of the other operations, after a higher floor is saved.
+/// 5. **Compare** copies the differing points of the next page, whenever a read has reached the end
+///    of the feed.
+/// 6. **Save** commits the checkpoint, when its floor has changed or an interval has passed.
+///
+/// After a failure, the follower pauses, and reads again from its current cursor. Every step can be
+/// repeated.
+///
+/// ## Invariants
+///
+/// The state machine asserts all but the last, so the simulation checks them too.
+///
+/// - `purgeBefore <= saved floor <= current floor`, and the floor never decreases.
+/// - A copy is stamped with the current floor, and only after that is saved.
+/// - A save commits exactly the current checkpoint.
+/// - Reads and comparisons use the current cursor. It passes an operation only when that is merged
+///   or its points are copied, or when a new comparison starts.
+/// - A follower is never drained while a comparison runs.
+/// - Each fetch asks for at least one point, and no page for more than the source accepts.
 final class Follower implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
   private final Site site;
-  private final SourceChannel source;
+  private final SourceChannel channel;
   private final UUID collection;
   private final UUID sourceId;
   private final String name;
@@ -50,33 +95,44 @@ final class Follower implements Runnable {
   private volatile FollowerState state;
   private volatile boolean stopped;
   private volatile @Nullable String error;
+
+  /** The switchover for which the collection is drained, or {@code null}. */
   private volatile @Nullable UUID drainedFor;
+
+  /** The source's fingerprint of the definition that was applied last; empty while none is. */
   private volatile String fingerprint = "";
 
-  // The rest is confined to the follower's thread.
+  // The remaining fields are confined to the follower's thread.
   private @Nullable Definition definition;
+
+  /** The switchover whose fence was confirmed before the last read began, or {@code null}. */
   private @Nullable UUID readFor;
+
   private int pageLimit = StoredPoints.FIRST_PAGE_POINTS;
   private long lastReadNanos;
   private boolean hasWarnedOfSize;
 
-  /** The gap that no new cursor has closed yet. Each retry finds it again. */
+  /**
+   * The reason of the last gap that was logged, until a new cursor is opened. It keeps each retry
+   * from logging that gap again.
+   */
   private @Nullable String loggedGap;
 
   /**
-   * True while a failed merge, or one of an earlier follower, may have reached only one replica.
+   * True while a merge may have reached only some replicas: one that has failed, or an earlier
+   * follower's last one. See {@link AbsentReplicas}.
    */
   private boolean mergeInDoubt = true;
 
   Follower(
       Site site,
-      SourceChannel source,
+      SourceChannel channel,
       CollectionEntry entry,
       UUID sourceId,
       long term,
       Checkpoint checkpoint) {
     this.site = site;
-    this.source = source;
+    this.channel = channel;
     this.collection = entry.uuid();
     this.name = entry.name();
     this.sourceId = sourceId;
@@ -101,7 +157,7 @@ final class Follower implements Runnable {
     return term;
   }
 
-  /** Lets the thread end after its current action. */
+  /** Makes the thread end after its current action. */
   void stop() {
     stopped = true;
   }
@@ -115,13 +171,16 @@ final class Follower implements Runnable {
     return state.current();
   }
 
-  /** Returns what the collection has of its source; empty while it is copying or failing. */
+  /**
+   * Returns what the collection has received, for a request to the source. Returns empty while a
+   * comparison runs, and while the follower is failing or stopped.
+   */
   Optional<SourceRequest.Known> received() {
-    var now = progress();
-    return Optional.ofNullable(now.cursor())
-        .filter(_ -> now.comparison() == null && error == null && !stopped)
+    var checkpoint = progress();
+    return Optional.ofNullable(checkpoint.cursor())
+        .filter(_ -> checkpoint.comparison() == null && error == null && !stopped)
         .filter(_ -> !fingerprint.isEmpty())
-        .map(this::known);
+        .map(this::describeKnown);
   }
 
   long copiedPoints() {
@@ -145,7 +204,8 @@ final class Follower implements Runnable {
             copiedPoints);
       }
       if (before.current().syncedMillis() != next.current().syncedMillis()) {
-        mergeInDoubt = false; // all that was read before has been merged again
+        // The follower has caught up, so it has repeated any merge that had failed.
+        mergeInDoubt = false;
       }
       state = next;
       drainedFor =
@@ -164,7 +224,8 @@ final class Follower implements Runnable {
       return perform(action);
     } catch (RuntimeException e) {
       mergeInDoubt |= action instanceof FollowerAction.Merge;
-      // Failovers and changes of the definition cause single failures.
+      // Only a second failure in a row is reported, because every failover or change of the
+      // definition can cause one.
       if (state.failures() > 0 && !stopped) {
         if (error == null) {
           LOG.warn(
@@ -180,6 +241,7 @@ final class Follower implements Runnable {
   }
 
   private FollowerEvent perform(FollowerAction action) {
+    assert 1 <= pageLimit && pageLimit <= SourceRequest.MAX_PAGE_POINTS : pageLimit;
     switch (action) {
       case FollowerAction.Open _ -> {
         return open();
@@ -189,17 +251,19 @@ final class Follower implements Runnable {
       }
       case FollowerAction.Fetch(var late, var batch) -> {
         var ids = late.ids().subList(0, Math.min(pageLimit, late.ids().size()));
-        return states(
+        assert !ids.isEmpty() : "nothing to fetch";
+        return toStates(
             late.key(),
-            source.copy(() ->
-                source.call(new SourceRequest.Fetch(known(batch.end().cursor()), late.key(), ids))),
+            channel.copy(() ->
+                channel.call(
+                    new SourceRequest.Fetch(describeKnown(batch.end().cursor()), late.key(), ids))),
             null);
       }
       case FollowerAction.Compare(var cursor, var position) -> {
-        return source.copy(() -> compare(cursor, position));
+        return channel.copy(() -> compare(cursor, position));
       }
       case FollowerAction.Merge(var parts, _) -> {
-        var batch = site.stamped().inTerm(term).begin(collection);
+        var batch = site.writer().inTerm(term).begin(collection);
         parts.forEach(part -> batch.add(part.key(), part.points()));
         batch.finish();
       }
@@ -225,8 +289,11 @@ final class Follower implements Runnable {
         site.metadata().execute(site.inTerm(collection, term, List.of(command)), null));
   }
 
+  /**
+   * Takes a new cursor, and finds the latest stamp of both sites, which the new floor must exceed.
+   */
   private FollowerEvent open() {
-    var head = source.call(new SourceRequest.Open(sourceId));
+    var head = channel.call(new SourceRequest.Open(sourceId));
     var absent = new AbsentReplicas(site, collection);
     var renewed = mergeInDoubt ? absent.exclude() : Set.<ShardId>of();
     long index = site.state().index();
@@ -240,20 +307,21 @@ final class Follower implements Runnable {
         head.cursor(), Math.max(localHlt, head.latestHlt()), index, head.index());
   }
 
-  private SourceRequest.Known known(String cursor) {
+  private SourceRequest.Known describeKnown(String cursor) {
     return new SourceRequest.Known(cursor, state.current().sourceIndex(), fingerprint);
   }
 
   private FollowerEvent read(FollowerAction.Read read) {
-    var wait = source.pace(read.backlog(), site.elapsedSince(lastReadNanos));
+    var wait = channel.pace(read.backlog(), site.elapsedSince(lastReadNanos));
     if (site.entry(collection).epochs().values().stream()
         .anyMatch(shard -> shard.incarnation() > state.current().localIndex())) {
-      return gap("a shard of this cluster has been re-created or promoted");
+      return reportGap("a shard of this cluster has been re-created or promoted");
     }
-    var switchover = source.fence();
+    var switchover = channel.fence();
     long sentMillis = site.clock().millis();
     lastReadNanos = site.scheduler().nanoTime();
-    var next = source.call(new SourceRequest.Read(known(read.cursor()), wait.toMillis(), true));
+    var next =
+        channel.call(new SourceRequest.Read(describeKnown(read.cursor()), wait.toMillis(), true));
     if (next.definition() != null) {
       fingerprint = "";
       mirror.apply(next.definition());
@@ -265,7 +333,7 @@ final class Follower implements Runnable {
     if (page == null) {
       var reason = String.valueOf(next.gap());
       return switch (Objects.requireNonNullElse(next.rollback(), Gap.Rollback.NONE)) {
-        case NONE -> gap(reason);
+        case NONE -> reportGap(reason);
         case METADATA -> {
           logGap(reason);
           yield new FollowerEvent.RolledBack();
@@ -274,7 +342,7 @@ final class Follower implements Runnable {
       };
     }
     if (!page.complete()) {
-      source.avoidPeer();
+      channel.avoidPeer();
     }
     if (!page.deletedKeys().isEmpty()) {
       mirror.emptyKeys(page.deletedKeys(), Objects.requireNonNull(definition));
@@ -290,24 +358,25 @@ final class Follower implements Runnable {
             Math.min(site.clock().millis(), sentMillis + page.waitedMillis())));
   }
 
+  /** Converts a page's operations to point states, and sets apart those that need a copy. */
   private FollowerEvent convert(SourceResponse.Operations page, FollowerEvent.Position end) {
     var params = site.entry(collection).config().params();
     var converter = new OperationConverter(params);
     var points = new ArrayList<KeyedPoints>();
     var unresolved = new ArrayList<KeyedPoints>();
     long unresolvedHlt = 0;
-    for (var one : page.operations()) {
-      var logged = one.decode();
+    for (var operation : page.operations()) {
+      var logged = operation.decode();
       if (logged.operation() instanceof UpdateOperation.DeleteVectorName(var vector)
           && NewVector.of(params).containsKey(vector)) {
-        return gap("a vector name was deleted and created again");
+        return reportGap("a vector name was deleted and created again");
       }
       var states =
-          new KeyedPoints(one.key(), converter.convert(logged.stamp(), logged.operation()));
+          new KeyedPoints(operation.key(), converter.convert(logged.stamp(), logged.operation()));
       if (states.points().isEmpty()) {
         continue;
       }
-      if (one.copied() || !converter.isComplete(logged.operation())) {
+      if (operation.copied() || !converter.isComplete(logged.operation())) {
         unresolved.add(states);
         unresolvedHlt =
             states.points().stream()
@@ -320,7 +389,7 @@ final class Follower implements Runnable {
     return new FollowerEvent.Changes(points, unresolved, unresolvedHlt, end);
   }
 
-  private FollowerEvent gap(String reason) {
+  private FollowerEvent reportGap(String reason) {
     logGap(reason);
     return new FollowerEvent.Gap();
   }
@@ -332,7 +401,10 @@ final class Follower implements Runnable {
     }
   }
 
-  /** Ends this follower, and leaves the points as they are until an operator decides. */
+  /**
+   * Marks the collection as diverged, and ends this follower. The points stay as they are until an
+   * operator decides, because they may be the only copy of writes that the source has lost.
+   */
   private FollowerEvent diverge(String reason) {
     var role =
         site.newRole(
@@ -340,7 +412,8 @@ final class Follower implements Runnable {
                 .orElseThrow(() -> StandbyErrors.unavailable("this cluster has been promoted")),
             sourceId,
             StandbyRole.State.DIVERGED);
-    // The source may have lost writes from before an earlier promotion, so no export begins there.
+    // The lost writes may be older than this cluster's last promotion, so an export must not begin
+    // at that promotion.
     commit(StandbyKey.switchover(collection).remove());
     commit(StandbyKey.role(collection).set(role));
     LOG.warn(
@@ -363,15 +436,15 @@ final class Follower implements Runnable {
     int ownLimit = StoredPoints.nextLimit(pageLimit, own.alive());
     var hashes = own.alive().stream().map(SourceRequest.PointHash::of).toList();
     var differing =
-        source.call(
+        channel.call(
             new SourceRequest.Compare(
-                known(cursor), at.key(), at.after(), own.last(), hashes, pageLimit));
-    var states = states(at.key(), differing, at.next(differing.last(), site.entry(collection)));
+                describeKnown(cursor), at.key(), at.after(), own.last(), hashes, pageLimit));
+    var states = toStates(at.key(), differing, at.next(differing.last(), site.entry(collection)));
     pageLimit = Math.min(pageLimit, ownLimit);
     return states;
   }
 
-  private FollowerEvent states(
+  private FollowerEvent toStates(
       @Nullable ShardKey key, SourceResponse.Points response, @Nullable String next) {
     var alive = response.decode();
     pageLimit = Math.clamp(response.nextLimit(), 1, SourceRequest.MAX_PAGE_POINTS);

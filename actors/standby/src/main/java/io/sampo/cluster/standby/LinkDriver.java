@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a standby's link for one term: it lists the remote, assigns roles, and keeps a {@link
- * Follower} for each collection. It ends when its peer no longer leads Raft, or the term changes.
+ * Runs a standby's link for one term. Each second, it fetches a listing, assigns the collections'
+ * roles, and keeps a {@link Follower} running for each followed one. It ends when its peer no
+ * longer leads Raft, or the link's term changes.
  */
 final class LinkDriver implements ClaimedJob.Worker {
   private static final Logger LOG = LoggerFactory.getLogger(LinkDriver.class);
@@ -40,10 +41,11 @@ final class LinkDriver implements ClaimedJob.Worker {
   record Obstacle(boolean conflict, String error) {}
 
   /**
-   * A diverged collection, once its replicas are level.
+   * What is known of a diverged collection, once its replicas are level.
    *
-   * @param role tells when this is outdated
-   * @param definition what following will change besides the points
+   * @param role the collection's role at that time; with any other, this record is outdated
+   * @param unsent where the export of its writes begins
+   * @param definition how following the remote would change its definition
    */
   private record Divergence(
       StandbyRole role, StandbyStatus.Unsent unsent, Optional<Difference> definition) {}
@@ -55,8 +57,8 @@ final class LinkDriver implements ClaimedJob.Worker {
   private final Map<UUID, Follower> followers = new ConcurrentHashMap<>();
   private final Map<String, Obstacle> obstacles = new ConcurrentHashMap<>();
   private final Map<UUID, Divergence> diverged = new ConcurrentHashMap<>();
-  private final ContentMonitor monitor;
-  private final PointMonitor points;
+  private final ContentMonitor contentMonitor;
+  private final PointMonitor pointMonitor;
   private final AtomicBoolean started = new AtomicBoolean();
 
   private volatile boolean stopped;
@@ -64,16 +66,19 @@ final class LinkDriver implements ClaimedJob.Worker {
   private volatile @Nullable String switchoverError;
   private volatile @Nullable Listing listing;
 
-  /** The switchover that has failed, until its abort is committed. */
-  private @Nullable UUID failed;
+  /**
+   * The last switchover that has failed. It is not tried again while its abort waits to be
+   * committed.
+   */
+  private @Nullable UUID failedSwitchover;
 
   LinkDriver(Site site, Remote remote, long term) {
     this.site = site;
     this.remote = remote;
     this.term = term;
     channel = new SourceChannel(remote, site.scheduler());
-    monitor = new ContentMonitor(site, remote, followers);
-    points =
+    contentMonitor = new ContentMonitor(site, remote, followers);
+    pointMonitor =
         new PointMonitor(
             site,
             remote,
@@ -90,7 +95,7 @@ final class LinkDriver implements ClaimedJob.Worker {
   @Override
   public void tick() {
     if (started.compareAndSet(false, true)) {
-      site.threads().execute(this::run);
+      site.executor().execute(this::run);
     }
   }
 
@@ -102,8 +107,9 @@ final class LinkDriver implements ClaimedJob.Worker {
 
   private void run() {
     try {
-      site.threads().execute(() -> monitor.run(() -> Optional.ofNullable(listing), () -> stopped));
-      site.threads().execute(points::run);
+      site.executor()
+          .execute(() -> contentMonitor.run(() -> Optional.ofNullable(listing), () -> stopped));
+      site.executor().execute(pointMonitor::run);
       for (var link = ownLink(); link.isPresent(); link = ownLink()) {
         step(link.get());
         awaitChange(link.get());
@@ -150,18 +156,19 @@ final class LinkDriver implements ClaimedJob.Worker {
   }
 
   private void takeOver(StandbyLink link, UUID id) {
-    if (!id.equals(failed)) {
+    if (!id.equals(failedSwitchover)) {
       try {
-        points.catchUp();
-        Difference.checkSwitchover(points.differences());
+        pointMonitor.catchUp();
+        Difference.checkSwitchover(pointMonitor.differences());
         new Takeover(site, remote, channel, link, id, Map.copyOf(followers), () -> stopped).run();
         LOG.info("This cluster has taken over from remote {}, and accepts writes", link.remote());
         return;
       } catch (RuntimeException e) {
         if (stopped) {
-          return; // the next leader repeats it
+          // The next Raft leader runs the switchover again.
+          return;
         }
-        failed = id;
+        failedSwitchover = id;
         switchoverError = StandbyErrors.describe(e);
         LOG.warn("Aborting the switchover with remote {}: {}", link.remote(), switchoverError);
       }
@@ -170,24 +177,25 @@ final class LinkDriver implements ClaimedJob.Worker {
   }
 
   private void mirror(StandbyLink link) {
-    // The remote may return on an older volume, and reach the same index by other changes.
+    // After an error, ask for a full listing: the remote may have been rolled back meanwhile, and
+    // have reached the same catalog index by other changes.
     var known = error == null ? listing : null;
     var listed = remote.call(new SourceRequest.ListCollections(known == null ? -1 : known.index()));
-    var now = known != null && known.index() == listed.index() ? known : listed;
-    listing = now;
-    var roles = new RoleAssigner(site, remote, link, now);
+    var current = known != null && known.index() == listed.index() ? known : listed;
+    listing = current;
+    var roles = new RoleAssigner(site, remote, link, current);
     if (link.fence() != null) {
-      roles.resolve(link.fence());
+      roles.endFence(link.fence());
       return;
     }
-    var followed = FollowedNames.of(site.state(), link).resolve(now);
+    var followed = FollowedNames.of(site.state(), link).resolve(current);
     if (!followed.link().equals(link)) {
       site.commitAll(link, followed.store());
       return;
     }
     roles.stopOrphans();
     diverged.entrySet().removeIf(one -> !isCurrent(one.getKey(), one.getValue()));
-    var sources = now.byName();
+    var sources = current.byName();
     sources.keySet().removeIf(name -> !link.covers(name));
     obstacles.keySet().retainAll(sources.keySet());
     var earlier = known == null ? Map.<String, Listing.Item>of() : known.byName();
@@ -207,16 +215,18 @@ final class LinkDriver implements ClaimedJob.Worker {
       RoleAssigner roles, Listing.Item source, Listing.@Nullable Item earlier) {
     Optional<Obstacle> obstacle = Optional.empty();
     try {
-      // The history starts before the first cursor, unless the key may not set it.
+      // Have the source retain its operations before a follower takes its first cursor. If the API
+      // key may not set that, the collection is followed anyway, and the status shows the error.
       if (!source.retains() && isNewOrFollowed(source)) {
-        obstacle = retain(source);
+        obstacle = requestRetention(source);
       }
       if (!roles.assign(source)) {
         return Optional.of(new Obstacle(true, "This cluster has another collection of this name"));
       }
       site.state().resolve(source.name()).ifPresent(this::follow);
       site.state().resolve(source.name()).ifPresent(entry -> findUnsent(entry, source));
-      // Just after a factor is lowered, one listing can show every key above it.
+      // Copy the keys' numbers of replicas only if two listings agree. Just after the source's
+      // replication factor is lowered, one listing can show extra replicas for every key.
       if (earlier != null && Objects.equals(earlier.keys(), source.keys())) {
         roles.mirrorReplicas(source);
       }
@@ -234,7 +244,7 @@ final class LinkDriver implements ClaimedJob.Worker {
             .isPresent();
   }
 
-  private Optional<Obstacle> retain(Listing.Item source) {
+  private Optional<Obstacle> requestRetention(Listing.Item source) {
     try {
       remote.call(new SourceRequest.Retain(source.id()));
       return Optional.empty();
@@ -300,21 +310,21 @@ final class LinkDriver implements ClaimedJob.Worker {
               site, channel, entry, role.source(), StandbyRules.term(link, role), checkpoint);
       followers.put(entry.uuid(), follower);
       channel.setFollowers(followers.size());
-      site.threads().execute(follower);
+      site.executor().execute(follower);
     }
   }
 
-  /** Returns what this driver knows beyond the catalog. */
+  /** Returns the part of the link's status that is not in the catalog. */
   StatusReporter.Observed observed() {
     var known = listing;
     var unsent = new HashMap<UUID, StandbyStatus.Unsent>();
-    var differences = new ArrayList<>(monitor.differences());
+    var differences = new ArrayList<>(contentMonitor.differences());
     var counted =
         differences.stream()
             .filter(one -> one.kind() == Difference.Kind.POINTS)
             .map(Difference::name)
             .collect(Collectors.toSet());
-    points.differences().stream()
+    pointMonitor.differences().stream()
         .filter(one -> !counted.contains(one.name()))
         .forEach(differences::add);
     diverged.forEach((collection, divergence) -> {

@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a {@link LinkDriver} while this peer leads Raft and the cluster is a standby. It has no
- * timer in a cluster that is none. Thread-safe.
+ * Runs a {@link LinkDriver} while this peer leads Raft and the cluster is a standby. It sets no
+ * timer while the cluster is not a standby. Thread-safe.
  */
 final class LinkRunner {
   private static final Logger LOG = LoggerFactory.getLogger(LinkRunner.class);
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /** A cluster has one link. */
+  /** The key of the only claim, because a cluster has at most one link. */
   private static final String LINK = "link";
 
   private final Site site;
@@ -33,7 +33,7 @@ final class LinkRunner {
     var claiming =
         new RepeatedTask(
             site.scheduler()::nanoTime,
-            site.threads(),
+            site.executor(),
             POLL,
             POLL,
             this::reconcile,
@@ -62,7 +62,8 @@ final class LinkRunner {
             .filter(driver -> driver.drives(StandbyKey.LINK.get(state)))
             .map(LinkDriver::observed)
             .orElseGet(() -> StatusReporter.Observed.nothing(site.self().value(), error));
-    return new StatusReporter(state, observed, site.peers().known().size(), site.clock().millis())
+    return new StatusReporter(
+            state, observed, site.membership().known().size(), site.clock().millis())
         .report();
   }
 

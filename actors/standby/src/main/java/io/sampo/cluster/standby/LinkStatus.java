@@ -30,7 +30,7 @@ public record LinkStatus(
   public static final LinkStatus PRIMARY =
       new LinkStatus(null, List.of(), false, null, null, null, List.of(), List.of(), List.of());
 
-  /** A leader of 0.3.0 leaves out the last two lists. */
+  /** Replaces the last two lists with empty ones if they are absent, as from a leader of 0.3.0. */
   public LinkStatus {
     differences = Objects.requireNonNullElse(differences, List.of());
     ownCollections = Objects.requireNonNullElse(ownCollections, List.of());
@@ -46,19 +46,20 @@ public record LinkStatus(
     DIVERGED,
     /** Its source is gone, or no longer followed. */
     STOPPED,
-    /** The remote has another collection of this name. */
+    /** It is not a copy of the remote's collection of the same name. */
     CONFLICT,
-    /** It does not exist here yet. */
+    /** It is to be followed, but does not exist here yet. */
     MISSING
   }
 
   /**
    * One collection.
    *
-   * @param lagMillis the time since it had all of the source's writes
+   * @param lagMillis the time since the collection last had all of the source's writes
    * @param copiedPoints the points that the running follower has copied or deleted, instead of
    *     receiving their operations
-   * @param unsent if it has diverged and its replicas are level
+   * @param unsent where the export of its writes begins, if it has diverged and its replicas are
+   *     level
    */
   public record Copy(
       String name,

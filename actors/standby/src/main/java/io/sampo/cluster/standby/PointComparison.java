@@ -24,18 +24,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a followed collection's points with its source's while both are written, and changes
- * nothing. A point differs if neither site has written it between two readings, and the follower
- * has meanwhile received all that the source had at the first. Methods block.
+ * Compares a followed collection's points with its source's while writes continue. Unlike a
+ * follower's comparison, it only reports, and changes nothing. To rule out lag, it reads a suspect
+ * point again after the follower has received all that the source had. The point differs if it is
+ * still unequal, and neither site has written it in between. Methods block.
  */
 record PointComparison(Site site, Remote remote, Follower follower) {
-  /** The first reading may have a merge in progress, which the source's replica lacks. */
+  /**
+   * How often a suspect point is read again. Once is not enough, because the first reading may show
+   * a running merge here that the source's replica does not have yet.
+   */
   private static final int CONFIRMATIONS = 2;
 
   private static final Duration FOLLOWER_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** What changes whenever the points of a shard key do, on either site. */
+  /**
+   * A value that changes whenever either site writes to a shard key.
+   *
+   * @param own the heads of the key's local logs
+   * @param source the follower's positions in the key's logs on the source
+   * @param vectors the source's vector version
+   */
   record Version(
       Map<ShardLog, VersionVector> own, Map<ShardLog, VersionVector> source, long vectors) {}
 
@@ -52,7 +62,10 @@ record PointComparison(Site site, Remote remote, Follower follower) {
 
   private record State(PointWriteTimestamps stamps, long hash) {}
 
-  /** Returns the version of each shard key, which is empty with automatic sharding. */
+  /**
+   * Returns the {@link Version} of each shard key. With automatic sharding, the map's only key is
+   * empty.
+   */
   Map<Optional<ShardKey>, Version> versions() {
     var source = FeedCursor.decode(known().cursor());
     var sourceLogs = byKey(source);
@@ -106,7 +119,8 @@ record PointComparison(Site site, Remote remote, Follower follower) {
   /**
    * Returns the points that differ, and that neither site has written between the readings.
    *
-   * @param vectors the collection's. A replica may still have the values of a deleted one.
+   * @param vectors the names of the collection's vectors. Others are ignored, because a replica may
+   *     still have the values of a deleted one.
    */
   static List<PointId> findLasting(
       List<PointId> ids, Reading first, Reading later, Set<String> vectors) {
@@ -137,7 +151,11 @@ record PointComparison(Site site, Remote remote, Follower follower) {
     return Optional.ofNullable(state).map(State::hash);
   }
 
-  /** The index shows that the follower knows of restores and deleted keys, which log nothing. */
+  /**
+   * Waits until the follower has all that the source has now. Its cursor must also reach the
+   * source's catalog index, because restores and deletions of shard keys change points without
+   * logging an operation.
+   */
   private void awaitFollower() {
     long startNanos = site.scheduler().nanoTime();
     var head = FeedCursor.decode(remote.call(new SourceRequest.Open(follower.sourceId())).cursor());

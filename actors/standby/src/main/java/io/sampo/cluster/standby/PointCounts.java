@@ -10,11 +10,15 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * The numbers of points that both sites store of a collection. They cost no scan, and show a loss
- * that the feed cannot, such as a replica that has returned on an older volume.
+ * The numbers of points that the two sites store of a collection. Comparing them needs no scan, and
+ * reveals losses that the feed does not show, such as that of a replica which was restarted from an
+ * older volume.
  */
 record PointCounts(String collection, long own, long source) {
-  /** The count of a collection whose shards are changing, or have not applied all updates. */
+  /**
+   * Stands for the count while a collection's shards are changing, or have not applied or indexed
+   * all updates.
+   */
   private static final long UNKNOWN = -1;
 
   /** Returns the counts if both are known and differ. Blocks. */
@@ -28,7 +32,10 @@ record PointCounts(String collection, long own, long source) {
         .filter(both -> both.own != both.source && both.own != UNKNOWN && both.source != UNKNOWN);
   }
 
-  /** Counts the points that a standby copies, which include expired ones. Blocks. */
+  /**
+   * Counts the local points of a collection that a standby would copy: with the expired ones, and
+   * without those of unfilled shard keys. Blocks.
+   */
   static long count(Site site, UUID collection) {
     var entry = site.entry(collection);
     var filled =

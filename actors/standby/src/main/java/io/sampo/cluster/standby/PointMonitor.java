@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares the points of the followed collections in the background, and before a switchover. It
- * reads no shard key that is unchanged since its last pass, so idle replicas stay closed.
- * Thread-safe: two callers may repeat a page, and either result is valid.
+ * skips a shard key that is unchanged since its last pass, so idle replicas stay closed.
+ * Thread-safe: two callers may compare the same page, and either result is valid.
  */
 final class PointMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(PointMonitor.class);
@@ -39,7 +39,7 @@ final class PointMonitor {
   private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
   private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
-  /** How long a switchover compares, while the primary still accepts writes. */
+  /** How long a switchover compares points before it fences the primary. */
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration CATCH_UP_TURN = Duration.ofMillis(500);
@@ -55,8 +55,9 @@ final class PointMonitor {
   private final Map<Follower, Map<Optional<ShardKey>, PointScan>> scans = new ConcurrentHashMap<>();
 
   /**
-   * Creates a monitor for a map that changes, of the followers by local collection.
+   * Creates a monitor.
    *
+   * @param followers by local collection; the link's driver keeps changing this map
    * @param isSupported false while the remote's release is unknown, or is 0.3.0
    */
   PointMonitor(
@@ -72,14 +73,15 @@ final class PointMonitor {
     this.stopped = stopped;
   }
 
-  /** Blocks until it is stopped. */
+  /** Compares the collections in turns, with pauses. Blocks until the monitor is stopped. */
   void run() {
     while (isRunning()) {
       var current = Set.copyOf(followers.values());
       scans.keySet().retainAll(current);
       for (var follower : current) {
         takeTurn(follower);
-        // Every second turn, so that many idle collections do not slow down a large one's pass.
+        // Every second turn goes to an unfinished pass, so that many idle collections do not slow
+        // down that of a large one.
         findUnfinished().ifPresent(this::takeTurn);
       }
       pause(MIN_PAUSE);
@@ -89,7 +91,8 @@ final class PointMonitor {
   private void takeTurn(Follower follower) {
     if (isRunning() && isSupported.getAsBoolean()) {
       long startNanos = nanos();
-      boolean _ = tryVisit(follower, (scan, version) -> scan.isDue(version, nanos()), during(TURN));
+      boolean _ =
+          tryVisit(follower, (scan, version) -> scan.isDue(version, nanos()), newTimeLimit(TURN));
       long pauseNanos = (nanos() - startNanos) * PAUSE_FACTOR;
       pause(Duration.ofNanos(Math.clamp(pauseNanos, MIN_PAUSE.toNanos(), MAX_PAUSE.toNanos())));
     }
@@ -107,24 +110,31 @@ final class PointMonitor {
         .map(Map.Entry::getKey);
   }
 
-  /** Compares what has changed without a pause, as far as a limited time allows. Blocks. */
+  /**
+   * Compares the shard keys that have changed since their last pass, without pauses, and for at
+   * most {@link #CATCH_UP_TIMEOUT}. Blocks.
+   */
   void catchUp() {
     if (!isSupported.getAsBoolean()) {
       return;
     }
-    var hasTime = during(CATCH_UP_TIMEOUT);
+    var hasTime = newTimeLimit(CATCH_UP_TIMEOUT);
     long sinceNanos = nanos();
-    var visits = CompletableFuture.runAsync(() -> catchUp(sinceNanos, hasTime), site.threads());
+    var visits = CompletableFuture.runAsync(() -> catchUp(sinceNanos, hasTime), site.executor());
     while (!visits.isDone() && hasTime.getAsBoolean()) {
       StandbyWaits.pause(site.scheduler(), POLL);
     }
   }
 
-  /** Goes round in short turns, so that large collections leave time for the small ones. */
+  /**
+   * Visits the collections in short turns until none is behind, so that large ones leave time for
+   * the small ones.
+   */
   private void catchUp(long sinceNanos, BooleanSupplier hasTime) {
     BiPredicate<PointScan, Version> isDue = (scan, version) -> scan.isBehind(version, sinceNanos);
     Predicate<Follower> isDone =
-        follower -> !hasTime.getAsBoolean() || tryVisit(follower, isDue, during(CATCH_UP_TURN));
+        follower ->
+            !hasTime.getAsBoolean() || tryVisit(follower, isDue, newTimeLimit(CATCH_UP_TURN));
     var left = List.copyOf(followers.values());
     while (!left.isEmpty()) {
       left =
@@ -138,7 +148,10 @@ final class PointMonitor {
     }
   }
 
-  /** Returns at most one difference per collection, and none of one that is being repaired. */
+  /**
+   * Returns at most one difference per collection. It leaves out a collection whose follower is
+   * running a comparison, which will repair it.
+   */
   List<Difference> differences() {
     var differences = new ArrayList<Difference>();
     for (var follower : followers.values()) {
@@ -165,7 +178,10 @@ final class PointMonitor {
         Remedies.overwrite(collection));
   }
 
-  /** Returns true if nothing is due afterwards. */
+  /**
+   * Visits a collection, and logs any failure. Returns true if none of its shard keys is due
+   * afterwards.
+   */
   private boolean tryVisit(
       Follower follower, BiPredicate<PointScan, Version> isDue, BooleanSupplier hasTime) {
     try {
@@ -180,7 +196,11 @@ final class PointMonitor {
     return false;
   }
 
-  /** Begins with the key that has waited longest, so a large or failing one delays no other. */
+  /**
+   * Compares a collection's due shard keys until the time is up, and returns true if none is left.
+   * It begins with the key that has waited longest, so that a large or failing one cannot starve
+   * the others.
+   */
   private boolean visit(
       Follower follower, BiPredicate<PointScan, Version> isDue, BooleanSupplier hasTime) {
     var known = scans.computeIfAbsent(follower, _ -> new ConcurrentHashMap<>());
@@ -220,12 +240,12 @@ final class PointMonitor {
     return isDone;
   }
 
-  private BooleanSupplier during(Duration time) {
+  private BooleanSupplier newTimeLimit(Duration time) {
     long startNanos = nanos();
     return () -> isRunning() && site.elapsedSince(startNanos).compareTo(time) < 0;
   }
 
-  /** Sleeps in steps, so that it ends soon after a stop. */
+  /** Sleeps in short steps, so that the thread ends soon after the monitor is stopped. */
   private void pause(Duration time) {
     for (long left = time.toNanos(); left > 0 && isRunning(); left -= MIN_PAUSE.toNanos()) {
       site.scheduler().waitFor(Duration.ofNanos(Math.min(left, MIN_PAUSE.toNanos())));

@@ -6,11 +6,14 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of one pass over the points of a shard key. Pure.
+ * The progress of one pass of the {@link PointMonitor} over a shard key's points. Pure.
  *
- * @param version the key's when the pass began, or when it found a difference
- * @param after where the next page begins, or the one with the difference
- * @param ended true after the last page, or one with a difference
+ * @param version the key's version when the pass began, or when it found a difference
+ * @param after the id after which the next page begins. After a difference, that is the same page
+ *     again.
+ * @param limit the number of points in the next page
+ * @param ended true after the last page, and after a page with a difference
+ * @param differing the point that was found to differ, or {@code null}
  * @param beganNanos when the pass began
  * @param atNanos when it last began or ended a page
  */
@@ -30,12 +33,19 @@ record PointScan(
         version, null, StoredPoints.FIRST_PAGE_POINTS, false, null, nowNanos, nowNanos);
   }
 
-  /** Returns true if a page is to be compared in the background. */
+  /**
+   * Returns true if the background should compare a page: the pass is unfinished, or the key has
+   * changed and the last pass is at least {@link #REST} ago.
+   */
   boolean isDue(Version current, long nowNanos) {
     return !ended || (!version.equals(current) && nowNanos - atNanos >= REST.toNanos());
   }
 
-  /** Returns true if its result may not hold for the points as they were at a time. */
+  /**
+   * Returns true if a switchover that began at {@code sinceNanos} needs more pages. That is so if
+   * the pass is unfinished, if its difference was found earlier, or if it began earlier and the key
+   * has changed since.
+   */
   boolean isBehind(Version current, long sinceNanos) {
     if (!ended) {
       return true;
@@ -45,7 +55,11 @@ record PointScan(
         : !version.equals(current) && beganNanos - sinceNanos < 0;
   }
 
-  /** Returns the scan whose page is compared next. A finding stays until its page is equal. */
+  /**
+   * Returns the scan with which to compare the next page. A pass that has ended without a
+   * difference starts again. One with a difference keeps it, and repeats that page until it is
+   * equal.
+   */
   PointScan resume(Version current, long nowNanos) {
     return ended && differing == null
         ? start(current, nowNanos)

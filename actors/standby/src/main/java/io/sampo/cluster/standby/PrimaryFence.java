@@ -19,14 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The primary's part in a switchover. It makes the primary a standby whose collections wait, and
- * the {@link RoleAssigner} later ends that by what the other cluster has committed.
+ * The primary's part in a switchover. It makes the primary a standby of the other cluster, with all
+ * collections in the role {@code FENCED}. The {@link RoleAssigner} ends that role when the other
+ * cluster has committed the outcome.
  */
 record PrimaryFence(Site site, Map<String, Remote> remotes) {
   private static final Logger LOG = LoggerFactory.getLogger(PrimaryFence.class);
 
-  /** Returns the switchover for which a collection is read-only. */
-  Optional<UUID> of(UUID collection) {
+  /** Returns the id of the switchover for which a collection is fenced, if it is. */
+  Optional<UUID> findSwitchover(UUID collection) {
     var state = site.state();
     return StandbyRules.role(state, collection)
         .filter(role -> role.state() == StandbyRole.State.FENCED)
@@ -35,7 +36,10 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
         .map(StandbyLink.Fence::switchover);
   }
 
-  /** Blocks until the collections are read-only and their replicas level. */
+  /**
+   * Fences the requested collections, and returns a listing once their replicas are level. It can
+   * be repeated.
+   */
   Listing raise(SourceRequest.Fence request) {
     var versions = new ReplicaVersions(site);
     if (site.link().isEmpty()) {
@@ -60,7 +64,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     request
         .copies()
         .forEach((own, copy) -> {
-          if (of(site.entry(own).uuid()).isEmpty()) {
+          if (findSwitchover(site.entry(own).uuid()).isEmpty()) {
             commands.add(StandbyKey.checkpoint(own).remove());
             commands.add(
                 StandbyKey.role(own).set(site.newRole(link, copy, StandbyRole.State.FENCED)));
@@ -71,7 +75,10 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     return Listing.of(site.state(), -1);
   }
 
-  /** Finds the asking cluster among the remotes, which also shows that it can be followed. */
+  /**
+   * Returns the link by which this cluster will follow the standby. It looks for the standby among
+   * the configured remotes, which also proves that this cluster can reach it.
+   */
   private StandbyLink reverseLink(SourceRequest.Fence request) {
     var errors = new StringBuilder();
     for (var remote : remotes.entrySet()) {
@@ -98,7 +105,10 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
             + errors);
   }
 
-  /** A standby of 0.3.0 does not look for these differences itself. */
+  /**
+   * Rejects a switchover after which a collection or alias on the standby would not mean what it
+   * does here. Later standbys check that themselves, but one of 0.3.0 does not.
+   */
   static void checkNames(CatalogState catalog, SourceRequest.Fence request, Listing standby) {
     for (var copy : standby.collections()) {
       if (copy.follows() != null && !request.copies().containsKey(copy.follows())) {

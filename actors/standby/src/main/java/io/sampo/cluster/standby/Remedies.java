@@ -15,7 +15,10 @@ final class Remedies {
 
   private Remedies() {}
 
-  /** Repeats the followed names, because the command replaces them. */
+  /**
+   * Returns a {@code sampo follow} command. It lists all followed names, because the command
+   * replaces the present ones.
+   */
   static String follow(String remote, List<String> names, String... options) {
     var words = Stream.concat(Stream.of(remote), names.stream()).map(Remedies::word);
     var operands = names.size() > MAX_NAMES ? Stream.of(word(remote), "COLLECTION...") : words;

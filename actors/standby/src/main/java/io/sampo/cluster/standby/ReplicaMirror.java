@@ -16,14 +16,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Finds the shard keys with fewer replicas than their sources, although there are peers. Pure. */
+/**
+ * Finds the shard keys that have fewer replicas than on the source, although this cluster has the
+ * peers for more. Pure.
+ */
 record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
-  /** Keeps a command small. Further keys follow when these have their replicas. */
+  /**
+   * The most shards in one order to the balancer, which keeps its command small. The others are
+   * ordered when these have their replicas.
+   */
   private static final int MAX_ORDERED_SHARDS = 1_000;
 
   private record Shortage(ShardKeyEntry key, int own, int source) {}
 
-  /** Reports the first key, so that thousands of them make one difference. */
+  /** Reports only the first such key, so that thousands of them make one difference. */
   Optional<Difference> difference() {
     return shortages()
         .findFirst()
@@ -38,11 +44,12 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
   }
 
   /**
-   * Returns the command that has the balancer add the replicas, unless it is doing so. It replaces
-   * an order that has too few peers left.
+   * Returns the command that orders the missing replicas from the balancer, unless an earlier order
+   * is still running. An order for more replicas than there are peers is replaced.
    */
   Optional<CatalogCommand> command(CatalogState catalog) {
-    // The collection's own id is the name under which a new replication factor is ordered.
+    // The suffix keeps this order apart from that for a new replication factor, which is named by
+    // the collection's id alone.
     var name = entry.uuid() + "-keys";
     var pending = BalancerState.orderOf(catalog.keys(), name);
     if (StandbyRules.writerTerm(catalog, entry.uuid()) == 0

@@ -16,25 +16,31 @@ import java.util.stream.Gatherers;
 record ReplicaVersions(Site site) {
   static final int MAX_CONCURRENT_SHARDS = 16;
 
-  /** Longer than anti-entropy needs to deliver a write whose leader has failed. */
+  /**
+   * How long replicas may take to become level. It is longer than anti-entropy needs to deliver a
+   * write whose leader has failed.
+   */
   private static final Duration LEVEL_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration POLL = Duration.ofMillis(20);
 
-  /** Returns the version of a replica whose peer has applied this peer's metadata. */
+  /**
+   * Returns a replica's version vector and latest stamp, after its peer has applied this peer's
+   * catalog.
+   */
   ReplicaVersion of(ReplicaId id, PeerId peer) {
-    var replicas = site.replicas();
+    var verifier = site.commitVerifier();
     return StandbyWaits.await(
         peer.equals(site.self())
-            ? replicas.version(
-                replicas
+            ? verifier.version(
+                verifier
                     .replicas()
                     .find(id)
                     .orElseThrow(() ->
                         StandbyErrors.unavailable(
                             "the replica of shard " + id.shard() + " is not open"))
                     .log())
-            : replicas.client().fence(peer, id, site.state().index(), LEVEL_TIMEOUT));
+            : verifier.client().fence(peer, id, site.state().index(), LEVEL_TIMEOUT));
   }
 
   /**
@@ -48,7 +54,10 @@ record ReplicaVersions(Site site) {
         .reduce(0L, Math::max);
   }
 
-  /** Waits until no write to a collection that has become read-only can surface any more. */
+  /**
+   * Waits until the replicas of a collection that has become read-only are level, and fails unless
+   * all are Active. After that, no replica has a write that could appear later.
+   */
   void awaitQuiet(UUID collection) {
     var entry = site.entry(collection);
     checkSettled(entry);
@@ -57,7 +66,8 @@ record ReplicaVersions(Site site) {
   }
 
   /**
-   * Fails if a replica that is out of reach may have writes of its own, or if points are moving.
+   * Fails if points are moving or being restored, or if a replica is not Active on a live peer.
+   * Such a replica may have writes that the others lack.
    */
   void checkSettled(CollectionEntry entry) {
     if (entry.resharding() != null || entry.movesPoints() || entry.runningRestore().isPresent()) {
@@ -70,7 +80,7 @@ record ReplicaVersions(Site site) {
             replicas.forEach((peer, state) -> {
               if (state != ReplicaState.LISTENER
                   && !(state == ReplicaState.ACTIVE
-                      && site.peers().allows(PeerUse.WORK, new PeerId(peer)))) {
+                      && site.membership().allows(PeerUse.WORK, new PeerId(peer)))) {
                 throw StandbyErrors.rejected(
                     ("the replica of shard %s of collection `%s` on peer %s is not active, and may have writes that the"
                             + " others lack. Let it recover, or drop it")
@@ -81,11 +91,11 @@ record ReplicaVersions(Site site) {
 
   private long awaitLevel(CollectionEntry entry, ShardId shard) {
     var id = entry.replica(shard);
-    var set = site.replicas().sets().of(id);
+    var set = site.commitVerifier().sets().of(id);
     var peers =
         set.states().keySet().stream()
             .filter(set::isInSync)
-            .filter(peer -> site.peers().allows(PeerUse.CALL, peer))
+            .filter(peer -> site.membership().allows(PeerUse.CALL, peer))
             .toList();
     if (peers.isEmpty() && entry.hasActive(shard)) {
       throw StandbyErrors.unavailable(

@@ -28,8 +28,12 @@ import org.slf4j.LoggerFactory;
 record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing) {
   private static final Logger LOG = LoggerFactory.getLogger(RoleAssigner.class);
 
-  /** Ends the wait of a fenced primary, once the listing shows how the switchover has ended. */
-  void resolve(StandbyLink.Fence fence) {
+  /**
+   * Ends a former primary's fence, once the listing shows the outcome of the switchover. After an
+   * abort, the cluster accepts writes again. Otherwise its collections follow the remote, or have
+   * diverged if the remote was promoted before it had all writes.
+   */
+  void endFence(StandbyLink.Fence fence) {
     if (listing.index() < fence.since() || fence.switchover().equals(listing.takeover())) {
       return;
     }
@@ -59,7 +63,8 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
       return List.of(setRole(entry, source, State.DIVERGED));
     }
     long index = site.state().index();
-    // The remote may have accepted writes for a long time before this cluster learns of it.
+    // The lag counts from the fence, because the remote may have accepted writes for a long time
+    // before this cluster learns of the outcome.
     long syncedMillis = StandbyKey.FENCED_MILLIS.get(site.state()).orElseGet(site.clock()::millis);
     var checkpoint =
         Checkpoint.after(start, new ReplicaVersions(site).awaitLevel(entry), syncedMillis, index);
@@ -86,7 +91,8 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
           "Collection {} keeps its points, but its source is gone or no longer followed",
           entry.name());
     } else if (role.state() == State.DIVERGED) {
-      // Without its source in the role, it never resumes following, which would discard its writes.
+      // Make it a leftover. With its source in the role, it would resume following when that is
+      // selected again, which would discard its writes.
       site.commit(link, setRole(entry, entry.uuid(), State.STOPPED));
     } else if (role.isLeftover(entry.uuid()) && !selected) {
       site.commit(link, StandbyKey.role(entry.uuid()).remove());
@@ -94,7 +100,10 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
     }
   }
 
-  /** Starts following one of the remote's collections. Returns false if another has its name. */
+  /**
+   * Gives a role to the local collection for one of the remote's, and creates it if necessary.
+   * Returns false if an unrelated local collection has that name.
+   */
   boolean assign(Listing.Item source) {
     var entry = site.state().collections().get(source.name());
     if (entry == null) {
@@ -111,7 +120,8 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
     if (role == null
         ? entry.uuid().equals(source.promotedFrom()) && source.follows() == null
         : role.isLeftover(entry.uuid())) {
-      // The export needs to know what an earlier link has received from this source.
+      // Keep a checkpoint in this source's feed, because the export needs to know what an earlier
+      // link has received from there. Any other checkpoint is removed.
       var key = StandbyKey.checkpoint(entry.uuid());
       site.commit(
           link,
@@ -135,7 +145,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
         site.collections()
             .creation(
                 source.name(),
-                StandbyConfigs.initial(definition.config(), site.peers().known().size()));
+                StandbyConfigs.initial(definition.config(), site.membership().known().size()));
     site.commit(
         link,
         creation,
@@ -184,7 +194,7 @@ record RoleAssigner(Site site, Remote remote, StandbyLink link, Listing listing)
 
   void mirrorReplicas(Listing.Item source) {
     var state = site.state();
-    int peers = site.peers().candidates(PeerUse.CALL).size();
+    int peers = site.membership().candidates(PeerUse.CALL).size();
     Optional.ofNullable(state.collections().get(source.name()))
         .map(entry -> new ReplicaMirror(entry, source, peers))
         .flatMap(replicas -> replicas.command(state))

@@ -31,27 +31,27 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This peer's services, as a standby and a source use them. Methods block.
+ * The services of this peer that a standby or a source needs. Methods block.
  *
- * @param raftLeader the peer that runs the followers
- * @param threads starts a cheap thread for each task
+ * @param raftLeader returns the Raft leader, which is the peer that runs the followers
+ * @param executor starts a cheap thread for each task
  */
 public record Site(
     PeerId self,
     Catalog catalog,
     MetadataCommandClient metadata,
-    ClusterMembershipView peers,
+    ClusterMembershipView membership,
     Supplier<Optional<PeerId>> raftLeader,
     RoutingTable routes,
     CatalogBackedCollectionsApi collections,
-    StampedWriter stamped,
+    StampedWriter writer,
     OperationFeed feed,
-    CommitVerifier replicas,
-    PeerClient queries,
+    CommitVerifier commitVerifier,
+    PeerClient peerClient,
     InstantSource clock,
     Scheduler scheduler,
     Supplier<UUID> ids,
-    Executor threads) {
+    Executor executor) {
   private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(4);
 
   CatalogState state() {
@@ -70,15 +70,19 @@ public record Site(
   }
 
   SiteComparison compare(StandbyLink link, Listing listing) {
-    return new SiteComparison(state(), link, listing, peers.known().size());
+    return new SiteComparison(state(), link, listing, membership.known().size());
   }
 
-  /** Returns a positive number for a link's term. */
+  /**
+   * Returns a random positive number as a link's new term. Terms are only compared for equality.
+   */
   long newTerm() {
     return (ids.get().getLeastSignificantBits() >>> 1) | 1;
   }
 
-  /** Returns a role that no earlier follower of the collection has had. */
+  /**
+   * Returns a role with the present catalog index, which fences the collection's earlier followers.
+   */
   StandbyRole newRole(StandbyLink link, UUID source, StandbyRole.State state) {
     return new StandbyRole(link.id(), source, state, state().index());
   }
@@ -96,7 +100,7 @@ public record Site(
         .forEach(part -> commit(expected, part.toArray(CatalogCommand[]::new)));
   }
 
-  /** Wraps a follower's command, so that it is rejected once the follower is deposed. */
+  /** Wraps a follower's commands, so that the coordinator rejects them once its term has ended. */
   CatalogCommand inTerm(UUID collection, long term, List<CatalogCommand> commands) {
     return new CatalogCommand.ChangeStandby(link().orElse(null), collection, term, commands);
   }
@@ -104,7 +108,7 @@ public record Site(
   /** Waits, for a limited time, until the live peers have this peer's metadata. */
   void awaitPropagation() {
     StandbyWaits.await(
-        peers.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
+        membership.awaitCatalog(state().index(), PROPAGATION_TIMEOUT).exceptionally(_ -> null));
   }
 
   Duration elapsedSince(long startNanos) {

@@ -23,7 +23,10 @@ final class SiteComparison {
   private final AliasMirror aliases;
   private final int peers;
 
-  /** True if a switchover may be running, in which both sites are standbys for a moment. */
+  /**
+   * True if a switchover may be running. Each site then follows the other for a moment, which is no
+   * difference.
+   */
   private final boolean maySwitch;
 
   SiteComparison(CatalogState catalog, StandbyLink link, Listing listing, int peers) {

@@ -12,13 +12,19 @@ import org.jspecify.annotations.Nullable;
 
 /** Shares a remote among the followers of one peer, and bounds their requests. Thread-safe. */
 final class SourceChannel {
-  /** With more followers, each polls instead of holding a connection while it waits. */
+  /**
+   * The most requests at once. With more followers than this, each polls at intervals, because long
+   * polls would take all permits.
+   */
   private static final int MAX_REQUESTS = 32;
 
   private static final int MAX_COPIES = 4;
   private static final Duration IDLE_WAIT = Duration.ofSeconds(1);
 
-  /** Lets writes gather into batches if the source is near. */
+  /**
+   * The minimum time between a follower's reads while it has no backlog. It lets writes gather into
+   * batches if the source is near.
+   */
   private static final Duration MIN_READ_INTERVAL = Duration.ofMillis(40);
 
   private final Remote remote;
@@ -38,7 +44,12 @@ final class SourceChannel {
     followers = count;
   }
 
-  /** Ends long polls while a switchover runs; {@code fenced} is its id once the source is quiet. */
+  /**
+   * Notes the state of a switchover, during which followers read without long polls.
+   *
+   * @param fenced the switchover's id once the source has confirmed its fence, and else {@code
+   *     null}
+   */
   void setSwitchover(boolean running, @Nullable UUID fenced) {
     draining = running;
     fence = fenced;
@@ -48,7 +59,10 @@ final class SourceChannel {
     return fence;
   }
 
-  /** Waits until a follower's next read is due, and returns how long the source may hold it. */
+  /**
+   * Waits until a follower's next read is due, and returns how long the source may wait for new
+   * operations before it responds.
+   */
   Duration pace(FollowerAction.Backlog backlog, Duration sinceLastRead) {
     if (backlog == FollowerAction.Backlog.PENDING) {
       return Duration.ZERO;
@@ -66,19 +80,19 @@ final class SourceChannel {
   }
 
   <R> R call(SourceRequest<R> request) {
-    return holding(requests, () -> remote.call(request));
+    return runWithPermit(requests, () -> remote.call(request));
   }
 
-  /** Runs a step that reads a page of points. */
+  /** Runs a step that holds a page of points in memory. At most {@link #MAX_COPIES} run at once. */
   <T> T copy(Supplier<T> step) {
-    return holding(copies, step);
+    return runWithPermit(copies, step);
   }
 
   void avoidPeer() {
     remote.avoidPeer();
   }
 
-  private static <T> T holding(Semaphore permits, Supplier<T> work) {
+  private static <T> T runWithPermit(Semaphore permits, Supplier<T> work) {
     permits.acquireUninterruptibly();
     try {
       return work.get();

@@ -43,17 +43,23 @@ public final class StandbyService implements StandbyApi {
 
   private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(3);
 
-  /** A standby that is further behind would keep the primary read-only for too long. */
+  /**
+   * The most lag with which a switchover starts. With more, the primary would stay read-only for
+   * too long.
+   */
   private static final Duration MAX_SWITCHOVER_LAG = Duration.ofSeconds(30);
 
-  /** Leaves time for a new leader to start a switchover again. */
+  /**
+   * How long a request waits for a switchover's outcome. It leaves time for a new Raft leader to
+   * run the switchover again.
+   */
   private static final Duration SWITCHOVER_WAIT = Takeover.TIMEOUT.multipliedBy(3);
 
   private static final int MAX_SELECTED = 1_000;
   private static final int MAX_SERVED_REQUESTS = 256;
   private static final int MAX_COMMIT_ATTEMPTS = 3;
 
-  /** The heap for each byte of a standby's request. */
+  /** The heap to reserve for each byte of a standby's request. */
   private static final int HEAP_PER_BYTE = 8;
 
   private final Site site;
@@ -68,10 +74,13 @@ public final class StandbyService implements StandbyApi {
     this.remotes = new TreeMap<>(remotes);
     server = new SourceServer(site, new PrimaryFence(site, this.remotes));
     runner = new LinkRunner(site, this::remote);
-    site.queries().serve(STATUS, _ -> run(runner::status));
+    site.peerClient().serve(STATUS, _ -> run(runner::status));
   }
 
-  /** Starts following, whenever the cluster is a standby and this peer leads it. */
+  /**
+   * Starts the service. It runs the followers whenever the cluster is a standby and this peer leads
+   * Raft.
+   */
   public void start() {
     runner.start();
   }
@@ -94,10 +103,11 @@ public final class StandbyService implements StandbyApi {
     if (site.link().isEmpty() || runner.isLeader()) {
       return runner.status();
     }
-    var leader = site.raftLeader().get().filter(site.queries()::canAsk);
+    var leader = site.raftLeader().get().filter(site.peerClient()::canAsk);
     try {
       if (leader.isPresent()) {
-        return StandbyWaits.await(site.queries().ask(leader.get(), STATUS, true, STATUS_TIMEOUT));
+        return StandbyWaits.await(
+            site.peerClient().ask(leader.get(), STATUS, true, STATUS_TIMEOUT));
       }
     } catch (RejectedException e) {
       LOG.debug("The leader has not reported its followers: {}", e.getMessage());
@@ -106,7 +116,7 @@ public final class StandbyService implements StandbyApi {
         StatusReporter.Observed.nothing(
             null, "The cluster has no leader that responds, so no peer follows the remote");
     return new StatusReporter(
-            site.state(), observed, site.peers().known().size(), site.clock().millis())
+            site.state(), observed, site.membership().known().size(), site.clock().millis())
         .report();
   }
 
@@ -132,7 +142,8 @@ public final class StandbyService implements StandbyApi {
         now.filter(link -> FollowedNames.of(state, link).names().equals(names))
             .map(StandbyLink::collections)
             .orElse(List.of());
-    // Even an unchanged link gets a new term, so that its status comes from a later listing.
+    // Even an unchanged link gets a new term. That restarts its driver, so that the next status
+    // comes from a listing made after this request.
     var link =
         new StandbyLink(
             now.map(StandbyLink::id).orElseGet(site.ids()),
@@ -221,7 +232,10 @@ public final class StandbyService implements StandbyApi {
     });
   }
 
-  /** Rejects what is known before the fence; the {@link Takeover} compares again behind it. */
+  /**
+   * Rejects a switchover for the reasons that are known before the primary is fenced. The {@link
+   * Takeover} compares the sites again after that.
+   */
   private void checkReady(StandbyLink link, LinkStatus status) {
     if (status.error() != null) {
       throw StandbyErrors.rejected("A switchover needs both clusters. " + status.error());
@@ -309,7 +323,8 @@ public final class StandbyService implements StandbyApi {
   }
 
   /**
-   * Commits what {@code commands} returns for the link, again if a new leader has just claimed it.
+   * Commits the commands that a function returns for the present link. If the link changes
+   * meanwhile, as when a new Raft leader claims it, the function is called again.
    */
   private boolean change(Function<Optional<StandbyLink>, List<CatalogCommand>> commands) {
     for (int attempt = 1; ; attempt++) {
@@ -353,6 +368,6 @@ public final class StandbyService implements StandbyApi {
   }
 
   private <T> CompletionStage<T> run(Supplier<T> work) {
-    return CompletableFuture.supplyAsync(work, site.threads());
+    return CompletableFuture.supplyAsync(work, site.executor());
   }
 }

@@ -22,8 +22,8 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
   /**
    * What only the peer that runs the link knows.
    *
-   * @param listing the remote's last one
-   * @param differences those that the listing does not show
+   * @param listing the last listing of the remote
+   * @param differences the differences that the listing does not show
    */
   record Observed(
       @Nullable Long peer,
@@ -73,7 +73,8 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
                   report(
                       entry, role, link.covers(entry.name()) ? listed.get(entry.name()) : null)));
     }
-    // A fenced primary's listing may be older than the last changes that the remote has received.
+    // A fenced primary reports no differences from its listing, which may be older than the last
+    // changes that the remote has received.
     var comparison =
         Optional.ofNullable(listing)
             .filter(_ -> link.fence() == null)
@@ -126,7 +127,8 @@ record StatusReporter(CatalogState catalog, Observed observed, int peers, long n
         state,
         progress
             .filter(_ -> role.state() == StandbyRole.State.FOLLOWING)
-            // A date in the future is no sign that the copy is current.
+            // The absolute value, because a date in the future only shows that the clock was set
+            // back, not that the copy is current.
             .map(now -> Math.abs(nowMillis - now.syncedMillis()))
             .orElse(null),
         follower.map(Follower::copiedPoints).orElse(0L),

@@ -36,12 +36,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a collection's points with their stamps, whatever its shards. Methods block.
+ * Reads a collection's points with their stamps, by shard key and id, so that the two sites may
+ * have different shards. Methods block.
  *
- * @param covered if set, a replica must have applied the operations of this cursor
+ * @param covered if set, only replicas that have applied the operations of this cursor are read
  */
 record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Reservation memory) {
-  /** The size of a first page, before the size of the points is known. */
+  /** The number of points in a first page, when their size is not known yet. */
   static final int FIRST_PAGE_POINTS = 16;
 
   static final long PAGE_BYTES = 2 << 20;
@@ -99,7 +100,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
   Digest digest() {
     var routes = routes();
     if (routes.entry().resharding() != null) {
-      throw resharding(routes.entry());
+      throw shardsAreChanging(routes.entry());
     }
     return read(
             routes,
@@ -114,7 +115,10 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
     return last == null || id.compareTo(last) <= 0;
   }
 
-  /** Returns the limit of the page after one with these points. */
+  /**
+   * Returns how many points the next page may have, judging by the size of these. It aims at {@link
+   * #PAGE_BYTES}, and grows by at most {@link #PAGE_GROWTH}.
+   */
   static int nextLimit(int limit, List<ReplicatedPoint> points) {
     long bytes = OperationSizeEstimator.estimateBytes(new UpdateOperation.MergePoints(points));
     long fitting = points.isEmpty() ? Long.MAX_VALUE : PAGE_BYTES * points.size() / bytes;
@@ -125,13 +129,16 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
     return pages.stream().flatMap(List::stream).filter(point -> point.stamps().alive());
   }
 
-  /** After a handover, the old shards' late writes may still be on their way to the new ones. */
+  /**
+   * Returns the collection's routes. It fails in the last stages of a resharding, when reads use
+   * the new shards, because writes to the old ones may still be on their way there.
+   */
   private CollectionRouting routes() {
     var routes = site.routes().of(site.entry(collection).name());
     var change = routes.entry().resharding();
     if (!routes.entry().uuid().equals(collection)
         || (change != null && change.stage().readsUseNewRing())) {
-      throw resharding(routes.entry());
+      throw shardsAreChanging(routes.entry());
     }
     return routes;
   }
@@ -153,14 +160,14 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
                             reader(routes, shard).read(request.apply(shard), deadline))))
             .toList();
     if (routes().entry().ring() != routes.entry().ring()) {
-      throw resharding(routes.entry());
+      throw shardsAreChanging(routes.entry());
     }
     return found;
   }
 
   /**
-   * Returns true for a Partial shard of a new key, which may stay so for any time. It counts as
-   * empty, because the feed delivers all its operations once it serves.
+   * Returns true for a shard of an unfilled key, which may stay unfilled for any time. It is read
+   * as empty. That loses nothing, because the feed delivers all of its operations once it serves.
    */
   private boolean isUnfilled(CollectionEntry entry, ShardId shard) {
     return entry.isKeyed()
@@ -193,7 +200,7 @@ record StoredPoints(Site site, UUID collection, @Nullable FeedCursor covered, Re
                     .formatted(shard, entry.name())));
   }
 
-  private static RejectedException resharding(CollectionEntry entry) {
+  private static RejectedException shardsAreChanging(CollectionEntry entry) {
     return StandbyErrors.unavailable(
         "the shards of collection `%s` are changing".formatted(entry.name()));
   }

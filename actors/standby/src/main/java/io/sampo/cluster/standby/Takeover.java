@@ -21,8 +21,9 @@ import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 
 /**
- * The standby's part in a switchover. It can start over at any point, on any peer, and one commit
- * decides it: the promotion or the abort.
+ * The standby's part in a switchover. It has the primary fenced, waits until all followers are
+ * drained, compares the sites, and promotes this cluster. One commit decides the outcome, the
+ * promotion or the abort, so until then any peer can start over.
  *
  * @param followers by local collection
  */
@@ -39,7 +40,7 @@ record Takeover(
 
   private static final int MAX_CONCURRENT_COUNTS = 16;
 
-  /** How long the replicas get to apply the last writes. */
+  /** How long unequal counts are read again, while the replicas apply the last writes. */
   private static final Duration COUNT_WAIT = Duration.ofSeconds(2);
 
   private static final Duration POLL = Duration.ofMillis(10);
@@ -51,7 +52,7 @@ record Takeover(
     channel.setSwitchover(true, null);
     try {
       site.awaitPropagation();
-      var listing = fence(startNanos);
+      var listing = requestFence(startNanos);
       Difference.checkSwitchover(
           site.compare(link, listing).differences().stream()
               .filter(one -> one.kind() == Difference.Kind.COLLECTION || one.remedy() != null)
@@ -68,7 +69,8 @@ record Takeover(
       Difference.checkSwitchover(site.compare(link, listing).differences());
       if (listing.countsPoints()) {
         Difference.checkSwitchover(
-            inTime(this::comparePoints, "the points have not been compared in time", startNanos));
+            callInTime(
+                this::comparePoints, "the points have not been compared in time", startNanos));
       }
       promote();
     } finally {
@@ -76,7 +78,7 @@ record Takeover(
     }
   }
 
-  private Listing fence(long startNanos) {
+  private Listing requestFence(long startNanos) {
     var copies = new HashMap<UUID, UUID>();
     followers
         .keySet()
@@ -91,7 +93,7 @@ record Takeover(
             FollowedNames.of(site.state(), link).names());
     while (true) {
       try {
-        return inTime(() -> remote.call(request), "its response is still pending", startNanos);
+        return callInTime(() -> remote.call(request), "its response is still pending", startNanos);
       } catch (RejectedException e) {
         if (!e.rejection().isTransient()) {
           throw e;
@@ -106,9 +108,12 @@ record Takeover(
     }
   }
 
-  /** A request waits for each of the remote's URLs in turn, which would outlast the timeout. */
-  private <T> T inTime(Supplier<T> requests, String otherwise, long startNanos) {
-    var response = CompletableFuture.supplyAsync(requests, site.threads());
+  /**
+   * Runs requests on another thread, and fails with {@code otherwise} at the switchover's timeout.
+   * A request alone could outlast that, because it waits for each of the remote's URLs in turn.
+   */
+  private <T> T callInTime(Supplier<T> requests, String otherwise, long startNanos) {
+    var response = CompletableFuture.supplyAsync(requests, site.executor());
     while (!response.isDone()) {
       if (isOver(startNanos)) {
         throw StandbyErrors.unavailable(otherwise);
@@ -118,7 +123,10 @@ record Takeover(
     return StandbyWaits.await(response);
   }
 
-  /** A collection may have been created just before the fence. */
+  /**
+   * Fails if a selected collection of the remote has no follower. It may have been created just
+   * before the fence.
+   */
   private void checkFollowed(Listing listing) {
     for (var source : listing.collections()) {
       if (link.covers(source.name())
@@ -136,7 +144,10 @@ record Takeover(
         .toList();
   }
 
-  /** Counts can trail the writes, so the digests decide. Both sites are read-only. */
+  /**
+   * Returns a difference if a collection's counts stay unequal and its digests differ too. Counts
+   * alone can lag behind the writes, while digests are exact now that both sites are read-only.
+   */
   private Optional<Difference> comparePoints(UUID collection) {
     long startNanos = site.scheduler().nanoTime();
     var counts = unequalCounts(collection);
@@ -151,7 +162,9 @@ record Takeover(
     try {
       return PointCounts.ifUnequal(site, remote, collection);
     } catch (RejectedException _) {
-      return Optional.empty(); // a peer of 0.3.0 cannot count, and the feed has delivered all
+      // A peer of 0.3.0 cannot count. The counts are only a second check, because the feed has
+      // delivered every write.
+      return Optional.empty();
     }
   }
 
@@ -161,7 +174,11 @@ record Takeover(
     return own.summary().equals(remote.call(new SourceRequest.GetDigest(source)).summary());
   }
 
-  /** The cursors are taken while no client can write, so the old primary misses nothing. */
+  /**
+   * Records the end of each collection's feed, and then makes this cluster writable. The old
+   * primary follows from those cursors, and misses nothing, because no client can write before they
+   * are taken.
+   */
   private void promote() {
     site.commitAll(link, followers.keySet().stream().map(new ExportCursors(site)::mark).toList());
     site.commit(

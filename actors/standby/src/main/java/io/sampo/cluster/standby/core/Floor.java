@@ -7,15 +7,19 @@ import io.sampo.storage.model.Stamp;
 import java.util.ArrayList;
 
 /**
- * The rule that lets a standby merge both operations and copies of points.
+ * The rule that lets a standby merge both the source's operations and copies of its points.
  *
- * <p>Neither site keeps old tombstones and field stamps, and the standby may have writes that the
- * source has never had. Stamps up to a <em>floor</em> are therefore not compared. A copy gets the
- * floor as its stamp, and so replaces all that is not later. An operation that is not later is
- * resolved by a copy at a higher floor.
+ * <p>Stamps order two writes only while their tombstones and field stamps are kept, but both sites
+ * purge old ones. The standby may also have writes that the source has never had. A follower
+ * therefore has a <em>floor</em>, a time up to which it does not compare stamps. A copy gets the
+ * floor as its stamp, so merging it replaces everything that is not later. An operation that is not
+ * after the floor is <em>late</em>: the follower raises the floor, and copies its points instead.
  */
 public final class Floor {
-  /** Wins every tie, except with the mark of a point that has moved. */
+  /**
+   * The peer id in the stamp of a copy. It is the second largest, so a copy wins against any write
+   * of the same time. Only the mark of a point that has moved to another shard has a larger one.
+   */
   private static final PeerId COPY_PEER = new PeerId(Long.MAX_VALUE - 1);
 
   private Floor() {}
@@ -30,7 +34,10 @@ public final class Floor {
         || stamps.vectors().values().stream().anyMatch(stamp -> stamp.hlt() <= floor);
   }
 
-  /** Returns states that make the local points equal to the source's, but keep later writes. */
+  /**
+   * Returns the source's points as copies, with tombstones for the absent ones. Merging them makes
+   * the local points equal to the source's, except for writes after the floor.
+   */
   static KeyedPoints copies(FollowerEvent.States source, long floor) {
     var stamp = new Stamp(COPY_PEER, 0, 0, floor);
     var copies = new ArrayList<ReplicatedPoint>();

@@ -15,13 +15,16 @@ public sealed interface FollowerAction {
   /** Reads the operations after the cursor. */
   record Read(String cursor, Backlog backlog) implements FollowerAction {}
 
-  /** Writes states to all in-sync replicas. */
+  /** Merges point states into all in-sync replicas. */
   record Merge(List<KeyedPoints> points, Progress then) implements FollowerAction {}
 
-  /** Reads at least one of these points, whose operations were late. */
+  /**
+   * Reads the source's state of at least one of these points, whose operations were late. Further
+   * fetches read the rest.
+   */
   record Fetch(LateIds points, Batch batch) implements FollowerAction {}
 
-  /** Reads the next points in which the collections differ. */
+  /** Compares the next page of ids with the source, and reads the points that differ. */
   record Compare(String cursor, String position) implements FollowerAction {}
 
   /** Commits the checkpoint. */
@@ -31,26 +34,33 @@ public sealed interface FollowerAction {
 
   /** What the last read suggests about the next. */
   enum Backlog {
-    /** There is work, so the read must not wait. */
+    /** More operations or a comparison may be waiting, so the read must not wait. */
     PENDING,
-    /** The source is being written to. */
+    /** The follower has caught up, but the last read had operations, so more are likely. */
     RECENT,
+
+    /** The last read had no operations. */
     NONE
   }
 
-  /** What a merge achieves. */
+  /** The work that a merge is part of, which continues when it is done. */
   sealed interface Progress {}
 
   /**
-   * The rest of a read's operations.
+   * What remains of a read after a merge.
    *
-   * @param lateHlt the floor that its late points need, or 0 once they have it
+   * @param end the cursor that is reached when no late points remain
+   * @param late the points that still have to be copied
+   * @param lateHlt the floor that their copies need, or 0 once it is committed
    */
   record Batch(FollowerEvent.Position end, List<LateIds> late, long lateHlt) implements Progress {}
 
   /** A page of a comparison; {@code next} is {@code null} after the last. */
   record Page(@Nullable String next) implements Progress {}
 
-  /** Points of one shard key whose operations cannot be merged. */
+  /**
+   * Points of one shard key that must be copied, because their operations are late or cannot be
+   * merged.
+   */
   record LateIds(@Nullable ShardKey key, List<PointId> ids) {}
 }

@@ -23,16 +23,17 @@ public sealed interface FollowerEvent {
   /** The operations after the cursor are gone, or would not make the collections equal. */
   record Gap() implements FollowerEvent {}
 
-  /** The source has all writes in the cursor, but has returned to an older catalog. */
+  /** The source has lost catalog changes in a rollback, but has all writes in the cursor. */
   record RolledBack() implements FollowerEvent {}
 
-  /** The collection has got the definition that the source had at this catalog index. */
+  /** The collection now has the definition that the source had at this catalog index. */
   record Redefined(long sourceIndex) implements FollowerEvent {}
 
   /**
    * The next operations, converted to states.
    *
-   * @param unresolved states that do not tell all that their operations wrote
+   * @param unresolved states whose points must be copied, because the states may not show all that
+   *     their operations wrote
    * @param unresolvedHlt the latest stamp of those operations
    */
   record Changes(
@@ -45,14 +46,16 @@ public sealed interface FollowerEvent {
    * @param caughtUp true if the source had no further operation
    * @param fenced true if the source had stopped accepting writes before the read began
    * @param sourceMillis the time of the read on the source's clock
-   * @param localMillis a time on the local clock that is not after the read
+   * @param localMillis the time of the read on the local clock, or an earlier one
    */
   record Position(
       String cursor, boolean caughtUp, boolean fenced, long sourceMillis, long localMillis) {}
 
   /**
-   * Points as a replica of the source has them that has applied all operations in the cursor.
+   * The present state of some points, from a replica of the source that has applied all operations
+   * in the cursor.
    *
+   * @param absent the points that do not exist there
    * @param next where a comparison continues; {@code null} at its end
    */
   record States(KeyedPoints alive, List<PointId> absent, @Nullable String next)

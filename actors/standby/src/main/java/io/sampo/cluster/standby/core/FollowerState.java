@@ -5,8 +5,10 @@ import io.sampo.cluster.control.catalog.model.Checkpoint;
 /**
  * The state of one collection's follower.
  *
- * @param current what has been applied; its floor may be ahead of the saved one
- * @param drained true if the collection has every write of a source that accepts no more
+ * @param current the progress so far; its floor may be ahead of the committed one
+ * @param action what the follower does next
+ * @param failures the failed actions since the follower last made progress
+ * @param drained true if the source is fenced, and the collection has all of its writes
  * @param latestHlt the latest stamp that this follower has read
  */
 public record FollowerState(
@@ -19,9 +21,12 @@ public record FollowerState(
   /**
    * The last committed checkpoint.
    *
-   * @param agingFloor a floor that has been committed since {@code agingMillis}
-   * @param outdated true if points were merged since. A cursor also changes with the source's
-   *     catalog, which is not worth a commit for each idle collection.
+   * @param atMillis when it was committed
+   * @param agingFloor a floor that was already committed at {@code agingMillis}. Once it is old
+   *     enough, replicas may purge up to it.
+   * @param outdated true if points were merged since the commit. A different cursor does not show
+   *     that, because a cursor also changes with the source's catalog index, which is not worth a
+   *     commit for each idle collection.
    */
   public record Saved(
       Checkpoint checkpoint, long atMillis, long agingFloor, long agingMillis, boolean outdated) {}

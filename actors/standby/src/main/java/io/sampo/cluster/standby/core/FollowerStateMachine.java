@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -47,15 +48,22 @@ import java.util.Set;
  * </table>
  */
 public final class FollowerStateMachine {
-  /** Bounds what is read again after a restart, and keeps Raft out of each batch. */
+  /**
+   * The time between checkpoints while points are merged. It bounds what a new follower reads
+   * again, and spares most reads a commit.
+   */
   private static final Duration SAVE_INTERVAL = Duration.ofSeconds(5);
 
-  /** Lets the floor of an idle collection advance. */
+  /**
+   * The time between checkpoints of an idle collection. They raise its floor, so that its replicas
+   * can purge.
+   */
   private static final Duration IDLE_SAVE_INTERVAL = Duration.ofMinutes(5);
 
   /**
-   * How far the floor trails the source's clock, so that operations are rarely late. Purging trails
-   * the floor by as much, because a failed merge may still be spreading among the local replicas.
+   * How far the floor stays behind the source's clock, so that operations are rarely late. It is
+   * also how long a floor must have been committed before replicas purge up to it, because a failed
+   * merge may still be spreading among them.
    */
   private static final Duration RETENTION = Duration.ofMinutes(10);
 
@@ -75,6 +83,26 @@ public final class FollowerStateMachine {
 
   /** Returns the state after the outcome of the state's action. */
   public static FollowerState evolve(FollowerState state, FollowerEvent event, long nowMillis) {
+    var next = transition(state, event, nowMillis);
+    var current = next.current();
+    assert current.floor() >= state.current().floor() : "the floor has decreased";
+    assert next.saved().checkpoint().floor() <= current.floor() : "the saved floor is ahead";
+    assert !next.drained() || current.comparison() == null : "drained during a comparison";
+    assert usesCursor(next.action(), current) : "not at the current cursor: " + next.action();
+    return next;
+  }
+
+  private static boolean usesCursor(FollowerAction action, Checkpoint current) {
+    return switch (action) {
+      case Read read -> Objects.equals(read.cursor(), current.cursor());
+      case Compare compare -> Objects.equals(compare.cursor(), current.cursor());
+      case Save save -> usesCursor(save.then(), current);
+      case Open _, Merge _, Fetch _, Pause _ -> true;
+    };
+  }
+
+  private static FollowerState transition(
+      FollowerState state, FollowerEvent event, long nowMillis) {
     if (event instanceof FollowerEvent.Failed) {
       var pause = BACKOFF.after(state.failures() + 1);
       return state.withOutcome(state.failures() + 1, false).then(new Pause(pause));
@@ -97,37 +125,48 @@ public final class FollowerStateMachine {
         : new Read(checkpoint.cursor(), Backlog.PENDING);
   }
 
-  /** Only the saved cursor tells a later follower that a source has returned without a write. */
+  /**
+   * Resumes after a failure, and first saves any unsaved merges. If the source comes back rolled
+   * back, only a committed cursor shows a later follower that the source has lost those writes.
+   */
   private static FollowerState afterPause(FollowerState state, long nowMillis) {
     var next = resume(state.current());
     return state.saved().outdated() ? save(state, next, nowMillis) : state.then(next);
   }
 
   private static FollowerState afterOpen(FollowerState state, Opened opened, long nowMillis) {
-    var now = state.current();
+    var checkpoint = state.current();
     var next =
-        now.withCursor(opened.cursor())
-            .withFloor(Math.max(now.floor(), opened.latestHlt()) + 1)
+        checkpoint
+            .withCursor(opened.cursor())
+            .withFloor(Math.max(checkpoint.floor(), opened.latestHlt()) + 1)
             .withComparison(Checkpoint.FIRST_PAGE)
-            .withIndexes(opened.localIndex(), Math.max(now.sourceIndex(), opened.sourceIndex()));
+            .withIndexes(
+                opened.localIndex(), Math.max(checkpoint.sourceIndex(), opened.sourceIndex()));
     return save(state.with(next), resume(next), nowMillis);
   }
 
   private static FollowerState afterRead(FollowerState state, FollowerEvent event, long nowMillis) {
-    var now = state.current();
+    var checkpoint = state.current();
     var undrained = state.withOutcome(state.failures(), false);
     return switch (event) {
       case Changes changes -> split(state, changes, nowMillis);
       case FollowerEvent.Gap _ -> undrained.then(new Open());
       case FollowerEvent.RolledBack _ ->
-          undrained.with(now.withCursor(null).withIndexes(now.localIndex(), 0)).then(new Open());
+          undrained
+              .with(checkpoint.withCursor(null).withIndexes(checkpoint.localIndex(), 0))
+              .then(new Open());
       case FollowerEvent.Redefined(var index) ->
-          save(undrained.with(now.withIndexes(now.localIndex(), index)), resume(now), nowMillis);
+          save(
+              undrained.with(checkpoint.withIndexes(checkpoint.localIndex(), index)),
+              resume(checkpoint),
+              nowMillis);
       case FollowerEvent.Done _, FollowerEvent.Failed _, Opened _, States _ ->
           throw new IllegalStateException(event + " cannot follow a read");
     };
   }
 
+  /** Merges the states that are after the floor, and lists the other points for copies. */
   private static FollowerState split(FollowerState state, Changes changes, long nowMillis) {
     if (changes.points().isEmpty() && changes.unresolved().isEmpty()) {
       return finish(state, changes.end(), Backlog.NONE, nowMillis);
@@ -174,7 +213,8 @@ public final class FollowerStateMachine {
         new Fetch(
             batch.late().getFirst(),
             new Batch(batch.end(), batch.late().subList(1, batch.late().size()), 0));
-    // An earlier copy of these points may have the current floor, and would tie with the new one.
+    // Commit a higher floor first. An earlier copy of these points may be stamped with the present
+    // one, and would tie with the new copy.
     return batch.lateHlt() == 0
         ? state.then(fetch)
         : save(state.with(state.current().withFloor(batch.lateHlt())), fetch, nowMillis);
@@ -191,23 +231,29 @@ public final class FollowerStateMachine {
     return copy(state, states, new Batch(fetch.batch().end(), late, 0));
   }
 
-  /** Uses the committed floor, so that a successor's copies are never stamped lower. */
+  /**
+   * Merges the source's points as copies. They are stamped with the committed floor, so that a
+   * later follower, which starts from that floor, never stamps its copies lower.
+   */
   private static FollowerState copy(
       FollowerState state, States states, FollowerAction.Progress then) {
-    return state.then(
-        new Merge(List.of(Floor.copies(states, state.saved().checkpoint().floor())), then));
+    long floor = state.saved().checkpoint().floor();
+    assert floor == state.current().floor() : "a copy before its floor is saved";
+    return state.then(new Merge(List.of(Floor.copies(states, floor)), then));
   }
 
+  /** Advances the cursor after all of a read is merged or copied, and chooses the next action. */
   private static FollowerState finish(
       FollowerState state, FollowerEvent.Position end, Backlog backlog, long nowMillis) {
-    var now = state.current().withCursor(end.cursor());
-    var position = now.comparison();
+    var checkpoint = state.current().withCursor(end.cursor());
+    var position = checkpoint.comparison();
     boolean compares = end.caughtUp() && position != null;
     boolean inSync = end.caughtUp() && position == null;
     if (inSync) {
-      now = now.withSynced(end.localMillis());
+      checkpoint = checkpoint.withSynced(end.localMillis());
     }
-    var next = state.with(now).withOutcome(compares ? state.failures() : 0, inSync && end.fenced());
+    var next =
+        state.with(checkpoint).withOutcome(compares ? state.failures() : 0, inSync && end.fenced());
     FollowerAction action =
         compares && position != null
             ? new Compare(end.cursor(), position)
@@ -217,15 +263,17 @@ public final class FollowerStateMachine {
     if (!isSaveDue(next, nowMillis)) {
       return next.then(action);
     }
-    // A shard that has seen a time of the far future stamps years ahead of the source's clock.
+    // The source's time is that of its stamps if those are later: a shard that has once seen a time
+    // in the far future keeps stamping ahead of its clock.
     long sourceHlt = Math.max(Floor.hlt(end.sourceMillis()), state.latestHlt());
     long horizon = inSync ? sourceHlt - Floor.hlt(RETENTION.toMillis()) : 0;
-    return save(next.with(now.withFloor(Math.max(now.floor(), horizon))), action, nowMillis);
+    return save(
+        next.with(checkpoint.withFloor(Math.max(checkpoint.floor(), horizon))), action, nowMillis);
   }
 
   private static FollowerState afterPage(FollowerState state, Page page, long nowMillis) {
-    var now = state.current().withComparison(page.next());
-    var next = state.with(now).withOutcome(0, false).then(resume(now));
+    var checkpoint = state.current().withComparison(page.next());
+    var next = state.with(checkpoint).withOutcome(0, false).then(resume(checkpoint));
     return page.next() == null ? save(next, next.action(), nowMillis) : next;
   }
 
@@ -237,6 +285,8 @@ public final class FollowerStateMachine {
   }
 
   private static FollowerState save(FollowerState state, FollowerAction then, long nowMillis) {
+    assert state.saved().agingFloor() <= state.saved().checkpoint().floor()
+        : "replicas would purge beyond the saved floor";
     var next =
         hasAged(state.saved(), nowMillis)
             ? state.current().withPurgeBefore(state.saved().agingFloor())
@@ -245,6 +295,7 @@ public final class FollowerStateMachine {
   }
 
   private static FollowerState afterSave(FollowerState state, Save save, long nowMillis) {
+    assert save.checkpoint().equals(state.current()) : "an outdated checkpoint was saved";
     var before = state.saved();
     var saved =
         save.checkpoint().purgeBefore() == before.agingFloor() && hasAged(before, nowMillis)

@@ -23,7 +23,7 @@ public record Definition(
         entry.keys().stream().map(key -> ShardKeyProperties.of(entry, key)).toList());
   }
 
-  /** Returns a hash of all but the index. */
+  /** Returns a hash of the definition without its catalog index. */
   public String fingerprint() {
     return UUID.nameUUIDFromBytes(SourceCodec.write(new Definition(0, config, indexes, keys)))
         .toString();

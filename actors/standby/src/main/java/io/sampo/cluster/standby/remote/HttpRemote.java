@@ -23,13 +23,16 @@ import javax.net.ssl.SSLException;
 public final class HttpRemote implements Remote {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-  /** A cut link sends no reset, so this is how long the follower needs to notice it. */
+  /**
+   * The timeout of reads of the feed and of listings. A broken network sends no reset, so this is
+   * how long a follower takes to notice it.
+   */
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final Duration DIGEST_TIMEOUT = Duration.ofMinutes(30);
 
-  /** Fits the largest operation that a source logs. */
+  /** The limit of a response, which fits the largest operation that a source can log. */
   private static final int MAX_RESPONSE_BYTES = 256 << 20;
 
   private static final int MAX_ERROR_BYTES = 16 << 10;
@@ -44,8 +47,9 @@ public final class HttpRemote implements Remote {
   /**
    * Creates a client.
    *
-   * @param listings has TLS connections of its own. In one pool, the listing of each second would
-   *     often leave a follower with a connection whose congestion window has shrunk.
+   * @param listings the connector for listings, with its own pool of TLS connections. In a shared
+   *     pool, the listing of each second would often take a follower's connection, and leave it an
+   *     idle one whose congestion window has shrunk.
    */
   public HttpRemote(RemoteSettings settings, HttpConnector connector, HttpConnector listings) {
     this.listings = listings;
@@ -53,7 +57,10 @@ public final class HttpRemote implements Remote {
     this.connector = connector;
   }
 
-  /** Tries each URL once. */
+  /**
+   * Sends the request to one URL after the other while it fails transiently, and to each at most
+   * once.
+   */
   @Override
   public <R> R call(SourceRequest<R> request) {
     for (int left = settings.urls().size() - 1; ; left--) {
@@ -162,7 +169,7 @@ public final class HttpRemote implements Remote {
         : unavailable(text);
   }
 
-  /** The messages of these exceptions may name the host. */
+  /** Describes a failure without the exception's message, which may name the host. */
   private static String describe(IOException failure) {
     return switch (failure) {
       case SSLException _ ->

@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster's collections and its role, as of a catalog index.
+ * A cluster's collections and aliases, and its part in any link, as of a catalog index.
  *
  * @param link its link, if it is a standby
  * @param takeover the switchover that is making it the primary
@@ -36,8 +36,9 @@ public record Listing(
    * One collection.
    *
    * @param retains true if it has {@code sampo_changes}
-   * @param follows the collection of which it is a read-only copy
-   * @param promotedFrom the collection of which it was one
+   * @param follows the id of the collection of which it is a read-only copy
+   * @param promotedFrom the id of the collection of which it was a copy until the last promotion or
+   *     switchover
    * @param keys the shard keys with more replicas than the replication factor; {@code null} from
    *     0.3.0
    */
@@ -49,7 +50,10 @@ public record Listing(
       @Nullable UUID promotedFrom,
       @Nullable List<ShardKeyProperties> keys) {}
 
-  /** Lists a catalog; without its collections and aliases if the reader knows that index. */
+  /**
+   * Lists a catalog. If the reader already knows its index, the collections and aliases are left
+   * out.
+   */
   public static Listing of(CatalogState state, long knownIndex) {
     var link = StandbyKey.LINK.get(state);
     var promotion = StandbyKey.PROMOTION.get(state);
@@ -83,7 +87,10 @@ public record Listing(
         .orElse(null);
   }
 
-  /** A key whose replicas are being rebuilt has more than it will keep, so it is left out. */
+  /**
+   * Returns the shard keys with more replicas than the replication factor. A key whose replicas the
+   * balancer is changing is left out, because it may have more than it will keep.
+   */
   private static List<ShardKeyProperties> keysAboveFactor(
       CollectionEntry entry, BalancerState balancer) {
     int factor = entry.config().params().replicationFactor();

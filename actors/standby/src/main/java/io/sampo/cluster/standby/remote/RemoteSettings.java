@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * Where another cluster is.
  *
- * @param urls of the REST ports of its peers, or of a load balancer
+ * @param urls the URLs of the REST ports of its peers, or of a load balancer
  */
 public record RemoteSettings(String name, List<URI> urls, Optional<String> key) {
   public RemoteSettings {

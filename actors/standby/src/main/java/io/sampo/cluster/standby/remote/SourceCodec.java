@@ -39,7 +39,7 @@ public final class SourceCodec {
         return request;
       }
     } catch (IOException _) {
-      // Jackson's message would name classes and quote the body.
+      // The error below omits Jackson's message, which would name classes and quote the body.
     }
     throw new RejectedException(
         new Rejection.BadRequest("The body is not a request of a standby cluster of this release"));

@@ -90,7 +90,8 @@ public sealed interface SourceRequest<R> {
   /**
    * Reads the next operations, and waits up to {@code waitMillis} while there are none.
    *
-   * @param knowsRollbacks false in release 0.3.0, which would discard what the source has lost
+   * @param knowsRollbacks false from a standby of 0.3.0. It would treat a rollback as any gap, and
+   *     discard the writes that the source has lost, so it gets an error instead.
    */
   record Read(Known known, long waitMillis, boolean knowsRollbacks)
       implements SourceRequest<SourceResponse.Next> {
@@ -119,10 +120,12 @@ public sealed interface SourceRequest<R> {
   }
 
   /**
-   * Asks for the differing points in a range of ids, or in its first part.
+   * Asks for the points that differ in a range of ids. The source may compare only the first part
+   * of the range.
    *
+   * @param after the id after which the range begins; {@code null} at the first point
    * @param last the end of the range; {@code null} if it has none
-   * @param points all that the standby has in the range
+   * @param points the hashes of all points that the standby has in the range
    */
   record Compare(
       Known known,
@@ -144,7 +147,7 @@ public sealed interface SourceRequest<R> {
     }
   }
 
-  /** What a point adds to a {@link Digest}. */
+  /** A point's id, and the hash of its content that a {@link Digest} also uses. */
   @JsonFormat(shape = JsonFormat.Shape.ARRAY)
   record PointHash(PointId id, long hash) {
     public PointHash {
@@ -180,7 +183,7 @@ public sealed interface SourceRequest<R> {
     }
   }
 
-  /** Asks where a collection was when it was promoted. */
+  /** Asks how far a collection had followed its source when it was promoted. */
   record GetHistory(UUID collection) implements SourceRequest<SourceResponse.History> {
     public GetHistory {
       Objects.requireNonNull(collection);

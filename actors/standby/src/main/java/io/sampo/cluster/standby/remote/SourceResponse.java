@@ -18,14 +18,20 @@ import org.jspecify.annotations.Nullable;
 public final class SourceResponse {
   private SourceResponse() {}
 
-  /** A cursor, with a time that no operation in it is after. */
+  /**
+   * A cursor at the end of the feed.
+   *
+   * @param latestHlt no operation in the cursor has a later stamp
+   * @param index the source's catalog index
+   */
   public record Head(String cursor, long latestHlt, long index) {}
 
   /**
    * The response to a read, which has a definition, a gap or operations.
    *
    * @param definition the current one, if the standby has another
-   * @param fingerprint of that definition, which another release may compute differently
+   * @param fingerprint that definition's fingerprint. The standby sends it back instead of
+   *     computing it, because another release may compute another.
    * @param gap why the operations after the cursor are not available
    * @param rollback what the source has lost, if there is a gap; absent in release 0.3.0
    */
@@ -71,7 +77,7 @@ public final class SourceResponse {
   /**
    * An operation with its stamp, in the format of the WAL.
    *
-   * @param copied true if it holds copies of points, which may lack old field stamps
+   * @param copied true if the standby must copy the operation's points instead of merging it
    */
   public record Operation(@Nullable ShardKey key, boolean copied, byte[] encoded) {
     public LoggedOperation decode() {
@@ -104,10 +110,11 @@ public final class SourceResponse {
   }
 
   /**
-   * Where a collection was when it was promoted.
+   * How far a collection had come when it was promoted.
    *
-   * @param received a cursor in its former source's feed before which it has every write; {@code
-   *     null} if it was incomplete
+   * @param received a cursor in its former source's feed, up to which it has every write; {@code
+   *     null} if its copy was incomplete
+   * @param switchover the end of its own feed at that time
    */
   public record History(@Nullable String received, @Nullable SwitchoverPoint switchover) {}
 }
