@@ -12,17 +12,22 @@ import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The calls for a peer's part in the archives. The component names are wire format. */
+/**
+ * The calls between peers that concern archives. The names of the records' components are sent, and
+ * must not change.
+ */
 public final class ArchiveCalls {
   private ArchiveCalls() {}
 
   /**
-   * Moments that a chain in a peer's store restores; none if {@code fromMillis} is later than
-   * {@code toMillis}. A peer of 0.3.0 sends none of the last three components.
+   * A range of a chain in a peer's store. It is empty if {@code fromMillis} is later than {@code
+   * toMillis}. A peer of 0.3.0 sends none of the components from {@code damaged} on.
    *
+   * @param endReason why the range has ended; {@code null} while it grows
    * @param damaged true if it ends at a missing or damaged file
-   * @param owner tells a cluster from its copies
+   * @param owner the owner of the chain's session
    * @param startedMillis when the chain began
+   * @param misdated true if the clock was ahead during these moments, see {@link Timeline}
    */
   record StoredRange(
       UUID collection,
@@ -38,26 +43,23 @@ public final class ArchiveCalls {
       long startedMillis,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long era,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean misdated) {
-    /** Returns the part from a moment on. */
+    /** Returns the range with another start. */
     StoredRange from(long millis, boolean isMisdated) {
-      return new StoredRange(
-          collection,
-          chain,
-          name,
-          peer,
-          retainSec,
-          millis,
-          toMillis,
-          endReason,
-          damaged,
-          owner,
-          startedMillis,
-          era,
-          isMisdated);
+      return copy(millis, toMillis, endReason, damaged, isMisdated);
     }
 
     /** Returns the range with another end. */
     StoredRange until(long millis, @Nullable String reason, boolean isDamaged) {
+      return copy(fromMillis, millis, reason, isDamaged, misdated);
+    }
+
+    /** Returns another range of the same chain. */
+    private StoredRange copy(
+        long fromMillis,
+        long toMillis,
+        @Nullable String endReason,
+        boolean damaged,
+        boolean misdated) {
       return new StoredRange(
           collection,
           chain,
@@ -65,9 +67,9 @@ public final class ArchiveCalls {
           peer,
           retainSec,
           fromMillis,
-          millis,
-          reason,
-          isDamaged,
+          toMillis,
+          endReason,
+          damaged,
           owner,
           startedMillis,
           era,
@@ -80,7 +82,7 @@ public final class ArchiveCalls {
   /**
    * A collection that a peer archives, with the chain that it writes and its newest moment.
    *
-   * @param storedMillis the moment up to which its last chunk is complete
+   * @param storedMillis the moment up to which the chain's last stored chunk is complete
    */
   record Archiving(
       UUID collection,
@@ -96,7 +98,8 @@ public final class ArchiveCalls {
    * other components, and lists everything.
    *
    * @param collections {@code null} for all
-   * @param outline true to list no chunks, which leaves the ends of the ranges unknown
+   * @param outline true to read only the descriptors. That is cheaper, but leaves the ends of the
+   *     ranges unknown.
    */
   record ListRanges(
       Set<UUID> known,
@@ -109,7 +112,8 @@ public final class ArchiveCalls {
   /**
    * Lists the collections that the peer archives.
    *
-   * @param durably true if clients will see their newest moments
+   * @param durably true if clients will see the newest moments, which the peer must then store
+   *     first
    */
   record ListArchiving(@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean durably) {}
 
@@ -135,7 +139,10 @@ public final class ArchiveCalls {
       PeerTasks.call("inspect", Inspect.class, Boolean.class)
           .since(PeerProtocolVersions.RELEASE_0_4);
 
-  /** Archives all acknowledged writes; false if the peer does not archive the collection. */
+  /**
+   * Has the peer archive all acknowledged writes now. The response is false if it is not the
+   * collection's archiver.
+   */
   public record Flush(UUID collection, long untilMillis) {}
 
   public static final PeerCall<Flush, Boolean> FLUSH =
@@ -160,7 +167,10 @@ public final class ArchiveCalls {
   static final PeerCall<ReadOperations, byte[]> READ_OPERATIONS =
       PeerTasks.call("read_operations", ReadOperations.class, byte[].class);
 
-  /** Rewrites a replica without its deleted data; false if the peer does not have it. */
+  /**
+   * Has the peer rewrite a replica without its deleted data. The response is false if it has no
+   * such replica.
+   */
   record Vacuum(UUID collection, ShardId shard) {}
 
   static final PeerCall<Vacuum, Boolean> VACUUM =

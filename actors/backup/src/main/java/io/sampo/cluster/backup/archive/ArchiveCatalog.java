@@ -8,14 +8,14 @@ import io.sampo.storage.model.PeerId;
 import java.util.Optional;
 import java.util.UUID;
 
-/** What the catalog says about archives at the moment of each call. Thread-safe. */
+/** Reads the state of the archives from the current catalog. Thread-safe. */
 public record ArchiveCatalog(Catalog catalog, ClusterMembershipView members, ClusterClock clock) {
   /** Returns the time on the clock that stamps writes. */
   long nowMillis() {
     return clock.millis();
   }
 
-  /** Returns the collection if it exists and has {@code sampo_changes}. */
+  /** Returns the collection if it exists, and its {@code sampo_changes} has archiving on. */
   Optional<CollectionEntry> archived(UUID collection) {
     return catalog.state().collection(collection).filter(ArchiveClaims::isArchived);
   }
@@ -25,12 +25,15 @@ public record ArchiveCatalog(Catalog catalog, ClusterMembershipView members, Clu
     return ArchiveClaims.holder(catalog.state(), collection);
   }
 
-  /** Returns the session that this cluster has begun last. */
+  /** Returns the collection's latest session in this cluster's catalog. */
   Optional<ArchiveSession> session(UUID collection) {
     return ArchiveClaims.session(catalog.state(), collection);
   }
 
-  /** Returns true if a copy of this cluster has the chain, or had it before they parted. */
+  /**
+   * Returns true if the chain's last writer does not belong to this cluster's present line of
+   * sessions: the chain is foreign, or has a rival.
+   */
   boolean isForeign(Chain chain) {
     return session(chain.collection())
         .filter(own -> chain.isForeignTo(own) || chain.hasRivalOf(own))

@@ -17,10 +17,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata keys that name the peer that archives each collection. A key outlives its collection
- * until the archive has expired, and a cluster never expires an archive for which it has none.
- * Further keys per collection hold the last {@link ArchiveSession}, the last {@link Vacuum}, and
- * the times at which changes of its settings were announced.
+ * The catalog keys of the archives. A collection's claim names the peer that archives it. The claim
+ * stays after the collection's deletion until its archive has expired, and a cluster never expires
+ * an archive for which it has no claim. Further keys of each collection hold its last {@link
+ * ArchiveSession}, its last {@link Vacuum}, and its announcements.
  */
 public final class ArchiveClaims {
   private static final String PREFIX = "sampo/archives/";
@@ -28,7 +28,10 @@ public final class ArchiveClaims {
   private static final String VACUUM = "/vacuum";
   private static final String ANNOUNCEMENTS = "/announcements";
 
-  /** Enough to see that an archiver has missed several. */
+  /**
+   * The announcements that are kept per collection. An archiver only needs enough of them to see
+   * that it has missed several changes.
+   */
   private static final int MAX_ANNOUNCEMENTS = 16;
 
   private record Announcements(List<Long> millis, boolean lastIsMetadata) {}
@@ -36,14 +39,15 @@ public final class ArchiveClaims {
   /**
    * The last removal of deleted data from a collection's segments.
    *
-   * @param startedMillis before the first one, when a base first held such data
-   * @param endedMillis 0 before the first one
+   * @param startedMillis when it started. Before the first vacuum, this is when a base was first
+   *     found to hold deleted data.
+   * @param endedMillis when it ended, or 0 before the first vacuum
    */
   public record Vacuum(long startedMillis, long endedMillis) {}
 
   private ArchiveClaims() {}
 
-  /** Returns true for these keys, which are hidden from key listings. */
+  /** Returns true for a key of this class. Such keys are hidden from clients' listings. */
   public static boolean isOwn(String key) {
     return key.startsWith(PREFIX);
   }
@@ -58,7 +62,8 @@ public final class ArchiveClaims {
               UUID.fromString(change.key().substring(PREFIX.length())),
               Optional.ofNullable(change.after()).map(peer -> new PeerId(Long.parseLong(peer))));
         } catch (IllegalArgumentException _) {
-          // It is no claim, and earlier releases let clients store any value under any key.
+          // The key is not a claim: it is one of the further keys, or a client has stored it, which
+          // earlier releases allowed under any name.
         }
       }
     }
@@ -70,7 +75,8 @@ public final class ArchiveClaims {
       return Optional.ofNullable(state.keys().get(PREFIX + collection))
           .map(peer -> new PeerId(Long.parseLong(peer)));
     } catch (IllegalArgumentException _) {
-      return Optional.empty(); // a client of an earlier release has stored it
+      // The value is not a peer id, so a client of an earlier release has stored it.
+      return Optional.empty();
     }
   }
 
@@ -108,7 +114,7 @@ public final class ArchiveClaims {
     return write(PREFIX + collection + VACUUM, vacuum);
   }
 
-  /** Returns when the last changes of settings, indexes or vectors were sent, oldest first. */
+  /** Returns the times of the last announcements, oldest first. */
   public static List<Long> announcements(CatalogState state, UUID collection) {
     return state
         .value(PREFIX + collection + ANNOUNCEMENTS, Announcements.class)
@@ -119,8 +125,9 @@ public final class ArchiveClaims {
   /**
    * Returns the command that announces a change.
    *
-   * @param isMetadata true if it changes only the user's own metadata. A run of such changes, like
-   *     the checkpoints of a load, counts as its last one, so that missing some is no gap.
+   * @param isMetadata true if the change affects only the user's own metadata. Of a series of such
+   *     changes, like the checkpoints of a load, only the last announcement is kept, so that an
+   *     archiver may miss the others without a gap.
    */
   public static CatalogCommand announce(
       CatalogState state, UUID collection, long millis, boolean isMetadata) {

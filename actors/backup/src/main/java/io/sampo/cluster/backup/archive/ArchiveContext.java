@@ -29,7 +29,7 @@ import java.util.function.Supplier;
  * The services of this peer that archiving needs.
  *
  * @param interval the time between two chunks of a collection
- * @param tasks has a thread for each task, which may block
+ * @param tasks runs each task on a thread of its own, so tasks may block
  */
 public record ArchiveContext(
     PeerId self,
@@ -64,8 +64,9 @@ public record ArchiveContext(
   }
 
   /**
-   * Returns a catalog index at which this peer has the collection's claim, if a majority confirms
-   * that. A successor asks too before it lists the chunks, so it finds all that are stored by now.
+   * Confirms with a majority of the voters that this peer has the collection's claim, and returns
+   * the catalog index at which it has. A successor confirms its own claim before it lists the
+   * chunks, so it will find all that were stored before this call.
    */
   OptionalLong confirmClaim(UUID collection) {
     if (!feed.syncCatalog(collection)) {
@@ -105,7 +106,7 @@ public record ArchiveContext(
     return commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
   }
 
-  /** Blocks. */
+  /** Commits a command. Blocks. */
   void commit(CatalogCommand command) {
     Futures.join(commands.execute(command, null));
   }

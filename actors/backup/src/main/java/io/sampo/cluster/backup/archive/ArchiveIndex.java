@@ -22,18 +22,21 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The ranges in the stores of all peers. It selects the one that a request means.
+ * The ranges in the stores of all peers, from which a request's source and moment select one.
  *
  * @param ranges includes the chains that cannot be restored yet
  * @param missing the peers that have not responded
  */
 record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
-  /** Keeps an error short enough to read. */
+  /** The most names or ranges that an error lists. */
   private static final int MAX_LISTED = 10;
 
   private static final String PARTED = "gap: this cluster has another history from here on";
 
-  /** Decides which of the ranges with a moment restores it, as {@link Timeline} describes. */
+  /**
+   * Orders the ranges that contain the same moment; the first one restores it. {@link Timeline}
+   * gives the reason.
+   */
   private static final Comparator<StoredRange> PRECEDENCE =
       Comparator.comparing(StoredRange::misdated).thenComparingLong(StoredRange::era);
 
@@ -48,8 +51,9 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   }
 
   /**
-   * Returns the index without the moments that a copy of this cluster has archived since this one
-   * began a chain under its present owner.
+   * Returns the index with the ranges of other owners cut off where this cluster began its first
+   * chain under its present owner. Their earlier moments are history that both clusters share, and
+   * their later ones belong to a copy.
    *
    * @param owners returns this cluster's owner of a collection's archive, if it has one
    */
@@ -100,7 +104,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
         .toList();
   }
 
-  /** Returns the only collection whose archive began before a moment, or else the only one. */
+  /**
+   * Returns the name to restore if a request gives none: that of the only archive which began
+   * before the moment, or else of the only archive. Throws if there is none, or several.
+   */
   String soleName(long millis) {
     var older = names(range -> range.fromMillis() <= millis);
     var names = older.isEmpty() ? names(_ -> true) : older;
@@ -118,7 +125,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return ranges.stream().filter(among).map(StoredRange::name).distinct().toList();
   }
 
-  /** Returns the part for a collection name, or for the id of a collection or owner. */
+  /**
+   * Returns the ranges that match a collection's name, a collection's id or an owner's id. Throws
+   * if there are none.
+   */
   ArchiveIndex only(String source) {
     var own =
         ranges.stream()
@@ -138,7 +148,8 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
         ranges.isEmpty()
             ? "Only collections with sampo_changes are archived, unless its `archive` is false"
             : "Archived are: " + list(names(_ -> true));
-    return new RejectedException(new Rejection.NotFound(what + ". " + hint + unreachable()));
+    return new RejectedException(
+        new Rejection.NotFound(what + ". " + hint + describeMissingPeers()));
   }
 
   boolean covers(String name, long millis) {
@@ -149,7 +160,7 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return range.fromMillis() <= millis && millis <= range.toMillis();
   }
 
-  /** Returns the index without the ranges that a later era of their collection has followed. */
+  /** Returns the index with only the latest era of each collection. */
   ArchiveIndex lastEras() {
     var last =
         ranges.stream()
@@ -162,16 +173,19 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
         missing);
   }
 
-  /** Returns the newest restorable moment. Throws if later ones are lost, which nobody expects. */
+  /**
+   * Returns the newest restorable moment. Throws if damage has made later ones unrestorable,
+   * because a user who asks for the latest moment would get an older one without noticing.
+   */
   long latest() {
     var newest =
         ranges.stream()
             .filter(ArchiveIndex::isRestorable)
             .max(Comparator.comparingLong(StoredRange::toMillis))
-            .orElseThrow(() -> outside("its latest moment"));
+            .orElseThrow(() -> notRestorable("its latest moment"));
     if (ranges.stream()
         .anyMatch(range -> range.damaged() && (range.equals(newest) || follows(range, newest)))) {
-      throw outside("its latest moment");
+      throw notRestorable("its latest moment");
     }
     return newest.toMillis();
   }
@@ -197,7 +211,7 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   StoredRange at(long millis) {
     var found = ranges.stream().filter(range -> covers(range, millis)).toList();
     if (found.isEmpty()) {
-      throw outside(Instant.ofEpochMilli(millis).toString());
+      throw notRestorable(Instant.ofEpochMilli(millis).toString());
     }
     new ArchiveIndex(found, missing).requireOneCollection();
     var range = Collections.min(found.reversed(), PRECEDENCE);
@@ -205,7 +219,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     return range;
   }
 
-  /** A third cluster cannot tell the original from a copy, even if only one has the moment. */
+  /**
+   * Throws if the found range overlaps with one of another owner. A third cluster cannot tell the
+   * original from its copy, so the user must choose, even if only one of them has the moment.
+   */
   private void requireOneOwner(StoredRange found, long millis) {
     var newestByOwner = new TreeMap<String, Long>();
     ranges.stream()
@@ -227,9 +244,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
   }
 
   /**
-   * Throws if deleting all ranges could hit those of a copy of this cluster, or of its original.
+   * Throws if the ranges and this cluster have more than one owner among them, because deleting
+   * them could take what another cluster needs.
    *
-   * @param source the name or id in the request; that of an owner leaves no doubt
+   * @param source the name or id in the request. An owner's id is explicit, and so is accepted.
    * @param own this cluster's owner of the archive, if it has one
    */
   void requireOwn(String source, Optional<UUID> own) {
@@ -248,7 +266,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     }
   }
 
-  /** Throws if the name has been reused, or is in use in two clusters that share a store. */
+  /**
+   * Throws if the ranges belong to several collections. That happens if a name was reused, or is in
+   * use in two clusters that share a store.
+   */
   void requireOneCollection() {
     var ids = ranges.stream().map(range -> range.collection().toString()).distinct().toList();
     if (ids.size() > 1) {
@@ -259,7 +280,7 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
     }
   }
 
-  private RejectedException outside(String moment) {
+  private RejectedException notRestorable(String moment) {
     var damage = ranges.reversed().stream().filter(StoredRange::damaged).findFirst();
     var restorable =
         ranges.reversed().stream()
@@ -281,10 +302,10 @@ record ArchiveIndex(List<StoredRange> ranges, List<PeerId> missing) {
                     restorable.isEmpty()
                         ? "Its archive has no base backup yet"
                         : "Restorable are: " + list(restorable),
-                    unreachable())));
+                    describeMissingPeers())));
   }
 
-  private String unreachable() {
+  private String describeMissingPeers() {
     return missing.isEmpty() ? "" : ". The peers " + missing + " do not respond, and may have more";
   }
 

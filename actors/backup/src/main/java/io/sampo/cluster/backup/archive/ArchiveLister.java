@@ -16,17 +16,23 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the ranges and the status of the archives from all peers. Methods block. */
 record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient client) {
-  /** Lists all stores. The range of an idle collection goes on beyond its last chunk. */
+  /**
+   * Lists the ranges in all stores. That of an open chain is extended to its archiver's newest
+   * moment, because an idle collection gets no new chunks.
+   */
   ArchiveIndex index(List<ArchiveCalls.Archiving> active) {
     return collect(active, null, false);
   }
 
-  /** Lists some collections in all stores, up to their last chunks. */
+  /** Lists the ranges of some collections in all stores, up to their last stored chunks. */
   ArchiveIndex indexOf(Set<UUID> collections) {
     return collect(List.of(), collections, false);
   }
 
-  /** Reads only descriptors, which tell the names and starts of all ranges, but not their ends. */
+  /**
+   * Lists all stores cheaply, from the descriptors alone. They tell the names and starts of all
+   * ranges, but not their ends.
+   */
   ArchiveIndex outline(List<ArchiveCalls.Archiving> active) {
     return collect(active, null, true);
   }
@@ -47,7 +53,8 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
       if (ranges != null) {
         ranges.add(extend(ranges.removeLast(), archiving));
       } else if (archiving.chain() != null && responses.missing().isEmpty()) {
-        var _ = client.inspect(archiving.collection()); // its descriptor is lost
+        // No store lists the open chain, so its descriptor is lost. An inspection writes it again.
+        var _ = client.inspect(archiving.collection());
       }
     }
     return new ArchiveIndex(
@@ -63,7 +70,10 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
                     StoredRange::chain, Collectors.toCollection(ArrayList::new))));
   }
 
-  /** Goes on to the archiver's newest moment, unless the store lacks chunks that it has written. */
+  /**
+   * Extends an open chain's last range to its archiver's newest moment. If the store lacks chunks
+   * that the archiver has written, this starts an inspection instead.
+   */
   private StoredRange extend(StoredRange last, ArchiveCalls.Archiving archiving) {
     if (last.fromMillis() == Long.MAX_VALUE || last.toMillis() >= archiving.newestMillis()) {
       return last;
@@ -100,7 +110,12 @@ record ArchiveLister(ArchiveContext context, Archivers archivers, ArchiverClient
             .map(base -> context.repository().chunks().line(chain, base.chunk(), Long.MAX_VALUE)));
   }
 
-  /** Describes the archivers of all peers; {@code durably} if clients will see their moments. */
+  /**
+   * Describes the archivers of all peers.
+   *
+   * @param durably true if clients will see the newest moments, which each archiver must then store
+   *     first
+   */
   List<ArchiveCalls.Archiving> archiving(boolean durably) {
     var all = new ArrayList<>(durably ? archivers.describeDurably() : archivers.describe());
     if (all.size() < archivers.collections().size()) {

@@ -8,24 +8,36 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 
 /**
- * Decides when a chain needs a new base, and what it may forget. Its pauses are multiples of the
- * interval between chunks; the comments give them for the default of five seconds.
+ * Decides when a chain needs a new base or a vacuum, and what it may drop. Its pauses are multiples
+ * of the interval between chunks. The comments give them for the default interval of five seconds.
  */
 record ArchivePolicy(Duration interval) {
-  /** Replaying less than this takes seconds, however small the base is. */
+  /**
+   * The fewest bytes of operations that justify a new base by their size. Replaying fewer takes
+   * only seconds, however small the base is.
+   */
   static final long MIN_REPLAY_BYTES = 64L << 20;
 
-  /** How often the writer of a chain shows that it is alive. */
+  /**
+   * How often a writer renews {@link Chain#aliveMillis}, by which a copy of the cluster sees that
+   * the chain is still in use.
+   */
   static final Duration ALIVE_INTERVAL = Duration.ofDays(1);
 
   private static final Duration MAX_BASE_AGE = Duration.ofDays(1);
 
   private static final Duration INSPECTION_INTERVAL = Duration.ofHours(1);
 
-  /** The time that an operator has to put back the descriptor of a base. */
+  /**
+   * How long a base with an unreadable backup descriptor is kept, so that an operator can put that
+   * file back.
+   */
   private static final Duration UNREADABLE_GRACE = Duration.ofDays(1);
 
-  /** A vacuum may rewrite and upload a whole collection, so vacuums are a day apart per GiB. */
+  /**
+   * Spaces vacuums by a day for each GiB of the base, because each may rewrite and upload the whole
+   * collection.
+   */
   private static final long VACUUM_BYTES_PER_SECOND = (1L << 30) / Duration.ofDays(1).toSeconds();
 
   /** The longest period between vacuums that size alone causes. */
@@ -34,13 +46,17 @@ record ArchivePolicy(Duration interval) {
   /**
    * What a restore would have to add to the newest base.
    *
-   * @param isReshaped true if shards, vectors or payload indexes differ, so that it could not use
-   *     the base's files as they are
+   * @param isReshaped true if the shards, vectors or payload indexes have changed, so that a
+   *     restore could not use the base's files as they are
    * @param hasRemoval true if the base may hold data that have left the collection without an
    *     operation
    */
   record Backlog(long bytes, boolean isReshaped, boolean hasRemoval) {
-    /** Compares definitions. New settings of the optimizer may have vacuumed deleted points. */
+    /**
+     * Returns the backlog that follows from a change of the definition. A deleted shard key counts
+     * as a removal, and so do new settings of the optimizer, which may have vacuumed deleted
+     * points.
+     */
     static Backlog between(Content base, Content now) {
       var keys = now.keys().stream().map(ShardKeyEntry::firstShard).collect(Collectors.toSet());
       return new Backlog(
@@ -57,8 +73,8 @@ record ArchivePolicy(Duration interval) {
   }
 
   /**
-   * Numbers the hours, each of which has one inspection. They are the same for all collections, so
-   * that these share the listings of the backups.
+   * Returns the number of the hour that contains a time. Each hour has one inspection. All
+   * collections use the same hours, so that their inspections can share one listing of the backups.
    */
   static long period(long nowMillis) {
     return nowMillis / INSPECTION_INTERVAL.toMillis();
@@ -69,12 +85,18 @@ record ArchivePolicy(Duration interval) {
     return chain.bases().isEmpty() || chain.bases().getLast().problem().isPresent();
   }
 
-  /** One minute: between checks of the retention, and at least between bases. */
+  /**
+   * Returns the time between two checks of the retention, which is also the least time between two
+   * bases: one minute.
+   */
   Duration upkeepPause() {
     return interval.multipliedBy(12);
   }
 
-  /** Five minutes: the most frequent bases that a short retention or a new shape causes. */
+  /**
+   * Returns the least age of a base before a short retention or a changed definition causes a new
+   * one: five minutes.
+   */
   Duration minBaseAge() {
     return interval.multipliedBy(60);
   }
@@ -88,7 +110,7 @@ record ArchivePolicy(Duration interval) {
     if (backlog.bytes() >= Math.max(MIN_REPLAY_BYTES, base.sizeBytes() / 2)) {
       return age >= upkeepPause().toMillis();
     }
-    // Chunks expire only up to a base, so a short retention needs more of them.
+    // A base is renewed at least once per retention, because chunks can expire only up to a base.
     long maxAge = Math.min(chain.retainSec(), MAX_BASE_AGE.toSeconds()) * 1000;
     return age >= minBaseAge().toMillis()
         && (backlog.isReshaped()
@@ -96,8 +118,8 @@ record ArchivePolicy(Duration interval) {
   }
 
   /**
-   * Returns true if the period between vacuums has passed. It is at least the retention, so that
-   * the copy that one has replaced expires about when the next one begins.
+   * Returns true if the period between vacuums has passed. That period is at least the retention,
+   * so the files that one vacuum has replaced expire from the store about when the next one begins.
    */
   boolean isVacuumDue(Chain chain, Chain.Base base, long sinceMillis, long nowMillis) {
     long bySizeSec =
@@ -108,7 +130,8 @@ record ArchivePolicy(Duration interval) {
 
   /** Returns true if a base may hold data that a vacuum has removed since. */
   static boolean precedes(Chain.Base base, ArchiveClaims.Vacuum vacuum, long nowMillis) {
-    // While the clock is set back, a new base would seem to precede the vacuum too.
+    // A vacuum that seems to end in the future is ignored. After the clock was set back, every new
+    // base would otherwise seem to precede it, and be taken again.
     return base.startedMillis() < vacuum.endedMillis() && vacuum.endedMillis() <= nowMillis;
   }
 
@@ -123,8 +146,9 @@ record ArchivePolicy(Duration interval) {
   }
 
   /**
-   * Returns the chain without what no moment since the horizon needs. Damaged bases stay, because
-   * their files may return. An unreadable one stops all sweeps, so it stays only for a day.
+   * Returns the chain without the bases and chunks that no moment since the horizon needs. Damaged
+   * bases stay, because their files may return. A base whose backup descriptor is unreadable keeps
+   * the store from deleting any unused file, so it stays for at most a day.
    */
   static Chain trim(Chain stored, ClusterClock clock) {
     var incident = stored.incident();

@@ -14,10 +14,14 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reads a shard's operations from this peer's store, for positions that no WAL has. Methods block.
+ * Reads a shard's operations from this peer's store, for a reader of the feed whose next operations
+ * no WAL has. Methods block.
  */
 final class ArchiveReader implements FeedArchive {
-  /** Bounds one read. Only its first chunk is certain to have operations of the shard. */
+  /**
+   * The most chunks that one read decodes. A bound is needed because the chunks after the first may
+   * have no operation of the shard.
+   */
   private static final int MAX_CHUNKS = 16;
 
   private static final int MAX_HINTS = 4096;
@@ -47,7 +51,9 @@ final class ArchiveReader implements FeedArchive {
     if (retention.isPresent()) {
       for (var chain : repository.chainsOf(collection).reversed()) {
         if (archives.isForeign(chain)) {
-          continue; // a copy of this cluster gives the same stamps to other operations
+          // A copy of this cluster gives the same stamps to other operations, so its chains must
+          // not be read.
+          continue;
         }
         long horizon = archives.clock().horizonMillis(retention.get());
         var found = read(chain, new Query(log, known, wanted, maxBytes, horizon));
@@ -68,7 +74,8 @@ final class ArchiveReader implements FeedArchive {
     if (!found.isEmpty()) {
       return found;
     }
-    // The bases divide a long chain into parts that are short enough to list.
+    // Find the newest base whose chunk the reader has passed, and list only the chunks from there
+    // to the next base. A whole chain could be too long to list.
     long from = chain.firstChunk();
     long to = Long.MAX_VALUE;
     for (var base : chain.bases().reversed()) {
@@ -83,7 +90,11 @@ final class ArchiveReader implements FeedArchive {
     return scan(chain, chunks.subList(firstUnknown(chunks, query), chunks.size()), query);
   }
 
-  /** A base may keep older chunks, but readers get what retain_sec promises and no more. */
+  /**
+   * Lists the chunks with operations between two numbers, without those before the horizon. A chain
+   * keeps older chunks for its oldest base, but a reader gets only what {@code retain_sec}
+   * promises.
+   */
   private List<StoredChunk> list(Chain chain, long from, long to, Query query) {
     var chunks = new ArrayList<StoredChunk>();
     for (var all = repository.chunks().iterate(chain, from); all.hasNext(); ) {
@@ -164,7 +175,11 @@ final class ArchiveReader implements FeedArchive {
     return position == null ? isCreatedAfter(query.log(), cursor) : query.known().covers(position);
   }
 
-  /** Tells a shard that did not exist yet from a removed one. A removal leaves the key. */
+  /**
+   * For a log that a chunk's cursor lacks, returns true if its shard did not exist yet, and false
+   * if it was already removed. After a removal, the cursor would still have other logs of the same
+   * shard key.
+   */
   private static boolean isCreatedAfter(ShardLog log, FeedCursor cursor) {
     return log.incarnation() > cursor.index()
         || (log.key() != null

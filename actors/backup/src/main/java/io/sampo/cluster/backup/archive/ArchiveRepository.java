@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * The chains in this peer's store. Each collection has a folder, so that its chains are found
  * without listing the others. Methods block.
  *
- * @param roomBytes how much more the store may take
+ * @param roomBytes returns how many more bytes the store may take
  */
 public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSupplier roomBytes) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveRepository.class);
@@ -39,7 +39,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   private static final String SUFFIX = ".json";
   private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
-  /** Hides the latency of a bucket with the chains of many collections. */
+  /**
+   * The most requests to the store at once. Running them in parallel hides a bucket's latency when
+   * there are many chains or chunks.
+   */
   static final int MAX_CONCURRENT_READS = 16;
 
   /** The heap that a chunk takes while it is read and decoded, in multiples of its size. */
@@ -95,7 +98,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     return list(collection, Listing.EMPTY);
   }
 
-  /** Does not read the files again whose tags are those of an earlier listing. */
+  /**
+   * Lists a collection's chains. A descriptor is not read again if the store's tag for it is the
+   * same as in the earlier listing.
+   */
   Listing list(UUID collection, Listing earlier) {
     var valid = new LinkedHashMap<StoredFile, Chain>();
     var damaged = new ArrayList<Descriptor>();
@@ -109,8 +115,8 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
   }
 
   /**
-   * Gives each folder of chunks that has lost its descriptor an empty one, so that it expires like
-   * any damaged chain. Returns true if there was such a folder.
+   * Writes an empty descriptor for each folder of chunks that has lost its own, so that the folder
+   * expires like any damaged chain. Returns true if there was such a folder.
    */
   boolean describeOrphans(UUID collection, Listing listing) {
     var described = new HashSet<UUID>();
@@ -120,7 +126,9 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
         store.listFolders(folderOf(collection)).stream()
             .flatMap(name -> parseId(name).stream())
             .filter(chain -> !described.contains(chain))
-            // In this order, because a descriptor is written first and deleted last.
+            // Look for the descriptor first, and then for chunks. A descriptor is written before
+            // its chunks and deleted after them, so a chain that is being created or deleted is not
+            // taken for an orphan.
             .filter(chain -> findDescriptor(collection, chain).isEmpty())
             .filter(chain -> !store.listFolders(prefix(collection, chain)).isEmpty())
             .toList();
@@ -193,7 +201,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     store.write(descriptor(chain.collection(), chain.id()), CatalogCodec.write(chain, Chain.class));
   }
 
-  /** Writes a chain, unless its descriptor has changed since it was found. */
+  /**
+   * Replaces a chain's descriptor. Returns false, and writes nothing, if the file has changed since
+   * it was {@code seen}.
+   */
   boolean replace(Descriptor seen, Chain chain) {
     return store.replace(seen.file(), CatalogCodec.write(chain, Chain.class));
   }
@@ -213,7 +224,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
         new Rejection.ShardUnavailable("another writer has changed the archive meanwhile"));
   }
 
-  /** Returns false if so many more bytes could leave no room for the collections on that disk. */
+  /**
+   * Returns false if storing this many more bytes could leave no room for the collections, which
+   * may be on the same disk.
+   */
   boolean hasRoom(long bytes) {
     return roomBytes.getAsLong() > bytes;
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class ArchiveRetention {
   private final ArchiveContext context;
   private final UUID collection;
-  private final Supplier<Optional<OpenChain>> open;
+  private final Supplier<Optional<OpenChain>> openChain;
   private final ArchiveWatch watch;
   private final Runnable releaseClaim;
   private final ChainExpirer expirer;
@@ -22,40 +22,48 @@ final class ArchiveRetention {
   private long dueNanos;
   private boolean hasSeenOpenChain;
 
-  /** The open chain before a trim, until the files that it gave up are deleted. */
+  /**
+   * The open chain as it was before a trim. It is kept until the files that the trim has dropped
+   * are deleted.
+   */
   private @Nullable Chain untrimmed;
 
   ArchiveRetention(
       ArchiveContext context,
       UUID collection,
-      Supplier<Optional<OpenChain>> open,
+      Supplier<Optional<OpenChain>> openChain,
       ArchiveWatch watch,
       Runnable releaseClaim) {
     this.context = context;
     this.collection = collection;
-    this.open = open;
+    this.openChain = openChain;
     this.watch = watch;
     this.releaseClaim = releaseClaim;
     expirer = new ChainExpirer(context);
     dueNanos = context.scheduler().nanoTime();
   }
 
-  /** Notes that the last listing lacks a chain or its end. Thread-safe; does not block. */
+  /**
+   * Notes that the last listing is outdated, because a chain has begun or ended since. Thread-safe;
+   * does not block.
+   */
   void invalidate() {
     isOutdated = true;
   }
 
   void applyIfDue() {
-    var chain = open.get().orElse(null);
+    var chain = openChain.get().orElse(null);
     if (chain != null && !hasSeenOpenChain) {
       hasSeenOpenChain = true;
-      // The former writer may have stopped between a trim and the deletion of its files.
+      // The former writer may have stopped between a trim and the deletion of its files, so that
+      // deletion is repeated once.
       untrimmed = chain.stored().firstChunk() > 0 ? chain.stored() : null;
     }
     var retention = context.retentionOf(collection).orElse(null);
     if (chain != null && retention != null && retention.toSeconds() != chain.stored().retainSec()) {
       chain.update(stored -> stored.retainedFor(retention));
-      dueNanos = context.scheduler().nanoTime(); // for the other chains
+      // Apply the new retention to the ended chains now, too.
+      dueNanos = context.scheduler().nanoTime();
     }
     if (context.scheduler().nanoTime() - dueNanos >= 0
         && (isOutdated || hasWork(watch.listing()))
@@ -71,7 +79,7 @@ final class ArchiveRetention {
   }
 
   private boolean hasWork(ArchiveRepository.Listing listing) {
-    var current = open.get();
+    var current = openChain.get();
     return untrimmed != null
         || current.filter(chain -> expirer.needsTrim(chain.stored())).isPresent()
         || !dueChains(listing, current).isEmpty()
@@ -80,8 +88,9 @@ final class ArchiveRetention {
   }
 
   private void apply(ArchiveRepository.Listing listing) {
-    // Read after the listing, so that a chain that has just been opened is not taken for abandoned.
-    var current = open.get();
+    // Get the open chain after the listing was made. Otherwise a chain that has just been opened
+    // could be listed but not known as open, and be ended as abandoned.
+    var current = openChain.get();
     var reason =
         context.archived(collection).isPresent()
             ? "another range took over"

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  * part of it.
  */
 public final class ArchiveService implements ArchivesApi, BackupService.Archives {
-  /** A later moment is in the future on every peer's clock, or nearly so. */
+  /**
+   * How far in the future a flush waits for its moment. That allows for a requesting peer whose
+   * clock is slightly ahead.
+   */
   private static final long MAX_SKEW_MILLIS = 1_000;
 
   private final ArchiveContext context;
@@ -93,7 +96,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
     archivers.start();
   }
 
-  /** Stores what is pending, for a limited time. */
+  /**
+   * Stops archiving, after storing the last operations. It waits for them only for a limited time.
+   */
   public CompletionStage<Void> stop() {
     return context
         .scheduler()
@@ -101,7 +106,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         .exceptionally(_ -> null);
   }
 
-  /** Opens the source of a restore that this peer takes up. Blocks. */
+  /** Opens the source of a running restore that this peer takes over. Blocks. */
   public RestoreSource open(UUID job, RestoreEntry.Source.Archive source) {
     return new ArchiveSource(context, job, source, verifier);
   }
@@ -160,7 +165,8 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
       throw new RejectedException(
           new Rejection.BadRequest("The archive is being restored; abort that first"));
     }
-    archivers.find(collection).ifPresent(CollectionArchiver::flush); // ends the chain first
+    // Archiving is off, so this flush ends a chain that is still open.
+    archivers.find(collection).ifPresent(CollectionArchiver::flush);
     var listing = context.repository().list(collection);
     var own = context.session(collection).orElse(null);
     if (own != null

@@ -4,11 +4,11 @@ import java.util.Objects;
 import java.util.UUID;
 
 /**
- * One peer's turn at writing a collection's archive. It is stored in the cluster's metadata first,
- * and then in the archive. A copy of the cluster has the same peer ids and catalog indexes, but its
- * sessions are missing from the original's metadata.
+ * One peer's turn at writing a collection's archive. A session is committed to the catalog first,
+ * and then stored in the chain. That reveals a copy of the cluster: it has the same peer ids and
+ * catalog indexes, but its sessions are missing from the original's catalog.
  *
- * @param owner the same for all sessions of a cluster, until it finds that it has a copy
+ * @param owner a random id that all sessions of a cluster share, until it parts from a copy
  * @param term a catalog index at which the peer had the claim, so a successor's is higher
  */
 public record ArchiveSession(UUID owner, UUID id, long term) {
@@ -17,7 +17,7 @@ public record ArchiveSession(UUID owner, UUID id, long term) {
     Objects.requireNonNull(id);
   }
 
-  /** Returns true if the other session is this one, or one that led to it. */
+  /** Returns true if the other session is this one, or an earlier one of the same owner. */
   public boolean continues(ArchiveSession other) {
     return equals(other) || (owner.equals(other.owner) && other.term < term);
   }

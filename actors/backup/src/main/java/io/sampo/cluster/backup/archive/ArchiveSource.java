@@ -48,12 +48,18 @@ import org.jspecify.annotations.Nullable;
  * that it lacks. Every point keeps its stamps, so the operations apply in any order. Methods block.
  */
 final class ArchiveSource implements RestoreSource {
-  /** The chunks of one step, whose progress is committed. */
+  /**
+   * The bytes of chunks that one step of a replay applies. The restore commits its progress after
+   * each step.
+   */
   private static final long STEP_BYTES = 64L << 20;
 
   private static final int MAX_STEP_CHUNKS = 1000;
 
-  /** Small chunks are written together. */
+  /**
+   * The bytes of chunks that are read and merged at once, so that small chunks do not each cost a
+   * write.
+   */
   private static final long BATCH_BYTES = 2L << 20;
 
   private static final int MAX_BATCH_CHUNKS = 256;
@@ -71,10 +77,16 @@ final class ArchiveSource implements RestoreSource {
   private final RestorePlan plan;
   private final OperationConverter converter;
 
-  /** The lowest shard of each key. A key that is created again gets higher ones. */
+  /**
+   * By shard key, the id of its first shard at the moment. A key that is created again gets higher
+   * ids, so operations of lower shards belong to a deleted key.
+   */
   private final Map<ShardKey, Integer> firstShards = new HashMap<>();
 
-  /** Opens the source; {@code verifier} records damage before its error is thrown. */
+  /**
+   * Opens the source. If a file is damaged, {@code verifier} records that before the error is
+   * thrown.
+   */
   ArchiveSource(
       ArchiveContext context,
       UUID job,
@@ -83,25 +95,29 @@ final class ArchiveSource implements RestoreSource {
     onDamage = () -> verifier.inspect(origin.collection());
     this.context = context;
     this.origin = origin;
-    var chain = chain(context, origin.collection(), origin.chain());
+    var chain = requireChain(context, origin.collection(), origin.chain());
     var backup = new RestoreEntry.Source.Backup(origin.backup(), List.of());
     base =
-        reporting(
+        readReportingDamage(
             onDamage,
             () -> context.backups().open(job, backup, origin.target(), verifier::inspectBases));
     basePlan = base.plans().getFirst();
     inBase = base.versionVectors();
     var ofBase = basePlan.content();
     replay =
-        reporting(onDamage, () -> ReplayPlan.read(context.repository(), chain, origin, ofBase));
-    var content = fitted(replay.content(), context.members().known().size());
+        readReportingDamage(
+            onDamage, () -> ReplayPlan.read(context.repository(), chain, origin, ofBase));
+    var content = fitToPeers(replay.content(), context.members().known().size());
     plan = new RestorePlan(origin.target(), content, 0, content.shards());
     converter = new OperationConverter(content.config().params());
     content.keys().forEach(key -> firstShards.put(key.key(), key.firstShard()));
   }
 
-  /** Reads from the store. An error that no repetition would cure is a sign of damage. */
-  static <T> T reporting(Runnable onDamage, Supplier<T> read) {
+  /**
+   * Runs a read from the store. If it fails with an error that is not transient, which is a sign of
+   * damage, this calls {@code onDamage} before it throws.
+   */
+  static <T> T readReportingDamage(Runnable onDamage, Supplier<T> read) {
     try {
       return read.get();
     } catch (RejectedException e) {
@@ -113,9 +129,10 @@ final class ArchiveSource implements RestoreSource {
   }
 
   /**
-   * Lowers {@code sampo_min_in_sync} to the new replicas, or they could not apply any operation.
+   * Returns the definition with {@code sampo_min_in_sync} lowered to the number of replicas that
+   * the restored collection will have. With a higher one, it would reject the replayed operations.
    */
-  private static Content fitted(Content content, int peers) {
+  private static Content fitToPeers(Content content, int peers) {
     var config = content.config();
     long replicas = Math.min(peers, config.params().replicationFactor());
     if (config.settings().minInSync() <= replicas) {
@@ -150,7 +167,7 @@ final class ArchiveSource implements RestoreSource {
         content.keyProperties());
   }
 
-  private static Chain chain(ArchiveContext context, UUID collection, UUID id) {
+  private static Chain requireChain(ArchiveContext context, UUID collection, UUID id) {
     return context
         .repository()
         .find(collection, id)
@@ -161,7 +178,7 @@ final class ArchiveSource implements RestoreSource {
   /** Selects the base and the chunks for a request, and makes the checks that need no download. */
   static ArchiveSource plan(
       ArchiveContext context, ArchiveCalls.RestoreMoment request, ArchiveVerifier verifier) {
-    var chain = chain(context, request.collection(), request.chain());
+    var chain = requireChain(context, request.collection(), request.chain());
     var base =
         chain
             .baseAt(request.atMillis())
@@ -178,7 +195,7 @@ final class ArchiveSource implements RestoreSource {
             base.startedMillis(),
             base.index(),
             base.chunk(),
-            reporting(
+            readReportingDamage(
                 () -> verifier.inspect(request.collection()),
                 () -> ReplayPlan.lastChunk(context.repository(), chain, base, request.atMillis())));
     var source = new ArchiveSource(context, context.ids().get(), origin, verifier);
@@ -227,7 +244,10 @@ final class ArchiveSource implements RestoreSource {
     return base.validate(done);
   }
 
-  /** A shard's key, with its shards at the moment and in the base, which may lack the key. */
+  /**
+   * The shards of one shard key, at the moment and in the base. The second list is empty if the
+   * base lacks the key.
+   */
   private record Ring(@Nullable ShardKey key, List<Integer> shards, List<Integer> baseShards) {}
 
   private Ring ringOf(int shard) {
@@ -260,7 +280,11 @@ final class ArchiveSource implements RestoreSource {
     return base.install(basePlan, shard, target, holder, catalogIndex);
   }
 
-  /** Merges the base's points. New writes would get new stamps, and beat the operations. */
+  /**
+   * Writes the base's points where its files cannot be used. They are merged with their own stamps,
+   * because ordinary writes would get new stamps, and so override the operations that are replayed
+   * next.
+   */
   @Override
   public void write(RestorePlan plan, int shard, RestoreTarget target) {
     var ring = ringOf(shard);
@@ -328,7 +352,10 @@ final class ArchiveSource implements RestoreSource {
     return (int) (chunk.name().number() - origin.baseChunk() - 1);
   }
 
-  /** Takes chunks from the queue, all of a number at once. */
+  /**
+   * Takes the next batch from the queue. Chunks with the same number stay in one batch, because the
+   * restore's progress counts numbers.
+   */
   private List<StoredChunk> takeBatch(Deque<StoredChunk> left) {
     var batch = new ArrayList<StoredChunk>();
     long bytes = 0;
@@ -345,7 +372,8 @@ final class ArchiveSource implements RestoreSource {
     var byKey = new HashMap<Optional<ShardKey>, List<ReplicatedPoint>>();
     try (var reserved = context.repository().memory().open(MemoryBudget.Use.REQUEST)) {
       for (var chunk :
-          reporting(onDamage, () -> context.repository().chunks().read(batch, reserved))) {
+          readReportingDamage(
+              onDamage, () -> context.repository().chunks().read(batch, reserved))) {
         for (var section : chunk.sections()) {
           var key = section.log().key();
           if (key == null
@@ -360,7 +388,11 @@ final class ArchiveSource implements RestoreSource {
     }
   }
 
-  /** Skips what the base has: it may have purged the tombstones that would override it again. */
+  /**
+   * Converts a section's operations up to the moment to point states. It skips those that the base
+   * has: the base may have purged the tombstones that overrode them, so they could revive deleted
+   * points.
+   */
   private void convert(Chunk.Section section, List<ReplicatedPoint> into) {
     var log = section.log();
     var known = inBase(log);
@@ -375,7 +407,13 @@ final class ArchiveSource implements RestoreSource {
     }
   }
 
-  /** Removes the values of vectors that were deleted by an operation, or after their version. */
+  /**
+   * Removes the values of deleted vectors from point states.
+   *
+   * @param dropped the vectors whose deletion the shard has logged later
+   * @param version the vector version of the states; vectors that were deleted and created again
+   *     after it are removed too
+   */
   private List<ReplicatedPoint> withoutDeleted(
       List<ReplicatedPoint> states, Set<String> dropped, long version) {
     var recreated = replay.content().config().versions().recreatedAfter(version);

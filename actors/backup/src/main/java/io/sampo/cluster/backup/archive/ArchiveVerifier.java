@@ -9,7 +9,10 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks archives on request, and has the damage that any reader finds recorded. Methods block. */
+/**
+ * Verifies archives on request, and has any damage that a verification or restore finds recorded in
+ * the chain. Methods block.
+ */
 record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLister lister) {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveVerifier.class);
 
@@ -25,11 +28,13 @@ record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLis
                   .max()
                   .orElse(0);
           var verified =
-              ArchiveSource.reporting(
+              ArchiveSource.readReportingDamage(
                   () -> inspect(collection),
                   () -> new ChainInspector(context).verify(chain, base, storedMillis));
           if (base.problem().isPresent()) {
-            inspect(collection); // the files have returned
+            // The base was recorded as damaged, but its files have returned. An inspection clears
+            // that.
+            inspect(collection);
           }
           return verified;
         }
@@ -52,8 +57,9 @@ record ArchiveVerifier(ArchiveContext context, ArchiverClient client, ArchiveLis
   }
 
   /**
-   * Has damage recorded before its finder reports it, so that the ranges show it. This peer does
-   * that for the chains that no archiver of its cluster sees. Blocks, and never throws.
+   * Has a collection's chains inspected, so that their ranges show damage before the error about it
+   * is returned. The archiver inspects its own chains, and this peer those in its store that the
+   * archiver may not see. Blocks, and never throws.
    */
   void inspect(UUID collection) {
     client.inspect(collection).join();

@@ -14,36 +14,42 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Inspects a collection's archive once an hour and on suspicion, and knows its last incident. In
- * between it sends no request to the store. Thread-safe.
+ * Inspects a collection's archive once an hour, and whenever damage is suspected. It remembers the
+ * last incident, and sends no request to the store between inspections. Thread-safe.
  */
 final class ArchiveWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ArchiveWatch.class);
 
-  /** How long an incident is reported, so that an operator sees it although it is repaired. */
+  /**
+   * How long the status shows an incident, so that an operator sees it even if it was repaired at
+   * once.
+   */
   private static final Duration REPORT_DURATION = Duration.ofDays(1);
 
   private final ArchiveContext context;
   private final UUID collection;
-  private final Supplier<Optional<OpenChain>> open;
+  private final Supplier<Optional<OpenChain>> openChain;
 
   private volatile ArchiveRepository.Listing listing = ArchiveRepository.Listing.EMPTY;
   private volatile Chain.@Nullable Incident incident;
   private volatile boolean isSuspected;
   private long period = -1;
 
-  /** The chain that was open at the last inspection. One that is taken over gets its own. */
+  /**
+   * The chain that was open at the last inspection. When another is opened or taken over, that one
+   * is inspected at once.
+   */
   private Optional<OpenChain> inspected = Optional.empty();
 
   private Set<UUID> damaged = Set.of();
 
-  ArchiveWatch(ArchiveContext context, UUID collection, Supplier<Optional<OpenChain>> open) {
+  ArchiveWatch(ArchiveContext context, UUID collection, Supplier<Optional<OpenChain>> openChain) {
     this.context = context;
     this.collection = collection;
-    this.open = open;
+    this.openChain = openChain;
   }
 
-  /** Makes an inspection due, which examines the bases anew. */
+  /** Makes an inspection due. It examines the bases again instead of using cached results. */
   void suspect() {
     isSuspected = true;
   }
@@ -53,17 +59,20 @@ final class ArchiveWatch {
     return listing;
   }
 
-  /** Blocks. */
+  /** Lists the chains in the store again. Blocks. */
   ArchiveRepository.Listing list() {
     var listed = context.repository().list(collection, listing);
     listing = listed;
     return listed;
   }
 
-  /** Blocks. */
+  /**
+   * Inspects the archive if a new hour has begun, another chain is open, or damage is suspected.
+   * Blocks.
+   */
   synchronized void inspectIfDue() {
     long now = ArchivePolicy.period(context.nowMillis());
-    var current = open.get();
+    var current = openChain.get();
     if (isSuspected) {
       isSuspected = false;
       period = -1;
@@ -75,7 +84,9 @@ final class ArchiveWatch {
         current.ifPresent(chain -> inspect(chain, inspector));
         inspectEnded(inspector);
       } catch (RuntimeException e) {
-        suspect(); // a failing store may have listed too little
+        // A failing store may have listed too few files, so the cached results must not be used
+        // again.
+        suspect();
         throw e;
       }
       period = now;
@@ -84,7 +95,8 @@ final class ArchiveWatch {
   }
 
   private void inspect(OpenChain chain, ChainInspector inspector) {
-    var before = chain.stored(); // first, so that the last chunk is not older than a base
+    // Get the bases before the last chunk, so that no base is newer than that chunk.
+    var before = chain.stored();
     var found = inspector.examine(before, Optional.of(chain.writer().lastChunk()));
     long now = context.nowMillis();
     chain.tryUpdate(stored ->
@@ -138,7 +150,7 @@ final class ArchiveWatch {
   Optional<String> damage() {
     return Stream.concat(
             Stream.ofNullable(incident),
-            open.get().map(chain -> chain.stored().incident()).stream())
+            openChain.get().map(chain -> chain.stored().incident()).stream())
         .filter(this::isRecent)
         .max(Comparator.comparingLong(Chain.Incident::millis))
         .map(last ->

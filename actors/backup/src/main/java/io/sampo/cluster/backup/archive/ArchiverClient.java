@@ -17,7 +17,11 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the peer that archives a collection in step with commands and with findings. */
+/**
+ * The requests to a collection's archiver from any peer. As an interceptor of metadata commands, it
+ * has the last writes archived before a deletion, announces changes of the definition, and waits
+ * for the first base after archiving is switched on.
+ */
 public record ArchiverClient(
     ArchiveCatalog archives,
     RunningArchivers archivers,
@@ -33,10 +37,13 @@ public record ArchiverClient(
   /** How long the request that switches archiving on waits for the first base. */
   private static final Duration FIRST_BASE_TIMEOUT = Duration.ofSeconds(3);
 
-  /** Without a leader, the command that follows an announcement waits and fails by itself. */
+  /**
+   * How long a command waits for its announcement. It is short, because without a Raft leader the
+   * command itself waits and fails anyway.
+   */
   private static final Duration ANNOUNCEMENT_TIMEOUT = Duration.ofSeconds(2);
 
-  /** How long the finder of damage waits until the ranges show it. */
+  /** How long a request that has found damage waits for the inspection that records it. */
   private static final Duration INSPECTION_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration BASE_POLL = Duration.ofMillis(20);
@@ -67,14 +74,18 @@ public record ArchiverClient(
         && metadata.keySet().stream().noneMatch(key -> key.startsWith("sampo_"));
   }
 
-  /** The catalog has no times, and an archiver may learn a change much later. */
+  /**
+   * Announces a change of an archived collection, and then sends it. The archiver dates the change
+   * by its announcement, because it may learn of the change much later.
+   */
   private CompletionStage<Boolean> announceBefore(
       String name, boolean isMetadata, Supplier<CompletionStage<Boolean>> send) {
     var entry = archived(name).filter(_ -> isUpgraded()).orElse(null);
     if (entry == null) {
       return send.get();
     }
-    // A moment in the same millisecond may precede the request.
+    // Add a millisecond, because a moment that a client has noted just before the request may have
+    // the same time.
     var announcement =
         ArchiveClaims.announce(
             archives.catalog().state(), entry.uuid(), archives.nowMillis() + 1, isMetadata);
@@ -84,7 +95,10 @@ public record ArchiverClient(
         .thenCompose(_ -> send.get());
   }
 
-  /** Has the archiver examine its files. Never fails: it then does so within the hour. */
+  /**
+   * Has the archiver inspect its chains now. Never fails, because the archiver inspects them within
+   * the hour anyway.
+   */
   CompletableFuture<Boolean> inspect(UUID collection) {
     var inspected =
         archivers
@@ -104,7 +118,10 @@ public record ArchiverClient(
     return archives.catalog().state().resolve(name).filter(ArchiveClaims::isArchived);
   }
 
-  /** The last writes to a collection or shard key cannot be read after its deletion. */
+  /**
+   * Has the last writes archived, and then sends a deletion. The feed cannot read the writes to a
+   * collection or shard key once that is deleted.
+   */
   private CompletionStage<Boolean> flushBefore(
       String name, Supplier<CompletionStage<Boolean>> send) {
     return archived(name)
@@ -113,7 +130,10 @@ public record ArchiverClient(
         .orElseGet(send);
   }
 
-  /** A client that has switched archiving on expects that its next writes can be restored. */
+  /**
+   * Sends a command and, if that switches archiving on, waits for the first base. The client
+   * expects that its next writes can be restored.
+   */
   private CompletionStage<Boolean> awaitBaseAfter(
       String name, Supplier<CompletionStage<Boolean>> send) {
     if (archived(name).isPresent()) {
@@ -128,7 +148,10 @@ public record ArchiverClient(
                 .orElseGet(() -> CompletableFuture.completedFuture(result)));
   }
 
-  /** Gives up soon, because the base of a large collection takes long. */
+  /**
+   * Waits for the first base, and returns false after {@link #FIRST_BASE_TIMEOUT}. That of a large
+   * collection takes too long to wait for.
+   */
   private boolean awaitBase(UUID collection) {
     long start = peers.scheduler().nanoTime();
     while (peers.scheduler().nanoTime() - start < FIRST_BASE_TIMEOUT.toNanos()) {
@@ -148,7 +171,10 @@ public record ArchiverClient(
     return false;
   }
 
-  /** Never fails: the range then ends earlier. */
+  /**
+   * Has the archiver store the writes up to a time. Never fails: without that flush, the range just
+   * ends earlier.
+   */
   CompletableFuture<Boolean> flush(CollectionEntry entry, long untilMillis, Duration limit) {
     var flushed =
         archivers

@@ -5,8 +5,8 @@ import io.sampo.storage.model.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How current the archive of a collection is, as its peer reports it. The component names are part
- * of the peer protocol, and {@link ArchivesApi.Status} describes them.
+ * How current a collection's archive is, as its archiver reports it. The names of the components
+ * are sent between peers, and {@link ArchivesApi.Status} describes them.
  */
 public record ArchiverStatus(
     String collection,

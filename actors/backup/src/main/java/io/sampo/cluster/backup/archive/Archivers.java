@@ -34,24 +34,33 @@ final class Archivers {
   private static final int MAX_CONCURRENT_ROUNDS = 4;
   private static final Duration MAX_TICK = Duration.ofMillis(250);
 
-  /** The upkeep pauses between searches for chains that this peer wrote before a takeover. */
+  /**
+   * The time between two searches for chains that this peer wrote before another took over, in
+   * multiples of {@link ArchivePolicy#upkeepPause}.
+   */
   private static final int PAUSES_PER_SEARCH = 60;
 
   private final ArchiveContext context;
   private final RunningArchivers running;
   private final Semaphore permits = new Semaphore(MAX_CONCURRENT_ROUNDS, true);
-  private final ClaimedJob<UUID, CollectionArchiver> own;
+  private final ClaimedJob<UUID, CollectionArchiver> job;
   private final Set<UUID> archived = ConcurrentHashMap.newKeySet();
   private final RepeatedTask claiming;
 
   private final Map<UUID, PeerId> claims = new ConcurrentHashMap<>();
 
-  /** The collections that may have chains which only this peer's store has. */
+  /**
+   * The collections that another peer archives now, and whose earlier chains may be only in this
+   * peer's store.
+   */
   private final Set<UUID> handedOver = ConcurrentHashMap.newKeySet();
 
   private CatalogState seen = CatalogState.EMPTY;
 
-  /** When each peer was first seen down. Only the claiming task uses it and the next fields. */
+  /**
+   * When each peer was first seen to be down. Only the claiming task uses this field and the next
+   * two.
+   */
   private final Map<PeerId, Long> downSinceNanos = new HashMap<>();
 
   private long searchDueNanos;
@@ -65,7 +74,7 @@ final class Archivers {
             context.interval(),
             this::claim,
             error -> LOG.warn("Cannot take over the archiving of collections now: {}", error));
-    own =
+    job =
         new ClaimedJob<>(
             context.scheduler(),
             Collections.min(List.of(MAX_TICK, context.interval().dividedBy(4))),
@@ -80,20 +89,20 @@ final class Archivers {
     running.markStarted();
   }
 
-  /** Stores what is pending, and ends all work. */
+  /** Has each archiver store its last operations, and then closes it. */
   synchronized CompletableFuture<Void> stop() {
     return Futures.all(
-        own.stop().stream()
+        job.stop().stream()
             .map(archiver ->
                 CompletableFuture.runAsync(archiver::flush, context.tasks())
                     .whenComplete((_, _) -> archiver.close())));
   }
 
   Optional<CollectionArchiver> find(UUID collection) {
-    return own.find(collection);
+    return job.find(collection);
   }
 
-  /** Returns the collections with {@code sampo_changes}, whichever peer archives them. */
+  /** Returns all archived collections, whichever peer archives them. */
   List<CollectionEntry> collections() {
     return archived.stream()
         .flatMap(collection -> context.archived(collection).stream())
@@ -107,7 +116,9 @@ final class Archivers {
         .toList();
   }
 
-  /** Describes the archivers for a listing of their moments. Blocks. */
+  /**
+   * Describes this peer's archivers for a client, after each has stored its newest moment. Blocks.
+   */
   List<ArchiveCalls.Archiving> describeDurably() {
     return collections().stream()
         .gather(
@@ -130,18 +141,21 @@ final class Archivers {
         archived.remove(entry.uuid());
       }
       find(entry.uuid())
-          .ifPresent(archiver -> archiver.changed(change, announced(entry.uuid(), state)));
+          .ifPresent(archiver -> archiver.changed(change, findAnnounced(entry.uuid(), state)));
     }
     var claimed = ArchiveClaims.changes(seen, state);
     claimed.forEach(this::assign);
     seen = state;
     if (isNew || !claimed.isEmpty()) {
-      own.wake();
+      job.wake();
     }
   }
 
-  /** Returns the announcements since the last state that this peer saw, or else the last one. */
-  private List<Long> announced(UUID collection, CatalogState state) {
+  /**
+   * Returns the announcements that are new since the last catalog that this peer saw, and in any
+   * case the latest one.
+   */
+  private List<Long> findAnnounced(UUID collection, CatalogState state) {
     var all = ArchiveClaims.announcements(state, collection);
     var known = ArchiveClaims.announcements(seen, collection);
     return all.stream()
@@ -151,12 +165,12 @@ final class Archivers {
 
   private void assign(UUID collection, Optional<PeerId> peer) {
     if (peer.equals(Optional.of(context.self()))) {
-      own.acquire(
+      job.acquire(
           collection,
           () ->
               running.add(
                   collection, new CollectionArchiver(context, collection, permits, this::follow)));
-    } else if (own.release(collection)) {
+    } else if (job.release(collection)) {
       running.remove(collection);
       handedOver.add(collection);
     }
@@ -179,7 +193,7 @@ final class Archivers {
         context.commit(ArchiveClaims.set(collection, context.self()));
       }
     }
-    if (context.scheduler().nanoTime() - searchDueNanos >= 0 && claims.size() > own.size()) {
+    if (context.scheduler().nanoTime() - searchDueNanos >= 0 && claims.size() > job.size()) {
       searchDueNanos =
           context.scheduler().nanoTime()
               + PAUSES_PER_SEARCH * context.policy().upkeepPause().toNanos();
@@ -188,8 +202,9 @@ final class Archivers {
   }
 
   /**
-   * A peer with another store would need a base of its own, so it first waits for the return of the
-   * one that is down.
+   * Returns true if a collection's claim may be taken: it has no holder, or the holder is removed
+   * or down. If the holder is down and its chain is not in this peer's store, this peer first waits
+   * an upkeep pause for its return, because a takeover would cost a new base.
    */
   private boolean isVacant(UUID collection) {
     var peer = claims.get(collection);
@@ -209,7 +224,10 @@ final class Archivers {
             .anyMatch(chain -> chain.peer().equals(peer));
   }
 
-  /** Applies the retention to chains that the peer which has taken over may be unable to see. */
+  /**
+   * Applies the retention to the chains that this peer has written, and that the present archiver
+   * cannot see because it has another store.
+   */
   private void retireAbandonedChains() {
     if (!hasSearchedStore) {
       context.repository().chains(Set.of()).stream()
@@ -225,7 +243,10 @@ final class Archivers {
     }
   }
 
-  /** Returns true if the collection has to be visited again. */
+  /**
+   * Does that for one collection. Returns true if it may still have such chains, and so must be
+   * visited again.
+   */
   private boolean retireAbandonedChains(UUID collection, PeerId archiver) {
     boolean hasMore = false;
     for (var chain : context.repository().chainsOf(collection)) {

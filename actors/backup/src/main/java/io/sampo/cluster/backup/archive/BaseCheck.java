@@ -11,18 +11,26 @@ import io.sampo.storage.model.ShardId;
 import java.util.Map;
 import java.util.Objects;
 
-/** Accepts a backup as a base if it has all that the chain holds up to a checkpoint. */
+/**
+ * Checks that a backup can be a base: it must have all operations that the chain holds up to a
+ * checkpoint.
+ */
 record BaseCheck(Catalog catalog, ChainWriter.Checkpoint checkpoint) {
 
   /**
-   * Returns true unless points are moving or being restored. A moving point is in two shards, or in
-   * a key that a backup leaves out.
+   * Returns true unless points are moving or being restored. A backup would then have a moving
+   * point in two shards, or miss it in a shard key that backups leave out.
    */
   static boolean isSettled(CollectionEntry entry) {
     return !entry.movesPoints() && RestoreRules.unfinished(entry).isEmpty();
   }
 
-  /** Throws unless the pinned shards, given by id, continue from the checkpoint. */
+  /**
+   * Throws unless the replicas that a backup has pinned cover the checkpoint, and the shards have
+   * not changed since.
+   *
+   * @param pinned the version vectors of those replicas, by shard id
+   */
   void require(Map<Integer, VersionVector> pinned) {
     var before = checkpoint.entry();
     var now = catalog.state().collection(before.uuid()).orElse(before);

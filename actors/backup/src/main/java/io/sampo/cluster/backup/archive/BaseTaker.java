@@ -12,7 +12,10 @@ final class BaseTaker {
   private final ArchiveContext context;
   private final OpenChain chain;
 
-  /** The last base that it took, and the writer's count of bytes that this includes. */
+  /**
+   * The name of the last base that this object took. {@link #takenBytes} is the writer's count of
+   * bytes at that base.
+   */
   private @Nullable String taken;
 
   private long takenBytes;
@@ -21,10 +24,13 @@ final class BaseTaker {
 
   private @Nullable Unlisted unlisted;
 
-  /** A stored base that the descriptor lacks, and the writer's count of bytes that it includes. */
+  /**
+   * A base whose backup is stored, but which the chain's descriptor does not list yet, with the
+   * writer's count of bytes at that base.
+   */
   private record Unlisted(Chain.Base base, long bytes) {}
 
-  /** The definition in a base, and how an entry differs from it. */
+  /** A cached comparison of the definition in a base with the collection's entry. */
   private record Comparison(
       String base,
       Optional<Content> definition,
@@ -45,7 +51,8 @@ final class BaseTaker {
     return chain
         .writer()
         .checkpoint()
-        // Without a base, the chunks after an old checkpoint may have expired.
+        // A chain without a base is trimmed by age, so the chunks after an old checkpoint may be
+        // gone.
         .filter(checkpoint -> checkpoint.chunk() >= stored.firstChunk())
         .filter(checkpoint -> BaseCheck.isSettled(checkpoint.entry()))
         .filter(checkpoint ->
@@ -65,14 +72,20 @@ final class BaseTaker {
             .isPresent();
   }
 
-  /** A base before the hole would have the same one. */
+  /**
+   * Returns true unless the last base's chunks have a hole that the checkpoint has not passed. A
+   * new base before that hole would be just as useless.
+   */
   private boolean isBeyondHole(Chain stored, ChainWriter.Checkpoint checkpoint) {
     var hole = stored.bases().isEmpty() ? null : stored.bases().getLast().hole();
     return hole == null
         || checkpoint.chunk() >= Math.min(hole.chunk(), chain.writer().lastChunk().number());
   }
 
-  /** Compares with the base itself, so that a restart forgets no change. */
+  /**
+   * Returns what a restore would have to add to a base. The definition is compared with the one in
+   * the base's backup, not with a remembered one, so that a restart forgets no change.
+   */
   private ArchivePolicy.Backlog backlog(Chain.Base base, ChainWriter.Checkpoint checkpoint) {
     var known = comparison != null && comparison.base().equals(base.backup()) ? comparison : null;
     var entry = checkpoint.entry();
@@ -91,11 +104,15 @@ final class BaseTaker {
         .withBytes(checkpoint.bytes() - (base.backup().equals(taken) ? takenBytes : 0));
   }
 
-  /** Takes a base at the writer's checkpoint, and returns false if it may not. */
+  /**
+   * Takes a base at the writer's checkpoint. Returns false if points are moving, or this peer's
+   * claim is not confirmed.
+   */
   boolean take() {
     var checkpoint = chain.writer().checkpoint().orElseThrow();
     if (!BaseCheck.isSettled(checkpoint.entry())
-        // Otherwise a successor may have continued from before the checkpoint.
+        // Without the claim, a successor may have continued the chain from a chunk before the
+        // checkpoint.
         || context.confirmClaim(chain.stored().collection()).isEmpty()) {
       return false;
     }
@@ -111,14 +128,16 @@ final class BaseTaker {
                 new BaseCheck(context.catalog(), checkpoint)::require,
                 context.repository()::requireRoom);
     var origin = Objects.requireNonNull(backup.origin());
-    // The backup's own date holds unless the clock has stepped meanwhile.
+    // Use the backup's own date, unless it is outside the time that this method has measured, which
+    // shows a step of the clock.
     long nowMillis = writer.nowMillis();
     long capturedMillis =
         startedMillis <= origin.capturedMillis() && origin.capturedMillis() <= nowMillis
             ? origin.capturedMillis()
             : nowMillis;
     if (!ArchivePolicy.lacksBase(chain.stored())) {
-      // The base may have writes with later dates, so moments that have a base keep theirs.
+      // The new base may have writes that the chunks date after the backup's time. Date it after
+      // all moments that are complete by now, so that those keep restoring from the previous base.
       completeMillis = writer.completeMillis();
     }
     var base =
@@ -134,8 +153,9 @@ final class BaseTaker {
   }
 
   /**
-   * Lists the base that a failed {@link #take} has stored, and returns false if there is none.
-   * Taking another instead would fill a bucket that forbids replacing the descriptor.
+   * Adds to the descriptor a base that a failed {@link #take} has stored, and returns false if
+   * there is none. If each attempt took a new base instead, they would fill a bucket whose policy
+   * forbids replacing the descriptor.
    */
   boolean resume() {
     var last = unlisted;

@@ -13,16 +13,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The stored description of a series of chunks without a gap, and of the backups to which they
- * apply. Times are epoch milliseconds. Release 0.3.0 ignores and drops the last four components,
+ * A chain's descriptor: the stored description of a series of chunks without a gap, and of their
+ * bases. Times are epoch milliseconds. Release 0.3.0 ignores and drops the last four components,
  * and 0.4.0 the last one.
  *
  * @param name the collection's name
  * @param peer the peer that wrote to it last
  * @param firstChunk the lowest number of a chunk that has not expired
  * @param bases oldest first
- * @param session that of the last writer
- * @param aliveMillis renewed daily by the writer, also while the collection is idle
+ * @param session the session of the last writer
+ * @param aliveMillis when the writer last showed that it exists, which it does daily, also while
+ *     the collection is idle
  * @param incident the last damage that was found
  * @param timeline absent until a writer of 0.5.0 has had the chain
  */
@@ -51,9 +52,11 @@ record Chain(
   /**
    * A backup that has every operation of the chunks up to {@code chunk}.
    *
-   * @param index a catalog index from which its shards kept their incarnations
+   * @param capturedMillis the first moment that it restores; it has no write of a later time
+   * @param index the catalog index of its checkpoint. A log with a higher incarnation began after
+   *     the base.
    * @param damage why the backup could not be restored at the last inspection
-   * @param hole where its chunks broke off at the last inspection, before the next base
+   * @param hole the first missing chunk between this base and the next, as of the last inspection
    */
   record Base(
       String backup,
@@ -83,7 +86,7 @@ record Chain(
           backup, startedMillis, capturedMillis, sizeBytes, chunk, index, newDamage, newHole);
     }
 
-    /** Describes its damage or its hole. */
+    /** Describes the base's damage or its hole, if it has either. */
     Optional<String> problem() {
       return Optional.ofNullable(damage)
           .map(BaseDamage::reason)
@@ -101,13 +104,16 @@ record Chain(
   }
 
   /**
-   * When the chain was closed, which starts its retention.
+   * When and why the chain ended. It is deleted when that time is older than its retention.
    *
-   * @param lastChunk the file of the last chunk, if its writer has closed it
+   * @param lastChunk the file name of the last chunk, if the chain's own writer has ended it
    */
   record End(long millis, String reason, @Nullable String lastChunk) {}
 
-  /** Damage that an operator should know of, also after a new base. */
+  /**
+   * Damage that was found. It stays in the descriptor after a new base has repaired the chain, so
+   * that an operator learns of it.
+   */
   record Incident(long millis, String description) {}
 
   Chain {
@@ -118,7 +124,10 @@ record Chain(
     bases = List.copyOf(bases);
   }
 
-  /** Returns its timeline, which is uneventful if none is stored. */
+  /**
+   * Returns the chain's timeline. A chain of an earlier release counts as being in the first era,
+   * without steps of the clock.
+   */
   Timeline times() {
     return Objects.requireNonNullElse(timeline, Timeline.FIRST);
   }
@@ -143,7 +152,10 @@ record Chain(
         .findFirst();
   }
 
-  /** Returns the first moment that a later base than this one restores. */
+  /**
+   * Returns the first moment that a later usable base restores, or {@link Long#MAX_VALUE} if there
+   * is none.
+   */
   long supersededMillis(Base base) {
     return bases.subList(bases.indexOf(base) + 1, bases.size()).stream()
         .filter(later -> later.damage() == null)
@@ -152,7 +164,10 @@ record Chain(
         .orElse(Long.MAX_VALUE);
   }
 
-  /** Returns the number of a chunk that exists and is followed by few others. */
+  /**
+   * Returns the number of a chunk from which to list the chain's end: that of the last base, or
+   * else the first.
+   */
   long recentChunk() {
     return bases.isEmpty() ? firstChunk : bases.getLast().chunk();
   }
@@ -161,65 +176,69 @@ record Chain(
     return Optional.ofNullable(end).map(End::lastChunk).flatMap(ChunkName::parse);
   }
 
-  /** Returns true if it is known to be of another owner than the session. */
+  /**
+   * Returns true if the chain's session has another owner than the given one. A chain without a
+   * session is never foreign.
+   */
   boolean isForeignTo(ArchiveSession own) {
     return session != null && !session.owner().equals(own.owner());
   }
 
-  /** Returns true if its writer has the session's owner, but did not lead to that session. */
+  /**
+   * Returns true if the chain's session is a rival of the given one: it has the same owner, but is
+   * neither that session nor an earlier one.
+   */
   boolean hasRivalOf(ArchiveSession own) {
     return session != null && !isForeignTo(own) && !own.continues(session);
   }
 
-  /** Adds a base, whose name may be that of a missing one. */
+  /**
+   * Adds a base. It replaces one of the same name, which a new backup can get if the old one's
+   * files are lost.
+   */
   Chain with(Base base) {
     var others = bases.stream().filter(other -> !other.backup().equals(base.backup()));
     return retaining(firstChunk, Stream.concat(others, Stream.of(base)).toList());
   }
 
   Chain retaining(long first, List<Base> kept) {
-    return copy(peer, retainSec, first, kept, end, session, aliveMillis, incident);
+    return copy(peer, retainSec, first, kept, end, session, aliveMillis, incident, timeline);
   }
 
   Chain retainedFor(Duration retention) {
     return copy(
-        peer, retention.toSeconds(), firstChunk, bases, end, session, aliveMillis, incident);
-  }
-
-  Chain writtenBy(PeerId writer, ArchiveSession current, long nowMillis) {
-    return copy(writer, retainSec, firstChunk, bases, end, current, nowMillis, incident);
-  }
-
-  Chain after(@Nullable Incident latest) {
-    return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, latest);
-  }
-
-  Chain with(Timeline times) {
-    return new Chain(
-        format,
-        collection,
-        id,
-        name,
         peer,
-        retainSec,
-        startedMillis,
+        retention.toSeconds(),
         firstChunk,
         bases,
         end,
         session,
         aliveMillis,
         incident,
-        times);
+        timeline);
   }
 
-  /** Keeps an earlier end. */
+  Chain writtenBy(PeerId writer, ArchiveSession current, long nowMillis) {
+    return copy(writer, retainSec, firstChunk, bases, end, current, nowMillis, incident, timeline);
+  }
+
+  Chain after(@Nullable Incident latest) {
+    return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, latest, timeline);
+  }
+
+  Chain with(Timeline times) {
+    return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, incident, times);
+  }
+
+  /** Returns the chain with an end, unless it has one already. */
   Chain ended(long millis, String reason) {
     return ended(new End(millis, reason, null));
   }
 
   Chain ended(End next) {
     var first = Objects.requireNonNullElse(end, next);
-    return copy(peer, retainSec, firstChunk, bases, first, session, aliveMillis, incident);
+    return copy(
+        peer, retainSec, firstChunk, bases, first, session, aliveMillis, incident, timeline);
   }
 
   /** Returns a copy with other values for all components that can change. */
@@ -231,7 +250,8 @@ record Chain(
       @Nullable End end,
       @Nullable ArchiveSession session,
       long aliveMillis,
-      @Nullable Incident incident) {
+      @Nullable Incident incident,
+      @Nullable Timeline timeline) {
     return new Chain(
         format,
         collection,
@@ -249,7 +269,10 @@ record Chain(
         timeline);
   }
 
-  /** Takes over the findings for the bases that it still has. A new one is an incident. */
+  /**
+   * Records what an inspection has found for the bases that the chain still has. A new problem
+   * becomes its incident.
+   */
   Chain inspected(List<Base> found, long nowMillis) {
     var latest = incident;
     var updated = new ArrayList<Base>();

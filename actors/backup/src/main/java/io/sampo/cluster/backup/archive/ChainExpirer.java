@@ -14,10 +14,16 @@ record ChainExpirer(ArchiveContext context) {
   /** The retention of a damaged chain whose collection no longer has one. */
   private static final Duration DAMAGED_RETENTION = Duration.ofDays(7);
 
-  /** A writer that has given no sign of life for so long is gone. */
+  /**
+   * A foreign chain counts as abandoned if its writer has not renewed {@link Chain#aliveMillis} for
+   * this long.
+   */
   private static final Duration ABANDONED_AFTER = ArchivePolicy.ALIVE_INTERVAL.multipliedBy(3);
 
-  /** The longest time from the publication of a base until its chain lists it. */
+  /**
+   * How long a copy of this cluster may take to list a new base in its chain, after it has stored
+   * the backup.
+   */
   private static final Duration MAX_UNLISTED_AGE = Duration.ofHours(1);
 
   /** Returns true if {@link #trim} has something to do. Does not block. */
@@ -33,7 +39,8 @@ record ChainExpirer(ArchiveContext context) {
     if (!chain.bases().isEmpty()) {
       return ArchivePolicy.trim(chain, context.clock());
     }
-    // Base backups keep failing, and only the change stream can use the chunks.
+    // The chain has no base, as when backups keep failing. Only readers of the feed can use its
+    // chunks, so drop those before the horizon.
     long first = chain.firstChunk();
     for (var chunks = context.repository().chunks().iterate(chain, first); chunks.hasNext(); ) {
       var name = chunks.next().name();
@@ -46,8 +53,9 @@ record ChainExpirer(ArchiveContext context) {
   }
 
   /**
-   * A change of {@code retain_sec} applies to all chains, also to those that have ended. It never
-   * shortens one that another cluster may count on.
+   * Returns the chain with the collection's present {@code retain_sec}, which also applies to
+   * chains that have ended. The retention of a foreign chain is never shortened, because another
+   * cluster may rely on it.
    */
   private Chain withCurrentRetention(Chain chain) {
     return context
@@ -73,7 +81,10 @@ record ChainExpirer(ArchiveContext context) {
     return isExpired(chain) || !ArchivePolicy.trim(chain, context.clock()).equals(stored);
   }
 
-  /** Ends a chain that no peer writes, and deletes it once its retention has passed. */
+  /**
+   * Applies the retention to a chain that no peer of this cluster writes. It ends the chain if that
+   * is still open, and otherwise trims it, or deletes it once its retention has passed.
+   */
   void retire(Chain stored, String reason) {
     if (!needsRetiring(stored)) {
       return;
@@ -95,7 +106,10 @@ record ChainExpirer(ArchiveContext context) {
     }
   }
 
-  /** A chain that ended while this cluster's clock was ahead does not wait for that date. */
+  /**
+   * Returns true if an ended chain's retention has passed. That includes an own chain whose end
+   * lies far in the future because the clock was ahead, which would otherwise stay until that date.
+   */
   private boolean isExpired(Chain chain) {
     var end = chain.end();
     return ArchivePolicy.isExpired(chain, context.clock())
@@ -104,7 +118,10 @@ record ChainExpirer(ArchiveContext context) {
             && context.clock().isFromEarlierSetting(end.millis(), chain.retention()));
   }
 
-  /** Returns true once an operator has had the time of the retention to replace the file. */
+  /**
+   * Returns true if a damaged descriptor is older than the retention. Until then, an operator may
+   * replace the file.
+   */
   boolean isExpired(ArchiveRepository.Descriptor damaged) {
     var retention = context.retentionOf(damaged.collection()).orElse(DAMAGED_RETENTION);
     return damaged.file().written().toEpochMilli() < context.clock().horizonMillis(retention);
@@ -130,7 +147,10 @@ record ChainExpirer(ArchiveContext context) {
             null));
   }
 
-  /** First takes the range away, so that a crash leaves no range that cannot be restored. */
+  /**
+   * Deletes a chain. Its bases are first removed from the descriptor, so that a crash cannot leave
+   * a listed range whose files are gone.
+   */
   void remove(Chain chain) {
     var emptied = chain.retaining(chain.firstChunk(), List.of());
     context.repository().write(emptied);
@@ -140,9 +160,10 @@ record ChainExpirer(ArchiveContext context) {
   }
 
   /**
-   * Deletes the bases that a chain has given up, even damaged ones, and those that a failure has
-   * left in no chain. A damaged chain may list any of the latter that is not newer than itself, and
-   * a copy of this cluster may be about to list a new one.
+   * Deletes the backups of bases that no chain lists. These are the ones that a chain has dropped,
+   * even if damaged, and those that a failure has left in no chain. Two kinds of the latter are
+   * spared: those that are not newer than a damaged descriptor, which may list them, and recent
+   * ones that a copy of this cluster may be about to list.
    */
   private void removeUnusedBases(Chain before) {
     var all = context.backups().basesOf(before.collection());

@@ -6,14 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the missing and damaged files of chains, and records them there. Methods block. */
+/**
+ * Finds the missing and damaged files of chains, and records them in the descriptors. Methods
+ * block.
+ */
 record ChainInspector(ArchiveContext context) {
-  /** The chunks that a verification holds in memory. */
+  /** The bytes of chunks that a verification holds in memory at once. */
   private static final long BATCH_BYTES = 8L << 20;
 
   /**
-   * Returns the bases with their present damage and holes. It only lists files: a damaged content
-   * counts once a reader has marked it.
+   * Returns the bases with their present damage and holes. It lists files without reading them, so
+   * it finds damaged content only after a reader has marked that file.
    *
    * @param last the last chunk that is known to have been stored
    */
@@ -31,7 +34,10 @@ record ChainInspector(ArchiveContext context) {
         .toList();
   }
 
-  /** Inspects a chain that this peer is not appending to. Returns true if that has changed it. */
+  /**
+   * Inspects a chain that this peer is not appending to. Returns true if that has changed its
+   * descriptor.
+   */
   boolean inspect(Chain chain) {
     var inspected = chain.inspected(examine(chain, chain.lastChunk()), context.nowMillis());
     if (!inspected.equals(chain)) {
@@ -40,7 +46,7 @@ record ChainInspector(ArchiveContext context) {
     return !inspected.equals(chain);
   }
 
-  /** Returns true if the state of a base differs from what the chain records. */
+  /** Returns true if a base has been damaged or repaired since the chain's last inspection. */
   boolean hasOutdatedBase(Chain chain) {
     long period = ArchivePolicy.period(context.nowMillis());
     return chain.bases().stream()
@@ -54,7 +60,8 @@ record ChainInspector(ArchiveContext context) {
   /**
    * Reads and decodes the chunks between a base and the next, or throws.
    *
-   * @param storedMillis a moment up to which the chain is known to have had chunks
+   * @param storedMillis a moment up to which the archiver has stored chunks, which reveals the loss
+   *     of the last ones
    */
   VerifiedContent verify(Chain chain, Chain.Base base, long storedMillis) {
     long until = chain.supersededMillis(base);
@@ -75,7 +82,7 @@ record ChainInspector(ArchiveContext context) {
     }
     long expected = storedMillis > base.capturedMillis() ? Math.min(until, storedMillis) : 0;
     if (line.holeBefore(until, chain.lastChunk()).isPresent() || line.completeMillis() < expected) {
-      throw ReplayPlan.lacks(
+      throw ReplayPlan.missingChunk(
           chain, line.end().chunk(), Math.max(line.completeMillis(), base.capturedMillis()));
     }
     return new VerifiedContent(0, line.chunks().size(), bytes);

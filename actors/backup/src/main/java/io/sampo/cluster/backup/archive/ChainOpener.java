@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins the sessions of an archiver, and parts from a copy of the cluster that writes to the same
- * store. Methods block, and one thread calls them at a time.
+ * Opens the chain that an archiver appends to, each time in a new session. It also parts from a
+ * copy of the cluster that writes to the same store. Methods block, and one thread calls them at a
+ * time.
  */
 final class ChainOpener {
   private static final Logger LOG = LoggerFactory.getLogger(ChainOpener.class);
@@ -28,10 +29,13 @@ final class ChainOpener {
   private final DefinitionLog definitions;
   private final BooleanSupplier isClosed;
 
-  /** A session that is committed, but whose chain could not be opened yet. */
+  /**
+   * A session that is committed, but whose chain could not be opened yet. The next attempt uses it
+   * again.
+   */
   private @Nullable ArchiveSession pending;
 
-  /** What the next new chain is to report. */
+  /** Why the last chain could not be continued. It becomes the incident of the next new one. */
   private Chain.@Nullable Incident incident;
 
   ChainOpener(
@@ -48,7 +52,7 @@ final class ChainOpener {
   /**
    * Continues this cluster's last chain, or starts another.
    *
-   * @param term from a confirmation of the claim just before the call
+   * @param term the catalog index at which the claim was confirmed, just before the call
    */
   OpenChain open(CollectionEntry entry, long term) {
     var retention = entry.config().settings().changeRetention().orElseThrow();
@@ -67,7 +71,8 @@ final class ChainOpener {
 
   private ArchiveSession begin(List<Chain> chains, long term) {
     if (hasRival(chains)) {
-      // A former archiver may have committed that session after this peer's last confirmation.
+      // The rival may be a former archiver of this cluster, which committed its session after this
+      // peer's last confirmation. Confirming again brings the catalog up to date.
       context.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
     }
     boolean hasParted = hasRival(chains);
@@ -85,8 +90,9 @@ final class ChainOpener {
   }
 
   /**
-   * Returns true if a chain has a session that this cluster's metadata lack. They forget the last
-   * one when an archive expires, of which the store of another peer may still have ended chains.
+   * Returns true if a chain has a session that this cluster's catalog has never had. If the catalog
+   * has no session at all, only open chains count: it drops the last session when an archive
+   * expires, but another peer's store may still have ended chains of it.
    */
   private boolean hasRival(List<Chain> chains) {
     var known = context.session(collection).orElse(null);
@@ -113,7 +119,7 @@ final class ChainOpener {
     var taken = last.retainedFor(retention).writtenBy(context.self(), session, now);
     var writer =
         ChainWriter.resume(context, definitions, last, session.term(), context::isUpgraded);
-    // A chain without a base may have failed before its first chunk.
+    // A chain without a base may have been interrupted before its first chunk, which is no damage.
     if (writer.isEmpty() && !last.bases().isEmpty()) {
       report(LOST_CHUNK);
     }
@@ -125,7 +131,8 @@ final class ChainOpener {
     if (now < complete - Timeline.MAX_STEP_MILLIS) {
       LOG.warn("Archive {} needs a new range, because the clock was set back", collection);
       writer.get().seal();
-      // Earlier releases have recorded no skips, and have kept a chain's dates in the future.
+      // A chain of an earlier release has no timeline that could show when the clock went ahead, so
+      // all of its moments after now count as misdated.
       var times =
           last.timeline() == null ? last.times().misdatedAfter(now) : last.times().setBackTo(now);
       var end = new Chain.End(complete, CLOCK_SET_BACK, writer.get().lastChunk().file());
@@ -178,9 +185,10 @@ final class ChainOpener {
   }
 
   /**
-   * Gives up a chain that another writer has taken. If that is a copy of this cluster, the chain
-   * ends at this writer's last chunk, and later ones get another owner. Throws unless this peer has
-   * the claim, because only then does it know all sessions of its cluster.
+   * Gives up a chain that another writer has taken. If that writer belongs to a copy of this
+   * cluster, the two part: the chain ends at this writer's last chunk, and this cluster takes a new
+   * owner. Throws unless this peer's claim is confirmed, because only then does it know all
+   * sessions of its own cluster.
    */
   void leave(OpenChain chain, Chain rival) {
     long term = context.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
@@ -190,7 +198,8 @@ final class ChainOpener {
       return;
     }
     var parted = new ArchiveSession(context.ids().get(), context.ids().get(), term);
-    // Otherwise the other writer has noticed first, and has ended the chain at its own chunk.
+    // If the chain already has another owner, the other writer has noticed first, and has ended it
+    // at its own last chunk.
     if (!rival.isForeignTo(chain.session())) {
       chain.writer().seal();
       var ended = chain.stored().writtenBy(context.self(), parted, context.nowMillis());

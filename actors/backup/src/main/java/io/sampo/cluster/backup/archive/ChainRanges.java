@@ -8,17 +8,19 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Derives the moments that a chain restores. */
+/** Derives the ranges of a chain from its bases, holes and timeline. */
 final class ChainRanges {
   private static final String CLOCK_STEPPED = "gap: the clock stepped forward";
 
   private ChainRanges() {}
 
   /**
-   * Returns the ranges, oldest first. The last one may be empty, and stands for the chain's end.
+   * Returns the ranges, oldest first. The last one may be empty, and then only reports how the
+   * chain ends.
    *
    * @param peer a peer whose store has the chain
-   * @param recent the chunks after the newest usable base; the others are as last inspected
+   * @param recent the chunks after the newest usable base, if they were listed. For the older
+   *     chunks, the result of the last inspection is used.
    */
   static List<StoredRange> of(Chain chain, PeerId peer, Optional<ChunkLine> recent) {
     var reason = chain.end() == null ? null : chain.end().reason();
@@ -34,7 +36,8 @@ final class ChainRanges {
           hole == null
               ? line.map(ChunkLine::completeMillis).orElse(superseded - 1)
               : hole.completeMillis();
-      // A hole that follows a base closely also ends the range of the one before.
+      // No range goes beyond the moment up to which the recent chunks are complete. If a hole
+      // closely follows the newest base, that limit also shortens the previous base's range.
       long limit = recent.map(ChunkLine::completeMillis).filter(millis -> millis > 0).orElse(to);
       var range = range(chain, peer, base.capturedMillis());
       if (!ranges.isEmpty() && ranges.getLast().toMillis() + 1 >= base.capturedMillis()) {
@@ -53,7 +56,10 @@ final class ChainRanges {
     return ranges.stream().flatMap(range -> split(range, chain.times()).stream()).toList();
   }
 
-  /** Takes out the moments that the clock has stepped over, and sets the misdated ones apart. */
+  /**
+   * Splits a range where the clock has stepped forward, and leaves out the moments that it skipped.
+   * The misdated moments become a range of their own.
+   */
   private static List<StoredRange> split(StoredRange whole, Timeline times) {
     var cuts = new ArrayList<>(times.steps());
     long misdated = Objects.requireNonNullElse(times.misdatedMillis(), Long.MAX_VALUE);
@@ -65,7 +71,7 @@ final class ChainRanges {
     var parts = new ArrayList<StoredRange>();
     var rest = whole.from(whole.fromMillis(), whole.fromMillis() > misdated);
     for (var cut : cuts) {
-      // An open chain goes on beyond its last chunk, and so reaches every step.
+      // An open chain is complete beyond its last chunk, so its range reaches every recorded step.
       boolean isReached = rest.toMillis() > cut.fromMillis() || rest.endReason() == null;
       if (rest.fromMillis() < cut.toMillis() && isReached) {
         if (rest.fromMillis() <= cut.fromMillis()) {

@@ -23,19 +23,65 @@ import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Appends what the feed delivers to one chain. Methods block, and one thread calls them at a time.
- *
- * <p>Invariant: whatever it stores is dated after {@link #completeMillis}, which never decreases.
- * It keeps to one setting of the clock, and ignores any large step until {@link #followClock}.
- */
+/// Appends what the feed delivers to one chain. Methods block, and one thread calls them at a time.
+/// See `docs/contributing/protocols.md#archives`.
+///
+/// ## Terms
+///
+/// - The chain is *complete* up to {@link #completeMillis}: its chunks have every write that was
+///   acknowledged before that time. Only moments up to it can be restored.
+/// - The *goal* of a round is the cursor that has the operations of all in-sync replicas at its
+///   start. A round is *complete* if a majority has confirmed the writer's claim, and the round has
+///   reached its goal.
+/// - To *seal* the chain is to store an empty chunk, which records a complete moment that only the
+///   writer knew, because no operation came with it.
+/// - A definition's date is *provisional* until a complete round has read all writes that could
+///   need that definition. Then it is *final*.
+///
+/// ## States
+///
+/// | State | Meaning | Left by |
+/// |---|---|---|
+/// | Sealed | The last chunk has the complete moment | A complete round that finds nothing to store |
+/// | Idle | The chain is complete beyond its last chunk | {@link #seal}, or a round that stores a chunk |
+/// | Obstructed, beside either of those | The last round was not complete, and {@link #obstacle} says why. Operations are still stored, but no new moment can be restored. | A complete round |
+///
+/// The caller ends the chain if {@link #append} reports a gap, or {@link #followClock} a step back.
+///
+/// ## Steps of a round
+///
+/// 1. Note the time, have the claim confirmed, and fix the goal.
+/// 2. Read the feed. A gap ends the chain, and so does a shard key that was deleted before its
+///    writes were archived.
+/// 3. Date the operations ({@link OperationDates}) and definitions ({@link DefinitionDates}), and
+///    store a chunk whenever enough has gathered.
+/// 4. Stop at the goal. If the feed is empty before it, wait up to a second for a replica that
+///    lags.
+/// 5. Store the rest. If the round is complete, the chain is now complete up to the time of step 1,
+///    and its end is the new {@link Checkpoint}.
+///
+/// ## Invariants
+///
+/// - `last chunk's complete moment <= completeMillis`, and `completeMillis` never decreases.
+/// - Only a complete round advances `completeMillis`.
+/// - Whatever is stored is dated after `completeMillis`, so the content of a moment that could be
+///   restored never changes. Only the chain's first definition may be older.
+/// - The cursor never moves back, and the checkpoint is never beyond the last chunk.
+/// - Dates follow one setting of the clock. A large step is ignored until {@link #followClock}
+///   adopts it.
 final class ChainWriter {
   private static final long CHUNK_BYTES = 4L << 20;
 
-  /** How long after its last chunk a shard key's deletion may commit. Writes may race with it. */
+  /**
+   * How long after the last complete moment a shard key's deletion may be committed without a gap.
+   * The deletion waits for a round first, so only writes that race with it can be missing.
+   */
   private static final long MAX_DELETION_MILLIS = 2_000;
 
-  /** A round waits a second in all for its replicas to log what others have acknowledged. */
+  /**
+   * How often a round pauses for its sources to get what other replicas already have. Together, the
+   * pauses take a second.
+   */
   private static final int MAX_PAUSES = 40;
 
   private static final Duration PAUSE = Duration.ofMillis(25);
@@ -46,32 +92,37 @@ final class ChainWriter {
   private static final UpdateOperation NOTHING = new UpdateOperation.MergePoints(List.of());
 
   /**
-   * The end of the chain after a round that has read every shard to its end.
+   * The end of the chain after a complete round, at which a base can be taken.
    *
+   * @param chunk the number of the last chunk
    * @param entry the collection as it was before that round
-   * @param bytes the operations written so far, in bytes
+   * @param bytes the size of the chunks with operations so far, counted from the last base before
+   *     this writer
    */
   record Checkpoint(FeedCursor cursor, long chunk, CollectionEntry entry, long bytes) {}
 
   private final ArchiveContext context;
-  private final DefinitionLog definitions;
+  private final DefinitionLog definitionLog;
 
   /** The chain as it was opened. Its bases and its end may have changed since. */
   private final Chain chain;
 
   private final long term;
-  private final DefinitionDates dates;
+  private final DefinitionDates definitionDates;
 
   private FeedCursor cursor;
   private long bytes;
 
-  /** The latest reading of the clock's setting by which it dates. */
-  private volatile ClusterClock.Reading setting;
+  /**
+   * The last reading of the clock that this writer has adopted. It dates by the clock as it was set
+   * then.
+   */
+  private volatile ClusterClock.Reading clockReading;
 
-  /** The last definition whose date is final. */
+  /** The last definition whose date is final, or {@code null} before this writer has one. */
   private @Nullable Content definition;
 
-  /** The later ones, as they are stored. */
+  /** The later definitions, with the dates that the chunks have for them so far. */
   private List<Chunk.Definition> provisional = List.of();
 
   private volatile ChunkName last;
@@ -79,37 +130,37 @@ final class ChainWriter {
   private volatile @Nullable String obstacle;
   private volatile @Nullable Checkpoint checkpoint;
 
-  /** Returns false while chunks must have the names of release 0.3.0. */
+  /** Returns true if chunks may name their parent, which a peer of 0.3.0 could not read. */
   private final BooleanSupplier linksChunks;
 
   private ChainWriter(
       ArchiveContext context,
-      DefinitionLog definitions,
+      DefinitionLog definitionLog,
       Chain chain,
       long term,
       BooleanSupplier linksChunks,
       FeedCursor cursor,
       ChunkName last) {
     this.context = context;
-    this.definitions = definitions;
+    this.definitionLog = definitionLog;
     this.chain = chain;
     this.term = term;
     this.linksChunks = linksChunks;
-    this.dates = new DefinitionDates(cursor);
+    this.definitionDates = new DefinitionDates(cursor);
     this.cursor = cursor;
     this.last = last;
     this.completeMillis = chain.times().completeMillis(last);
-    this.setting = context.clock().read();
+    this.clockReading = context.clock().read();
   }
 
   /** Stores a new chain, which begins after the operations that the collection has now. */
   static ChainWriter start(
       ArchiveContext context,
-      DefinitionLog definitions,
+      DefinitionLog definitionLog,
       Chain chain,
       long term,
       BooleanSupplier linksChunks) {
-    definitions.restart();
+    definitionLog.restart();
     var head = context.feed().head(chain.collection(), null);
     context.repository().write(chain);
     try (var buffer = new ChunkBuffer()) {
@@ -123,14 +174,17 @@ final class ChainWriter {
                   first,
                   sum -> first.name(0, term, chain.startedMillis(), sum, null),
                   buffer);
-      return new ChainWriter(context, definitions, chain, term, linksChunks, head, stored.name());
+      return new ChainWriter(context, definitionLog, chain, term, linksChunks, head, stored.name());
     }
   }
 
-  /** Continues after the last chunk of the latest writer, unless that is missing or damaged. */
+  /**
+   * Returns a writer that continues after the last chunk of the highest term, or empty if that
+   * chunk is missing or damaged.
+   */
   static Optional<ChainWriter> resume(
       ArchiveContext context,
-      DefinitionLog definitions,
+      DefinitionLog definitionLog,
       Chain chain,
       long term,
       BooleanSupplier linksChunks) {
@@ -142,7 +196,7 @@ final class ChainWriter {
     try {
       var cursor = FeedCursor.decode(context.repository().chunks().readHeader(last).cursor());
       var writer =
-          new ChainWriter(context, definitions, chain, term, linksChunks, cursor, last.name());
+          new ChainWriter(context, definitionLog, chain, term, linksChunks, cursor, last.name());
       writer.bytes =
           chunks.stream()
               .filter(one -> one.name().number() > chain.recentChunk())
@@ -167,44 +221,56 @@ final class ChainWriter {
     return completeMillis;
   }
 
-  /** Returns the time by its setting of the clock. Thread-safe. */
+  /**
+   * Returns the time, without any large step of the clock that this writer has not adopted yet.
+   * Thread-safe.
+   */
   long nowMillis() {
     var now = context.clock().read();
-    long step = now.stepSince(setting);
+    long step = now.stepSince(clockReading);
     return Math.abs(step) > Timeline.MAX_STEP_MILLIS ? now.millis() - step : now.millis();
   }
 
   /**
    * Adopts the clock's present setting, unless that is too far back for the chain to go on.
    *
-   * @param onStep must store a step forward, before any chunk is complete beyond it
+   * @param onStep receives a step forward, and must store it in the descriptor before any chunk is
+   *     complete beyond it
    * @return false if the chain must end
    */
   boolean followClock(Consumer<Timeline.Skip> onStep) {
     var now = context.clock().read();
-    long step = now.stepSince(setting);
+    long step = now.stepSince(clockReading);
     if (step < -Timeline.MAX_STEP_MILLIS
         || now.millis() < completeMillis - Timeline.MAX_STEP_MILLIS) {
       return false;
     }
     if (step > Timeline.MAX_STEP_MILLIS) {
       seal();
-      long from = Math.max(setting.millis(), completeMillis);
+      long from = Math.max(clockReading.millis(), completeMillis);
       onStep.accept(new Timeline.Skip(from, now.millis(), Timeline.Cause.STEP));
     }
-    setting = now;
+    clockReading = now;
     return true;
   }
 
-  /** Returns what no chunk shows of the chain's end, if anything. Thread-safe. */
+  /**
+   * Returns how far the chain is complete beyond its last chunk, as it is while the collection is
+   * idle. Thread-safe.
+   */
   Optional<Timeline.Idle> idle() {
-    long complete = completeMillis; // first, because a round stores its chunk before it sets this
+    // Read the time before the chunk: a round stores its chunk first, so the chunk is at least as
+    // new as the time.
+    long complete = completeMillis;
     var chunk = last;
     return Optional.of(new Timeline.Idle(chunk.id(), complete))
         .filter(_ -> complete > chunk.completeMillis());
   }
 
-  /** Returns the last chunk that it has stored or continues. Thread-safe. */
+  /**
+   * Returns the last chunk that this writer has stored, or the one that it has resumed from.
+   * Thread-safe.
+   */
   ChunkName lastChunk() {
     return last;
   }
@@ -214,20 +280,21 @@ final class ChainWriter {
     return Optional.ofNullable(obstacle);
   }
 
-  /** Thread-safe. */
+  /** Returns the end of the chain after the last complete round, if there was one. Thread-safe. */
   Optional<Checkpoint> checkpoint() {
     return Optional.ofNullable(checkpoint);
   }
 
   /**
-   * Stores the operations that have been logged so far. If there are none, it writes nothing.
+   * Runs a round, which stores the operations that have been logged so far. If there are none, and
+   * no new definition, it writes nothing.
    *
-   * @param confirm returns true if a majority confirms this writer, whose definitions are then
-   *     current
-   * @return why the chain cannot go on, if so
+   * @param confirm returns true if a majority confirms this writer's claim. The log of definitions
+   *     is then up to date.
+   * @return why the chain must end, or empty if it can go on
    */
   Optional<String> append(CollectionEntry entry, BooleanSupplier confirm) {
-    if (definitions.hasOverflowed()) {
+    if (definitionLog.hasOverflowed()) {
       return Optional.of("gap: the definition changed too often while it could not be archived");
     }
     try (var buffer = new ChunkBuffer()) {
@@ -240,19 +307,25 @@ final class ChainWriter {
     }
   }
 
-  /** Records in the store how long an idle collection has stayed unchanged. */
+  /**
+   * Seals the chain: if it is complete beyond its last chunk, this stores an empty chunk that says
+   * so.
+   */
   void seal() {
     if (last.completeMillis() < completeMillis) {
       addEmpty();
     }
+    assert last.completeMillis() == completeMillis : "the last chunk is ahead of its writer";
   }
 
   /**
-   * Moves the checkpoint to an empty chunk if it can. The chunk of a base stays as long as the base
-   * does, so it should hold nothing that may have been deleted.
+   * Moves the checkpoint to a new empty chunk, if it is at the last chunk and that has content. A
+   * base's chunk is kept as long as the base, so it should hold no data that a client may since
+   * have deleted.
    */
   void prepareBase() {
     var current = checkpoint;
+    assert current == null || current.chunk() <= last.number() : "a checkpoint without a chunk";
     if (current != null && current.chunk() == last.number() && !last.parts().isEmpty()) {
       addEmpty();
       checkpoint =
@@ -267,6 +340,7 @@ final class ChainWriter {
   }
 
   private long add(Chunk next, long complete, ChunkBuffer buffer) {
+    assert complete >= last.completeMillis() : "a chunk is less complete than its parent";
     long number = last.number() + 1;
     var parent = linksChunks.getAsBoolean() ? Integer.valueOf(last.id()) : null;
     var stored =
@@ -278,7 +352,7 @@ final class ChainWriter {
     return stored.sizeBytes();
   }
 
-  /** One pass over the feed. A failure leaves the writer at its last stored chunk. */
+  /** One round. If it fails, the writer stays at its last stored chunk. */
   private final class Round {
     private final List<Chunk.Section> sections = new ArrayList<>();
     private final ChunkBuffer buffer;
@@ -288,21 +362,27 @@ final class ChainWriter {
     private long pendingBytes;
     private boolean isComplete;
 
-    /** The versions that were known before the round chose its goal. */
+    /**
+     * The versions of the definition that were known before the round chose its goal. If the round
+     * is complete, their dates are final.
+     */
     private List<DefinitionLog.Version> known = List.of();
 
     Round(ChunkBuffer buffer) {
       this.buffer = buffer;
-      // After a step back, a late operation is one that followed the step.
+      // If the clock was set back, an operation with an old time was accepted after that step, and
+      // so is dated no earlier than the start of this round.
       boolean isSetBack = context.nowMillis() < started - Timeline.MAX_STEP_MILLIS;
       operationDates = new OperationDates(completeMillis, isSetBack ? started : 0);
     }
 
     Optional<String> run(BooleanSupplier confirm) {
-      // A peer that is cut off does not know which shards there are, or which replicas are in sync.
+      // Confirm the claim first. A peer that is cut off does not know which shards exist or which
+      // replicas are in sync, so it cannot tell that it has read everything.
       boolean isConfirmed = confirm.getAsBoolean();
-      known = definitions.pending();
-      var goal = context.feed().end(next); // writes may never pause
+      known = definitionLog.pending();
+      // Fix the goal now, because the feed may never be empty while clients write.
+      var goal = context.feed().end(next);
       int pauses = 0;
       while (true) {
         switch (context.feed().read(next, CHUNK_BYTES - pendingBytes, Duration.ZERO)) {
@@ -348,7 +428,7 @@ final class ChainWriter {
 
     private boolean wasArchivedBeforeDeletion(ShardKey key) {
       long deleted =
-          definitions.pending().stream()
+          definitionLog.pending().stream()
               .filter(version -> version.entry().key(key).isEmpty())
               .mapToLong(DefinitionLog.Version::sinceMillis)
               .findFirst()
@@ -356,9 +436,12 @@ final class ChainWriter {
       return deleted - completeMillis <= MAX_DELETION_MILLIS;
     }
 
-    /** Finds a key that came and went while no round succeeded, and so is in no cursor. */
+    /**
+     * Returns true if a shard key was deleted long after the last complete moment. That also finds
+     * a key that was created and deleted while no round succeeded, which is in no cursor.
+     */
     private boolean hasMissedKey() {
-      return definitions.pending().stream()
+      return definitionLog.pending().stream()
           .gather(Gatherers.windowSliding(2))
           .filter(pair -> pair.getLast().sinceMillis() - completeMillis > MAX_DELETION_MILLIS)
           .flatMap(pair ->
@@ -390,22 +473,43 @@ final class ChainWriter {
       return sections.size() > before;
     }
 
-    /** A resharding's copies change no point. Their stamps stay, so that readers find no hole. */
+    /**
+     * Empties an operation of a resharding, because its writes are archived from the shard that
+     * first took them. The stamp stays, so that a reader of the feed finds no hole.
+     */
     private static FeedOperation withoutMigration(FeedOperation operation) {
       return operation.origin() == Origin.MIGRATION
           ? new FeedOperation(operation.stamp(), NOTHING, operation.origin(), operation.time())
           : operation;
     }
 
-    /** Returns false, and stores nothing, if no date suits a definition. */
+    /**
+     * Stores the operations and definitions that were read since the last chunk. Returns false, and
+     * stores nothing, if a definition cannot be dated.
+     *
+     * @param complete the moment up to which the chain is complete afterwards
+     */
     private boolean store(long complete) {
-      var versions = definitions.pending();
-      dates.note(sections);
-      var dated = dates.date(definition, changedDefinitions(versions), completeMillis).orElse(null);
+      assert complete >= completeMillis : "the complete moment has moved back";
+      assert isComplete || complete == completeMillis : "an incomplete round has added moments";
+      assert next.covers(cursor) : "the cursor has moved back";
+      assert sections.stream()
+              .flatMap(section -> section.operations().stream())
+              .allMatch(operation -> operation.time().toEpochMilli() > completeMillis)
+          : "an operation would change a complete moment";
+      var versions = definitionLog.pending();
+      definitionDates.note(sections);
+      var dated =
+          definitionDates
+              .date(definition, changedDefinitions(versions), completeMillis)
+              .orElse(null);
       if (dated == null || hidesSettings(versions)) {
         return false;
       }
-      // A restore takes the last definition that is old enough, so an earlier date can follow.
+      assert isAtStart() || dated.stream().allMatch(one -> one.sinceMillis() > completeMillis)
+          : "a definition would change a complete moment";
+      // Store the definitions from the first whose date or content has changed. A restore takes the
+      // last stored one that is not after its moment, so a later chunk can move a date back.
       var changed = dated.subList(countEqual(provisional, dated), dated.size());
       if (!sections.isEmpty() || !changed.isEmpty()) {
         long size = add(new Chunk(next.encode(), changed, List.copyOf(sections)), complete, buffer);
@@ -417,8 +521,8 @@ final class ChainWriter {
         var defined = changedDefinitions(settled);
         defined.forEach(version -> definition = version.content());
         provisional = List.copyOf(dated.subList(defined.size(), dated.size()));
-        definitions.remove(settled);
-        dates.forget(complete);
+        definitionLog.remove(settled);
+        definitionDates.forget(complete);
       }
       cursor = next;
       completeMillis = complete;
@@ -454,15 +558,24 @@ final class ChainWriter {
       return changed;
     }
 
-    /** A definition's date has the bounds of an operation's, unless it is the chain's first. */
+    /**
+     * Limits a definition's date like an operation's: after the last complete moment, and not in
+     * the future. The chain's first definition may be older.
+     */
     private long possibleDate(long sinceMillis) {
       long millis = Math.min(sinceMillis, nowMillis());
-      return last.number() == 0 && completeMillis == chain.startedMillis()
-          ? millis
-          : Math.max(millis, completeMillis + 1);
+      return isAtStart() ? millis : Math.max(millis, completeMillis + 1);
     }
 
-    /** Even equal settings may hide others, such as an index that was created and dropped. */
+    /** Returns true until the chain has a chunk or a complete moment after its start. */
+    private boolean isAtStart() {
+      return last.number() == 0 && completeMillis == chain.startedMillis();
+    }
+
+    /**
+     * Returns true if a version stands for several changes that were announced far apart. Its
+     * settings may even equal the previous ones, as when an index was created and dropped again.
+     */
     private boolean hidesSettings(List<DefinitionLog.Version> versions) {
       return versions.stream().anyMatch(version -> version.hidesSettings(completeMillis));
     }

@@ -10,10 +10,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One piece of a chain.
+ * The content of a chunk.
  *
- * @param cursor the encoded position of the feed after its operations
- * @param definitions the versions of the collection's definition that began meanwhile
+ * @param cursor the encoded cursor of the feed after the chunk's operations
+ * @param definitions the versions of the collection's definition that are new since the previous
+ *     chunk, or have a new date
  */
 record Chunk(String cursor, List<Definition> definitions, List<Section> sections) {
   /** A collection's settings, payload indexes, shard keys and shards from a time on. */

@@ -5,9 +5,9 @@ import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes the chunks of one round into the same memory outside the heap. A file is written from
- * there without a copy, and arrays of that size would each make the collector start a cycle. One
- * thread uses it.
+ * A buffer outside the heap, into which a round encodes each of its chunks. A file can be written
+ * from there without a copy, while each heap array of that size would make the garbage collector
+ * start a cycle. One thread uses it.
  */
 final class ChunkBuffer implements AutoCloseable {
   private static final int MIN_BYTES = 4096;

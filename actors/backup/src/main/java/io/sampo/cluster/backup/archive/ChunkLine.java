@@ -10,9 +10,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chunks that descend from a base, one from the other, up to the first that is missing. Where
- * writers have branched, it takes the branch of the latest one. Chunks of release 0.3.0 name no
- * parent, so all of the number before them count.
+ * The line of chunks after a base, in which each continues the one before, up to the first that is
+ * missing. A former writer may have stored chunks beside its successor's, and the line then takes
+ * the branch with the highest term. A chunk of release 0.3.0 names no parent, so all chunks with
+ * the previous number count as its parents.
  *
  * @param chunks in order, without the base's own
  * @param completeMillis the moment up to which they have all writes
@@ -29,7 +30,7 @@ record ChunkLine(
   /**
    * Follows the chunks until they are complete up to a moment.
    *
-   * @param listed those from the base's number on, in order
+   * @param listed the stored chunks from the base's own on, ordered by number
    */
   static ChunkLine follow(Iterator<StoredChunk> listed, long baseChunk, long untilMillis) {
     var descendants = new TreeMap<Long, List<StoredChunk>>();
@@ -46,7 +47,8 @@ record ChunkLine(
       if (name.number() == baseChunk) {
         baseTerm = Math.max(baseTerm, name.term());
       }
-      // The base replaces its own chunk, which may be lost. Earlier writers did not lead to it.
+      // The first chunk after the base needs no parent, because the base's own chunk may be lost
+      // without harm. A chunk with a lower term than the base's is on an abandoned branch.
       boolean descends =
           name.number() <= baseChunk + 1
               ? name.term() >= baseTerm
@@ -93,15 +95,16 @@ record ChunkLine(
     return List.copyOf(chunks.reversed());
   }
 
-  /** Returns the place at which it ends. */
+  /** Returns the end of the line, as the hole that the next chunk would be if it is missing. */
   Chain.Hole end() {
     return new Chain.Hole((last == null ? baseChunk : last.number()) + 1, completeMillis);
   }
 
   /**
-   * Returns the hole that keeps it from reaching a moment.
+   * Returns the hole that keeps the line from reaching a moment, if a chunk is known to be missing.
    *
-   * @param written a chunk that is known to have been stored, which shows the loss of the last ones
+   * @param written a chunk that is known to have been stored. Without it, the loss of the last
+   *     chunks would look like the chain's end.
    */
   Optional<Chain.Hole> holeBefore(long millis, Optional<ChunkName> written) {
     boolean lacksLast =

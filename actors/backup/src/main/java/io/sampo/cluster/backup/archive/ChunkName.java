@@ -11,14 +11,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a listing tells of a chunk, so that ranges and restores read few chunks.
+ * The parts of a chunk's file name. They tell enough that ranges can be derived from a listing, and
+ * that a restore reads only the chunks that it needs.
  *
  * @param number the position in the chain; two chunks may have the same after a failure
  * @param term a catalog index at which its writer had the claim, so a successor's is higher
  * @param completeMillis this and the earlier chunks have every write acknowledged before that time
  * @param oldestMillis the earliest time of anything in the chunk
  * @param parts a letter for each kind of content
- * @param checksum that of the content, which also tells chunks with the same number apart
+ * @param checksum the checksum of the content, which also tells chunks with the same number apart
  * @param parent the {@link #id} of the chunk that it continues; absent in the first one, and in
  *     those that release 0.3.0 has written or may have to read
  */
@@ -34,7 +35,10 @@ record ChunkName(
   static final String DEFINITIONS = "d";
   static final String VECTOR_DROPS = "v";
 
-  /** A former writer may store higher numbers than its successor. */
+  /**
+   * Orders chunks by their term first, because a former writer may go on to store higher numbers
+   * than its successor.
+   */
   static final Comparator<ChunkName> BY_WRITER =
       Comparator.comparingLong(ChunkName::term)
           .thenComparingLong(ChunkName::number)
@@ -59,7 +63,7 @@ record ChunkName(
                 name.group(7) == null ? null : HexFormat.fromHexDigits(name.group(7))));
   }
 
-  /** Returns the start of the files with this number. It sorts as the number does. */
+  /** Returns the prefix of the file names with this number. Prefixes sort like their numbers. */
   static String prefix(long number) {
     return String.format(Locale.ROOT, "%010d", number);
   }
@@ -81,7 +85,10 @@ record ChunkName(
         parent == null ? "" : "x" + HexFormat.of().toHexDigits(parent));
   }
 
-  /** Returns a checksum of the name, and so of the content of this chunk and of its ancestors. */
+  /**
+   * Returns the checksum of the file name. The name has the content's checksum and the parent's id,
+   * so this identifies the chunk with all its ancestors.
+   */
   int id() {
     var crc = new CRC32C();
     crc.update(file().getBytes(StandardCharsets.US_ASCII));

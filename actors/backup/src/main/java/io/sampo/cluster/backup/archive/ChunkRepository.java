@@ -31,15 +31,18 @@ import org.slf4j.LoggerFactory;
 final class ChunkRepository {
   private static final Logger LOG = LoggerFactory.getLogger(ChunkRepository.class);
 
-  /** Follows the name of a chunk in that of an empty file, which hides it until it is replaced. */
+  /**
+   * The suffix of an empty file that marks a chunk as damaged. Listings leave that chunk out until
+   * its file is newer than the mark.
+   */
   private static final String DAMAGED_SUFFIX = ".damaged";
 
   private static final Pattern FOLDER = Pattern.compile("\\d{1,18}");
 
-  /** One page of a listing in S3. */
+  /** The chunk numbers per folder, chosen so that a folder fits one page of a listing in S3. */
   private static final long CHUNKS_PER_FOLDER = 1000;
 
-  /** Holds the header of most chunks. */
+  /** The size of the first read of a header, which is enough for that of most chunks. */
   private static final int FIRST_READ_BYTES = 16 << 10;
 
   private final ArchiveRepository repository;
@@ -59,7 +62,9 @@ final class ChunkRepository {
     var bytes = buffer.encode(chunk);
     int size = bytes.remaining();
     if (!chunk.sections().isEmpty()) {
-      repository.requireRoom(size); // a chain can always be ended, and then deleted
+      // Only a chunk with operations needs room, so that a chain on a full disk can still be ended,
+      // and then deleted.
+      repository.requireRoom(size);
     }
     var name = namer.apply(ChunkCodec.checksum(bytes));
     var path = folder(chain, name.number() / CHUNKS_PER_FOLDER) + "/" + name.file();
@@ -103,7 +108,10 @@ final class ChunkRepository {
     };
   }
 
-  /** Returns a function that lists a folder, without what any writer has added after a chunk. */
+  /**
+   * Returns a function that lists a folder. If the chain's last chunk is known, it leaves out the
+   * chunks that cannot precede it, which other writers have added.
+   */
   private LongFunction<List<StoredChunk>> lister(Chain chain, Optional<ChunkName> lastChunk) {
     var last = lastChunk.orElse(null);
     if (last == null) {
@@ -141,7 +149,7 @@ final class ChunkRepository {
         .toList();
   }
 
-  /** Reads a chunk, whose heap {@code reserved} then covers. */
+  /** Reads a chunk, and adds its heap to {@code reserved}. */
   Chunk read(StoredChunk chunk, Reservation reserved) {
     return read(List.of(chunk), reserved).getFirst();
   }
@@ -164,30 +172,33 @@ final class ChunkRepository {
       }
       return decoded;
     } catch (BadSnapshotException e) {
-      throw damaged(chunk, e);
+      throw markDamaged(chunk, e);
     }
   }
 
   ChunkCodec.Header readHeader(StoredChunk chunk) {
     try (var reserved = repository.memory().open(MemoryBudget.Use.REQUEST)) {
-      var start = start(chunk, FIRST_READ_BYTES);
+      var start = readStart(chunk, FIRST_READ_BYTES);
       long end = Math.min(ChunkCodec.headerEnd(start), chunk.sizeBytes());
       reserved.grow(ArchiveRepository.DECODED_FACTOR * end);
-      return ChunkCodec.readHeader(end <= start.length ? start : start(chunk, end));
+      return ChunkCodec.readHeader(end <= start.length ? start : readStart(chunk, end));
     } catch (BadSnapshotException e) {
-      throw damaged(chunk, e);
+      throw markDamaged(chunk, e);
     }
   }
 
-  private byte[] start(StoredChunk chunk, long maxBytes) {
+  private byte[] readStart(StoredChunk chunk, long maxBytes) {
     long length = Math.min(maxBytes, chunk.sizeBytes());
     return length == 0
         ? new byte[0]
         : ArchiveRepository.bytes(chunk.path(), store.read(chunk.path(), 0, length));
   }
 
-  /** Marks the chunk for all readers. That may fail, because they need no right to write. */
-  private RejectedException damaged(StoredChunk chunk, BadSnapshotException cause) {
+  /**
+   * Marks a chunk as damaged for all readers, and returns the error to throw. A failure to write
+   * the mark is only logged, because a reader may have no right to write to the store.
+   */
+  private RejectedException markDamaged(StoredChunk chunk, BadSnapshotException cause) {
     try {
       store.write(chunk.path() + DAMAGED_SUFFIX, new byte[0]);
     } catch (StorageException | RejectedException e) {
@@ -198,7 +209,7 @@ final class ChunkRepository {
             "The archived file %s cannot be used: %s".formatted(chunk.path(), cause.getMessage())));
   }
 
-  /** Deletes the files of the chunks before the first one. */
+  /** Deletes the files of the chunks before the chain's {@link Chain#firstChunk}. */
   void removeExpired(Chain chain) {
     long last = chain.firstChunk() / CHUNKS_PER_FOLDER;
     store.listFolders(ArchiveRepository.prefix(chain.collection(), chain.id())).stream()
@@ -206,7 +217,7 @@ final class ChunkRepository {
         .map(Long::valueOf)
         .filter(folder -> folder < last)
         .forEach(folder -> removeFolder(folder(chain, folder)));
-    // This also finds markers, and what a crash has left unfinished.
+    // Compare the names as text, so that marks of damage and unfinished files are deleted too.
     var first = ChunkName.prefix(chain.firstChunk());
     store.list(folder(chain, last)).stream()
         .filter(file -> file.shortName().compareTo(first) < 0)

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterArchiveReader implements FeedArchive {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterArchiveReader.class);
 
-  /** Operations in one response to another peer. */
+  /** The most bytes of operations in one response to another peer. */
   private static final long MAX_RESPONSE_BYTES = 1L << 20;
 
   private final ArchiveCatalog archives;
@@ -39,7 +39,7 @@ public final class ClusterArchiveReader implements FeedArchive {
     reader = new ArchiveReader(archives, repository);
   }
 
-  /** Starts reading this peer's store for others. */
+  /** Starts serving other peers' reads of this peer's store. */
   public void serve(Executor tasks) {
     peers.serve(ArchiveCalls.READ_OPERATIONS, tasks, this::readHere);
   }

@@ -20,18 +20,63 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Archives one collection that this peer has claimed. Rounds append chunks. Upkeep takes bases and
- * applies the retention, which can take hours, so rounds, inspections and vacuums run beside it.
- * Thread-safe.
- */
+/// Archives one collection while this peer has its claim. It opens and ends chains, and runs the
+/// tasks that maintain them. Thread-safe. See `docs/contributing/protocols.md#archives`.
+///
+/// ## Tasks
+///
+/// Four tasks repeat, each on a thread of its own. Taking a base can last hours, and must not delay
+/// the others.
+///
+/// | Task | Work |
+/// |---|---|
+/// | *Rounds* | Append to the open chain, through its {@link ChainWriter}. A *flush* is an extra round that also seals the chain. |
+/// | *Upkeep* | Takes bases ({@link BaseTaker}), and applies the retention ({@link ArchiveRetention}) |
+/// | *Inspections* | Record missing and damaged files ({@link ArchiveWatch}) |
+/// | *Vacuums* | Remove deleted data from the replicas, and so from later bases ({@link VacuumRunner}) |
+///
+/// ## States
+///
+/// | State | Event | Next state |
+/// |---|---|---|
+/// | No chain | The collection is archived and not being restored, and a majority confirms the claim | Open: the last chain is continued if possible, or else a new one is started |
+/// | Open | A gap, a step back of the clock, or too many steps forward | No chain: it is ended with that reason, and the next round starts another |
+/// | Open | Archiving is switched off, or the collection is deleted | No chain: it is ended, and the claim is released once all chains have expired |
+/// | Open | Another writer has taken the descriptor | No chain: it is left to that writer, see {@link ChainOpener#leave} |
+/// | Any | The claim is lost, or the peer stops | Closed: no further round or upkeep starts, and a successor continues the chain |
+///
+/// ## Steps of a round
+///
+/// 1. If the collection is no longer archived, store its last writes if possible, and end the
+///    chain.
+/// 2. Open a chain if none is open.
+/// 3. Record any step forward of the clock. After a step back, end the chain.
+/// 4. Append the new operations and definitions. After a gap, end the chain.
+/// 5. Seal the chain after a flush or a new announcement.
+/// 6. After a flush or a new chunk, check that the descriptor is still this archiver's. Then wake
+///    the upkeep.
+///
+/// ## Invariants
+///
+/// - At most one chain is open. It has not ended, and its descriptor names this peer and the chain
+///   that its writer appends to.
+/// - Chains are opened, appended to and released only under the round lock. So the writer has one
+///   caller at a time, and the claim is not released while a chain is being opened.
+/// - A chain is opened only just after a majority has confirmed the claim. Its session's term is
+///   therefore higher than that of every former archiver of this cluster.
 final class CollectionArchiver implements ClaimedJob.Worker {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionArchiver.class);
 
-  /** Enough for a replica to start. A shard that is down delays a request by as much. */
+  /**
+   * How long a flush repeats rounds that are not complete. That is enough for a replica to start.
+   * While a shard is down, each flush takes this long.
+   */
   private static final Duration FLUSH_PATIENCE = Duration.ofSeconds(2);
 
-  /** Enough for a base that shares most files with the last one, and less than a restore waits. */
+  /**
+   * How long a flush waits for the first base after the clock was set back. That is enough for a
+   * base that shares most files with the last one, and less than a restore waits for the flush.
+   */
   private static final Duration BASE_PATIENCE = Duration.ofSeconds(20);
 
   private static final Duration FLUSH_PAUSE = Duration.ofMillis(50);
@@ -41,7 +86,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   private final UUID collection;
   private final Semaphore permits;
   private final Runnable followCatalog;
-  private final DefinitionLog definitions = new DefinitionLog();
+  private final DefinitionLog definitionLog = new DefinitionLog();
   private final ChainOpener opener;
   private final ArchiveWatch watch;
   private final ArchiveRetention retention;
@@ -55,20 +100,24 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   private volatile boolean isClosed;
   private volatile boolean hasClockEndedChain;
 
-  /** The newest moment that an earlier chain restores, or when this archiver started. */
+  /**
+   * The newest moment that an earlier chain restores, or else when this archiver started. The
+   * status uses it while the open chain has no base.
+   */
   private volatile long coveredMillis;
 
-  /** The announced changes that the stored chunks are known to cover. Guarded by the round lock. */
+  /** The announcements as of the last complete round that was sealed. Guarded by the round lock. */
   private List<Long> sealedAnnouncements = List.of();
 
-  /** Only the upkeep uses it. */
-  private @Nullable BaseTaker bases;
+  /** Takes the bases of the open chain. Only the upkeep uses it. */
+  private @Nullable BaseTaker baseTaker;
 
   /**
    * Creates an archiver.
    *
-   * @param permits bounds the rounds of all collections, and their heap
-   * @param followCatalog calls {@link #changed} now for any change that it has not been told
+   * @param permits limits the concurrent rounds of all collections, and so their heap
+   * @param followCatalog calls {@link #changed} at once for any change of the catalog that has not
+   *     been passed on yet
    */
   CollectionArchiver(
       ArchiveContext context, UUID collection, Semaphore permits, Runnable followCatalog) {
@@ -76,7 +125,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     this.collection = collection;
     this.permits = permits;
     this.followCatalog = followCatalog;
-    opener = new ChainOpener(context, collection, definitions, () -> isClosed);
+    opener = new ChainOpener(context, collection, definitionLog, () -> isClosed);
     watch = new ArchiveWatch(context, collection, () -> Optional.ofNullable(open));
     retention =
         new ArchiveRetention(
@@ -92,7 +141,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
         .collection(collection)
         .filter(ArchiveClaims::isArchived)
         .ifPresent(entry ->
-            definitions.add(coveredMillis, entry, ArchiveClaims.announcements(state, collection)));
+            definitionLog.add(
+                coveredMillis, entry, ArchiveClaims.announcements(state, collection)));
   }
 
   private void warn(String error) {
@@ -119,9 +169,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   void changed(CollectionChange change, List<Long> announced) {
     var after = change.after();
     if (after != null) {
-      definitions.add(context.nowMillis(), after, announced);
+      definitionLog.add(context.nowMillis(), after, announced);
     }
-    // A crash before the next round would leave the order of several changes unknown.
+    // Run a round soon. If this peer crashed before it, its successor would see only the result of
+    // several changes, and not their order.
     if (change.affects(CollectionEntry::config)
         || change.affects(CollectionEntry::indexes)
         || change.affects(entry -> Optional.ofNullable(entry.restore()))) {
@@ -134,14 +185,18 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     isClosed = true;
   }
 
-  /** Stores everything that has been acknowledged, and makes the present restorable. Blocks. */
+  /**
+   * Flushes the archive: runs a round and seals the chain, so that the present can be restored.
+   * Blocks.
+   */
   void flush() {
     archive(true);
   }
 
   /**
-   * Flushes again for a limited time while the open chain lacks a past moment. A round cannot read
-   * a replica that is still starting, such as that of a new shard key. Blocks.
+   * Flushes, and repeats that for a limited time until the open chain is complete up to a past
+   * moment. One round may not be enough, because it cannot read a replica that is still starting,
+   * such as that of a new shard key. Blocks.
    */
   void flushUntil(long millis) {
     boolean isPast = millis <= context.nowMillis();
@@ -162,7 +217,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     }
   }
 
-  /** Returns true from a step back of the clock until the writes after it can be restored. */
+  /**
+   * Returns true if the clock was set back, and the new era has no base yet. Until it has one, the
+   * writes after the step cannot be restored.
+   */
   private boolean needsFirstBaseOfEra() {
     var chain = open;
     return !isClosed
@@ -178,7 +236,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     return !isClosed && chain != null && chain.writer().completeMillis() < millis;
   }
 
-  /** Examines the archive's files now, and starts a base if it needs one. Blocks. */
+  /**
+   * Inspects the archive now, and wakes the upkeep, which takes a new base if one is needed.
+   * Blocks.
+   */
   void inspect() {
     watch.suspect();
     inspectIfDue();
@@ -202,8 +263,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     synchronized (roundLock) {
       permits.acquireUninterruptibly();
       try {
-        if (!isClosed && !round(seals)) {
-          round(seals);
+        if (!isClosed && !runRound(seals)) {
+          runRound(seals);
         }
       } finally {
         permits.release();
@@ -211,8 +272,14 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     }
   }
 
-  /** Returns false if it has left the chain to another writer. */
-  private boolean round(boolean seals) {
+  /**
+   * Runs one round. Returns false if another writer had taken the chain, so that the next round has
+   * to open one.
+   *
+   * @param seals true to store how far the chain is complete, even if it has no new operations
+   */
+  private boolean runRound(boolean seals) {
+    assert Thread.holdsLock(roundLock);
     var state = context.catalog().state();
     var entry = state.collection(collection).orElse(null);
     var chain = open;
@@ -246,7 +313,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
       rounds.hurry();
       return end(chain, gap.get());
     }
-    // An announcement without a change must not look like a missed one to a successor.
+    // Seal the chain after each new announcement. Its change may have failed or had no effect, and
+    // a successor would take an announcement after the last chunk for a change that it has missed.
     var announced = ArchiveClaims.announcements(state, collection);
     if (seals || !announced.equals(sealedAnnouncements)) {
       writer.seal();
@@ -266,7 +334,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
         && chain
             .writer()
             .followClock(step ->
-                // If there is a rival, the round ends by leaving the chain to it.
+                // The update fails if there is a rival. The end of the round then leaves the chain
+                // to it.
                 chain.tryUpdate(stored ->
                     stored.with(
                         stored
@@ -275,6 +344,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   }
 
   private @Nullable OpenChain tryOpen(CollectionEntry entry) {
+    assert Thread.holdsLock(roundLock);
+    assert open == null : "a chain is open already";
     var term =
         context.members().isUpToDate() && RestoreRules.unfinished(entry).isEmpty()
             ? context.confirmClaim(collection)
@@ -282,17 +353,22 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     if (term.isEmpty()) {
       return null;
     }
-    if (definitions.pending().isEmpty()) {
-      definitions.add(context.nowMillis(), entry);
+    if (definitionLog.pending().isEmpty()) {
+      definitionLog.add(context.nowMillis(), entry);
     }
     var chain = opener.open(entry, term.getAsLong());
+    assert chain.stored().end() == null : "an ended chain was opened";
+    assert chain.stored().peer().equals(context.self()) : "the descriptor names another peer";
+    assert chain.stored().id().equals(chain.writer().id()) : "the writer has another chain";
     open = chain;
     return chain;
   }
 
   private boolean confirm() {
     boolean isClaimed = context.confirmClaim(collection).isPresent();
-    followCatalog.run(); // a new state is visible before its listeners have run
+    // The confirmation may have brought a new catalog whose listeners have not run yet, so pass its
+    // changes on now.
+    followCatalog.run();
     return isClaimed;
   }
 
@@ -313,7 +389,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     return isOwn;
   }
 
-  /** Changes the descriptor. If another writer has it, leaves the chain and returns false. */
+  /**
+   * Changes the descriptor. If another writer has taken the chain, this leaves it and returns
+   * false.
+   */
   private boolean update(OpenChain chain, UnaryOperator<Chain> change) {
     var incident = chain.stored().incident();
     if (!chain.tryUpdate(change)) {
@@ -322,12 +401,15 @@ final class CollectionArchiver implements ClaimedJob.Worker {
       return false;
     }
     if (!Objects.equals(incident, chain.stored().incident())) {
-      watch.suspect(); // more than the descriptor may be lost
+      // The descriptor was lost and has been written again. Other files may be lost too.
+      watch.suspect();
     }
     return true;
   }
 
   private void release(OpenChain chain) {
+    assert Thread.holdsLock(roundLock);
+    assert open == null || chain.equals(open) : "another chain is open";
     coveredMillis = chain.restorableMillis().orElse(coveredMillis);
     open = null;
     retention.invalidate();
@@ -344,11 +426,16 @@ final class CollectionArchiver implements ClaimedJob.Worker {
         takeBaseIfDue(chain);
       }
     } finally {
-      retention.applyIfDue(); // also after a failure, which may be a full disk
+      // Apply the retention even after a failure, whose cause may be a full disk.
+      retention.applyIfDue();
     }
   }
 
-  /** Excludes rounds, because a chain whose session is deleted looks like that of a copy. */
+  /**
+   * Removes the claim and the session of an archive that is gone. It holds the round lock, so that
+   * no round opens a chain meanwhile: with its session removed, that chain would look like a
+   * copy's.
+   */
   private void releaseClaim() {
     synchronized (roundLock) {
       if (open == null && context.archived(collection).isEmpty()) {
@@ -357,7 +444,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     }
   }
 
-  /** A former archiver's commit may have come late. A successor would take this one for a copy. */
+  /**
+   * Commits this archiver's session again if a former archiver's delayed commit has overwritten it.
+   * A successor would otherwise take this session for a rival.
+   */
   private void repairSession(OpenChain chain) {
     var own = chain.session();
     if (context
@@ -370,8 +460,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
 
   private void takeBaseIfDue(OpenChain chain) {
     var taker =
-        bases != null && bases.chain().equals(chain) ? bases : new BaseTaker(context, chain);
-    bases = taker;
+        baseTaker != null && baseTaker.chain().equals(chain)
+            ? baseTaker
+            : new BaseTaker(context, chain);
+    baseTaker = taker;
     if (taker.resume()) {
       flush();
     } else if (taker.isDue()) {
@@ -388,11 +480,13 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   }
 
   /**
-   * Describes the archive for a listing of its moments, and stores what only this peer knows of
-   * them. Blocks.
+   * Describes the archive for a client. It also stores in the descriptor how far an idle chain is
+   * complete, which only this peer knows, so that a successor adds no write to a moment that the
+   * client was shown. Blocks.
    */
   ArchiveCalls.Archiving describeDurably(CollectionEntry entry) {
-    var described = describe(entry); // first, so that no later moment is shown than is stored
+    // Describe first, so that the moment which is shown is not later than the one which is stored.
+    var described = describe(entry);
     var chain = open;
     try {
       if (chain != null && hasBase()) {
@@ -409,13 +503,16 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     return chain != null && chain.restorableMillis().isPresent();
   }
 
-  /** Returns the time from which this peer's WAL must keep the operations. */
+  /**
+   * Returns the time from which this peer's WAL must keep the collection's operations, because they
+   * may not be archived yet.
+   */
   Instant unarchivedSince() {
     var chain = open;
     return chain == null ? Instant.EPOCH : Instant.ofEpochMilli(chain.writer().completeMillis());
   }
 
-  /** Describes the archive of the collection, which has {@code sampo_changes}. */
+  /** Describes the archive of a collection that is being archived. */
   ArchiveCalls.Archiving describe(CollectionEntry entry) {
     var chain = open;
     long newest = chain == null ? coveredMillis : chain.restorableMillis().orElse(coveredMillis);

@@ -25,31 +25,37 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Dates definitions no later than the first writes that need their new shard keys and vectors. A
- * peer that is paused, cut off or taking over learns a definition after those. Not thread-safe.
+ * Corrects the dates of definitions, so that none is later than the first write that needs its new
+ * shard keys or vectors. An archiver that is paused, cut off or taking over learns of a definition
+ * only after such writes, and a restore to a moment in between would lose them. Not thread-safe.
  */
 final class DefinitionDates {
   private static final long NEVER = Long.MAX_VALUE;
 
-  /** The shards of keys that had operations when the writer started. */
+  /** The keyed shards that already had operations when the writer started, and so are not new. */
   private final Set<Integer> usedShards;
 
-  /** The time of the first write to each shard of a key. */
+  /** By keyed shard, the time of the first write to it. */
   private final Map<Integer, Long> writes = new HashMap<>();
 
-  /** The catalog index at the writer's start. Earlier versions of the vectors are archived. */
+  /**
+   * The catalog index of the writer's first cursor. Vector versions up to it are already archived.
+   */
   private final long startIndex;
 
-  /** The time of the first operation under each version of the vectors. */
+  /** By vector version, the time of the first operation that was accepted under it. */
   private final NavigableMap<Long, Long> firstUses = new TreeMap<>();
 
-  /** By vector, when shards have logged its creation or deletion beside a peer of 0.3.0. */
+  /**
+   * By vector, the times at which shards have logged its creation, and in {@link #drops} its
+   * deletion. Shards log these only while a peer runs 0.3.0.
+   */
   private final Map<String, NavigableSet<Long>> creations = new HashMap<>();
 
   private final Map<String, NavigableSet<Long>> drops = new HashMap<>();
 
   /**
-   * What the operations show of one definition's vectors.
+   * The times of one definition's changes of vectors, as the operations show them.
    *
    * @param created the time from which its vectors were in use, or {@link #NEVER}
    * @param dropped the time of its last deletion of a vector, or 0
@@ -65,7 +71,7 @@ final class DefinitionDates {
             .collect(Collectors.toSet());
   }
 
-  /** Takes operations into account. Idempotent. */
+  /** Records the times of operations. Repeating it has no effect. */
   void note(List<Chunk.Section> sections) {
     for (var section : sections) {
       int shard = section.log().shard().value();
@@ -87,7 +93,10 @@ final class DefinitionDates {
     }
   }
 
-  /** Copies fill a key before it is part of the definition. */
+  /**
+   * Returns true for a client's write of points, here or on a standby's source. Copies do not
+   * count, because a tenant's move fills a shard key before the definition has it.
+   */
   private static boolean isWrite(FeedOperation operation) {
     return (operation.origin() == Origin.CLIENT || operation.origin() == Origin.CLUSTER)
         && !UpdatedPointIdExtractor.of(operation.update()).isEmpty();
@@ -104,12 +113,14 @@ final class DefinitionDates {
   }
 
   /**
-   * Returns the definitions with their dates. Returns empty if one stands for several changes, and
-   * either a deleted vector or a new part would lack its writes.
+   * Returns the definitions with corrected dates. Returns empty if one combines the addition of a
+   * vector or shard key with a later deletion of a vector. No date suits it then: an early one
+   * would drop the deleted vector too soon, and a late one would lose the first writes to the
+   * addition.
    *
    * @param before the definition before them, or {@code null} if this writer does not know it
-   * @param learned dated by when this peer learned them
-   * @param completeMillis a time at which none of them was known to a majority
+   * @param learned the definitions, dated by when this peer learned of them
+   * @param completeMillis the last complete moment, at which none of them was committed yet
    */
   Optional<List<Chunk.Definition>> date(
       @Nullable Content before, List<Chunk.Definition> learned, long completeMillis) {
@@ -161,7 +172,10 @@ final class DefinitionDates {
     return firstUses.tailMap(version, false).values().stream().reduce(NEVER, Math::min);
   }
 
-  /** Attributes all changes of vectors up to a time to one definition. */
+  /**
+   * Returns the times of a definition whose predecessor is unknown. All logged changes of vectors
+   * up to a time count as its own.
+   */
   private Times findAllUpTo(long millis, Map<String, Long> changedAt) {
     creations.keySet().forEach(name -> changedAt.put(name, millis));
     drops.keySet().forEach(name -> changedAt.put(name, millis));
@@ -175,7 +189,10 @@ final class DefinitionDates {
         .mapToLong(Long::longValue);
   }
 
-  /** A name can come and go repeatedly, so each change is sought after the name's previous one. */
+  /**
+   * Returns the times of the changes of vectors between two definitions. A name can be created and
+   * deleted repeatedly, so each change is looked for from the time of that name's previous one.
+   */
   private Times findNext(Content before, Content after, Map<String, Long> changedAt) {
     var old = VectorShape.of(before.config().params());
     var now = VectorShape.of(after.config().params());

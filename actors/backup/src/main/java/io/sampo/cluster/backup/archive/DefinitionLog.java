@@ -12,32 +12,45 @@ import java.util.stream.LongStream;
  * Thread-safe.
  */
 final class DefinitionLog {
-  /** Beyond this, as during a long outage of the store, versions are lost. */
+  /**
+   * The most versions that are kept. Further ones, as during a long outage of the store, are lost,
+   * which ends the chain.
+   */
   private static final int MAX_VERSIONS = 256;
 
-  /** Each version lists all shards. Beyond so many in total, versions are combined if possible. */
+  /**
+   * The most shards that all versions together should list. Each version lists every shard, so
+   * beyond this a new one is combined with the last where possible.
+   */
   private static final int MAX_LISTED_SHARDS = 4096;
 
-  /** Changes that were announced so close together may share a date. */
+  /** Changes whose announcements are at most this far apart may be archived as one. */
   private static final long MAX_COMBINED_MILLIS = 1000;
 
   /**
-   * A catalog entry, from when this peer learned it.
+   * A version of the collection's entry.
    *
-   * @param announced when the last change of its settings was sent, preceded by the times of any
-   *     earlier ones whose results this peer has not seen
+   * @param sinceMillis when this peer learned of it
+   * @param announced the time of the last announcement before it, preceded by those of any earlier
+   *     changes that this peer has not seen as versions of their own
    */
   record Version(long sinceMillis, CollectionEntry entry, List<Long> announced) {
     Version(long sinceMillis, CollectionEntry entry) {
       this(sinceMillis, entry, List.of());
     }
 
-    /** Returns the date of its settings, given a time up to which all are archived. */
+    /**
+     * Returns the date of this version's settings: its last announcement after the last complete
+     * moment, or else when it was learned.
+     */
     long settingsMillis(long completeMillis) {
       return announcedAfter(completeMillis).max().orElse(sinceMillis);
     }
 
-    /** Returns true if it hides other settings, which were in force after that time. */
+    /**
+     * Returns true if this version stands for several changes since the last complete moment that
+     * were announced far apart. The settings in between are then unknown.
+     */
     boolean hidesSettings(long completeMillis) {
       long first = announcedAfter(completeMillis).min().orElse(sinceMillis);
       return settingsMillis(completeMillis) - first > MAX_COMBINED_MILLIS;
@@ -49,7 +62,10 @@ final class DefinitionLog {
           .filter(millis -> completeMillis < millis && millis <= sinceMillis);
     }
 
-    /** Describes the shards that serve reads, which is how a restore creates the collection. */
+    /**
+     * Returns the definition to archive. It lists the shards that serve reads, with which a restore
+     * creates the collection.
+     */
     Content content() {
       var content = Content.of(entry, List.of());
       var shards =
@@ -79,7 +95,8 @@ final class DefinitionLog {
   synchronized void add(long nowMillis, CollectionEntry entry, List<Long> announced) {
     var version = new Version(nowMillis, entry, announced);
     if (isCrowded(entry) && onlyAdds(versions.getLast().entry(), entry)) {
-      // A key that appears too early is empty. One that appeared too late would lack its points.
+      // Combine the versions under the earlier date. A shard key that is restored too early is just
+      // empty, while one that is restored too late would lose its points.
       var last = versions.removeLast();
       version = new Version(last.sinceMillis(), entry, last.announced());
     } else if (versions.size() > MAX_VERSIONS) {

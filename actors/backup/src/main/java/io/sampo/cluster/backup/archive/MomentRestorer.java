@@ -16,13 +16,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the range with a requested moment, and has a peer whose store has it restore that. */
+/**
+ * Finds the range that contains a requested moment, and has a peer whose store has that range
+ * restore it.
+ */
 record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClient client) {
-  /** How long a restore waits for the writes up to its moment. */
+  /** How long a restore waits until the writes up to its moment are archived. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
 
   CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
-    var moment = moment(at);
+    var moment = parseMoment(at);
     requireNew(name);
     return context
         .async(() -> select(source, moment, name))
@@ -37,8 +40,8 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
                         name)));
   }
 
-  /** Returns empty for the latest moment. */
-  private OptionalLong moment(String text) {
+  /** Parses a request's moment. Returns empty if it asks for the latest one. */
+  private OptionalLong parseMoment(String text) {
     var now = Instant.ofEpochMilli(context.nowMillis());
     return switch (MomentParser.parse(text, now, ZoneId.systemDefault())) {
       case Moment.Latest() -> OptionalLong.empty();
@@ -74,7 +77,8 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
     var name =
         source == null ? all.soleName(moment.orElse(Long.MAX_VALUE)) : resolve(source, moment, all);
     var own = all.only(name).collections();
-    // Even a stored moment needs a flush, because it may be from a copy that has taken the chain.
+    // Flush even if the store has the moment already. A copy of this cluster may have taken the
+    // chain and stored it, and the flush makes the archiver notice that.
     for (var entry :
         own.stream().flatMap(collection -> context.archived(collection).stream()).toList()) {
       client.flush(entry, moment.orElse(0), FLUSH_TIMEOUT).join();
@@ -88,7 +92,10 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
         range, new ArchiveCalls.RestoreMoment(range.collection(), range.chain(), atMillis, target));
   }
 
-  /** An alias may have taken the name of a deleted collection, which it meant at the moment. */
+  /**
+   * Returns the collection that a name means. That is an alias's target, unless a deleted
+   * collection had this name at the moment.
+   */
   private String resolve(String name, OptionalLong moment, ArchiveIndex all) {
     var target = context.catalog().state().aliases().get(name);
     if (target == null) {

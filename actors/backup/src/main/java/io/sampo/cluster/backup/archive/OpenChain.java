@@ -8,12 +8,15 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The chain that this peer appends to. Its copy of the descriptor is the valid one, and replaces
- * that in the store unless a later or foreign writer has taken the chain. Thread-safe; methods
- * block.
+ * The chain that this peer appends to. This object has the authoritative descriptor, and writes it
+ * over the one in the store, unless a successor or a copy of the cluster has taken the chain.
+ * Thread-safe; methods block.
  */
 final class OpenChain {
-  /** A conditional write fails only if another writer is at work, or after its own repetition. */
+  /**
+   * The attempts at a conditional write of the descriptor. One fails only if another writer is at
+   * work, or if the store's client has repeated a request that had succeeded.
+   */
   private static final int MAX_ATTEMPTS = 3;
 
   private final ArchiveContext context;
@@ -23,7 +26,10 @@ final class OpenChain {
   private volatile Chain stored;
   private volatile @Nullable Chain rival;
 
-  /** The store's tag of a descriptor that equals {@link #stored}. */
+  /**
+   * The store's tag for the descriptor, if that is known to equal {@link #stored}. While the tag is
+   * unchanged, the file need not be read.
+   */
   private @Nullable String tag;
 
   OpenChain(ArchiveContext context, ChainWriter writer, Chain stored, BooleanSupplier isClosed) {
@@ -37,17 +43,20 @@ final class OpenChain {
     return writer;
   }
 
-  /** Does not block. */
+  /** Returns the descriptor as this peer has last written it. Does not block. */
   Chain stored() {
     return stored;
   }
 
-  /** Does not block. */
+  /** Returns the session in which this peer writes the chain. Does not block. */
   ArchiveSession session() {
     return Objects.requireNonNull(stored.session());
   }
 
-  /** Returns the descriptor of another writer, if an update has found one. Does not block. */
+  /**
+   * Returns the descriptor that another writer has stored, if the last update has found one. Does
+   * not block.
+   */
   Optional<Chain> rival() {
     return Optional.ofNullable(rival);
   }
@@ -60,14 +69,17 @@ final class OpenChain {
   }
 
   /**
-   * Changes the descriptor, and replaces a lost one. Returns false if there is a {@link #rival}.
+   * Changes the descriptor, and writes it again if it is missing or damaged. Returns false if there
+   * is a {@link #rival}.
    */
   synchronized boolean tryUpdate(UnaryOperator<Chain> change) {
     for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       var seen = context.repository().findDescriptor(stored.collection(), stored.id()).orElse(null);
       if (isClosed.getAsBoolean()
           || (seen == null && context.archived(stored.collection()).isEmpty())) {
-        return true; // an archive that is switched off may be deleted
+        // Write nothing. The archiver is closed, or archiving is off and a user may have deleted
+        // the archive.
+        return true;
       }
       var found = seen == null ? null : read(seen);
       if (found != null && (found.session() == null || !session().continues(found.session()))) {
@@ -107,15 +119,19 @@ final class OpenChain {
     return true;
   }
 
-  /** Returns an end at this writer's last chunk, which hides those of any other. */
+  /**
+   * Returns an end at this writer's last chunk. Readers then ignore the chunks that other writers
+   * have added after it.
+   */
   Chain.End endHere(String reason) {
     long millis = Math.max(context.nowMillis(), writer.completeMillis());
     return new Chain.End(millis, reason, writer.lastChunk().file());
   }
 
   /**
-   * Stores how far the chain goes beyond its last chunk, so that a successor with a slow clock adds
-   * nothing to those moments. Leaves a lost or foreign descriptor to the next round.
+   * Stores how far the chain is complete beyond its last chunk, so that a successor with a slow
+   * clock dates no write into those moments. If the descriptor is lost or another writer's, this
+   * does nothing, and the next round deals with that.
    */
   synchronized void storeIdle(Timeline.Idle idle) {
     if (isClosed.getAsBoolean() || idle.equals(stored.times().idle())) {
@@ -129,7 +145,7 @@ final class OpenChain {
     }
   }
 
-  /** Returns the newest moment that it restores, if it has a usable base. Does not block. */
+  /** Returns the newest moment that the chain restores, if it has a usable base. Does not block. */
   OptionalLong restorableMillis() {
     var base = stored.newestBase().orElse(null);
     return base == null

@@ -7,24 +7,28 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Dates the operations of one round. An operation's own time comes from its leader's clock, and
- * holds only as far as it is possible: the operation was not there when the chain was last
- * complete, and is there now. So no operation joins a moment that could already be restored. Not
- * thread-safe.
+ * Dates the operations of one round. An operation's own time comes from its leader's clock, which
+ * may be wrong. Its date is therefore limited to what is possible: after the last complete moment,
+ * when the operation did not exist yet, and not after the present. So no operation is added to a
+ * moment that could already be restored. An operation whose own time is not after that moment is
+ * <i>late</i>. Not thread-safe.
  */
 final class OperationDates {
   private final long completeMillis;
   private final long lateMillis;
   private final Map<ShardLog, Long> latest = new HashMap<>();
 
-  /** By shard, the date of the last late operation. Those that follow it must not precede it. */
+  /**
+   * By log, the date of the last late operation. The log's following operations get no earlier
+   * date, so that they keep their order.
+   */
   private final Map<ShardLog, Long> floors = new HashMap<>();
 
   /**
    * Creates the dates of a round.
    *
-   * @param completeMillis the last moment that could be restored before it
-   * @param lateMillis the earliest date for a late operation, whose time is not after that moment
+   * @param completeMillis the last complete moment before the round
+   * @param lateMillis the earliest date for a late operation
    */
   OperationDates(long completeMillis, long lateMillis) {
     this.completeMillis = completeMillis;

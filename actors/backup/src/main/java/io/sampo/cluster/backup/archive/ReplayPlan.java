@@ -20,18 +20,21 @@ import java.util.Set;
  * What a restore to a moment adds to its base.
  *
  * @param content the collection's definition at that moment
- * @param chunks those with operations of that time or an earlier one, in order
+ * @param chunks the chunks with operations up to that moment, in order
  */
 record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) {
 
-  /** How long after the moment a replica that was cut off may have delivered its writes. */
+  /**
+   * How far beyond the moment a restore looks for chunks with earlier operations. Releases up to
+   * 0.4.0 stored the delayed writes of a replica that was cut off with their original times.
+   */
   private static final Duration MAX_LATENESS = Duration.ofDays(1);
 
   /** Returns the number of the last chunk that a moment needs, or throws if one is missing. */
   static long lastChunk(ArchiveRepository repository, Chain chain, Chain.Base base, long atMillis) {
     var line = line(repository, chain, base.chunk(), atMillis);
     if (line.completeMillis() < atMillis) {
-      throw lacks(
+      throw missingChunk(
           chain, line.end().chunk(), Math.max(line.completeMillis(), base.capturedMillis()));
     }
     long last = base.chunk();
@@ -51,7 +54,7 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
     return repository.chunks().line(chain, baseChunk, atMillis + MAX_LATENESS.toMillis());
   }
 
-  static RejectedException lacks(Chain chain, long chunk, long sinceMillis) {
+  static RejectedException missingChunk(Chain chain, long chunk, long sinceMillis) {
     return new RejectedException(
         new Rejection.BadInput(
             "The archive of collection `%s` lacks its chunk %s, with the writes after %s"
@@ -63,7 +66,7 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
       ArchiveRepository repository, Chain chain, RestoreEntry.Source.Archive source, Content base) {
     var line = line(repository, chain, source.baseChunk(), source.atMillis());
     if (line.end().chunk() <= source.lastChunk()) {
-      throw lacks(chain, line.end().chunk(), source.baseMillis());
+      throw missingChunk(chain, line.end().chunk(), source.baseMillis());
     }
     var needed =
         line.chunks().stream()
@@ -71,14 +74,14 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
             .filter(chunk -> chunk.name().oldestMillis() <= source.atMillis())
             .toList();
     var byWriter = needed.stream().sorted(StoredChunk.BY_WRITER).toList();
-    var content = definition(repository, byWriter, source).orElse(base);
+    var content = findDefinition(repository, byWriter, source).orElse(base);
     return new ReplayPlan(
         content,
         needed.stream().filter(chunk -> chunk.name().has(ChunkName.OPERATIONS)).toList(),
-        drops(repository, byWriter, source.atMillis(), content));
+        readDrops(repository, byWriter, source.atMillis(), content));
   }
 
-  private static Optional<Content> definition(
+  private static Optional<Content> findDefinition(
       ArchiveRepository repository, List<StoredChunk> chunks, RestoreEntry.Source.Archive source) {
     return chunks.reversed().stream()
         .filter(chunk -> chunk.name().has(ChunkName.DEFINITIONS))
@@ -88,7 +91,7 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
         .map(Chunk.Definition::content);
   }
 
-  private static VectorDrops drops(
+  private static VectorDrops readDrops(
       ArchiveRepository repository, List<StoredChunk> chunks, long atMillis, Content content) {
     var drops = new ArrayList<VectorDrops.Drop>();
     for (var chunk : chunks) {
@@ -106,7 +109,8 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
     if (drops.isEmpty()) {
       return VectorDrops.NONE;
     }
-    // A shard id may have been used again. The cursor lists its latest incarnation last.
+    // Find each shard's current log. A shard id may have been reused, and the cursor lists its
+    // latest incarnation last.
     var current = new HashMap<Integer, ShardLog>();
     FeedCursor.decode(repository.chunks().readHeader(chunks.getLast()).cursor())
         .positions()
@@ -116,7 +120,10 @@ record ReplayPlan(Content content, List<StoredChunk> chunks, VectorDrops drops) 
     return VectorDrops.of(drops, current.values());
   }
 
-  /** Returns true if the files of a shard with one definition suit the other. */
+  /**
+   * Returns true if a shard's files that were written under one definition can be used under the
+   * other.
+   */
   static boolean hasSameSchema(Content one, Content other) {
     return one.indexes().equals(other.indexes())
         && one.config().versions().equals(other.config().versions())

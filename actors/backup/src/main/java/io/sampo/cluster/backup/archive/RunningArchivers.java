@@ -10,11 +10,15 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The archivers of this peer. {@link Archivers} adds and removes them, and the WAL, which exists
- * earlier, asks what they still need. Thread-safe.
+ * The archivers that run on this peer. {@link Archivers} adds and removes them, and the WAL asks
+ * which operations they still need. This is a class of its own because the WAL opens before {@link
+ * Archivers} exists. Thread-safe.
  */
 public final class RunningArchivers {
-  /** The intervals for which a peer keeps the operations that another one archives. */
+  /**
+   * For how many archive intervals a peer's WAL keeps the operations of a collection that another
+   * peer archives.
+   */
   private static final int HELD_INTERVALS = 3;
 
   private final ArchiveCatalog archives;
@@ -37,7 +41,8 @@ public final class RunningArchivers {
   }
 
   /**
-   * Notes that each collection of this peer has its archiver. Until then, all history is needed.
+   * Notes that every collection that this peer has claimed now has its archiver. Until then, the
+   * WAL keeps all operations of archived collections.
    */
   void markStarted() {
     isStarted = true;

@@ -12,15 +12,16 @@ import org.jspecify.annotations.Nullable;
  * What the clock did while a chain was written. The component names are part of its descriptor.
  *
  * <p>Dates never decrease within a chain, so a step back ends it, and the next one begins a new
- * <i>era</i>. Chains of two eras can have the same moment. The earlier era then restores it, as it
- * always has, unless its moment is <i>misdated</i>: the step back has undone a step forward, and so
- * has shown that the clock was ahead.
+ * <i>era</i>. Chains of two eras can have the same moment. The earlier era then restores it, so
+ * that a moment keeps the meaning that it had. The exception is a <i>misdated</i> moment: one that
+ * followed a step forward which the step back has undone, so that the clock was wrong at the time.
  *
  * @param era orders the chains of a collection before their dates do
  * @param behindMillis the last moment of earlier eras that is not misdated
- * @param skips the times that the clock passed over while no writer watched, oldest first
- * @param misdatedMillis the moment after which all are misdated
- * @param idle how far a listing has shown the chain beyond its last chunk
+ * @param skips the intervals that the clock has jumped over, or during which the chain had no
+ *     writer, oldest first
+ * @param misdatedMillis the moment after which all moments of this chain are misdated
+ * @param idle how far beyond its last chunk the chain was shown to a client as complete
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record Timeline(
@@ -31,15 +32,21 @@ record Timeline(
     @Nullable Idle idle) {
   static final Timeline FIRST = new Timeline(0, 0, List.of(), null, null);
 
-  /** Smaller steps are the difference of two peers' clocks, and only shift dates. */
+  /**
+   * The largest step of the clock that is not recorded. The clocks of two peers may differ by this
+   * much, so such a step only shifts dates.
+   */
   static final long MAX_STEP_MILLIS = ClusterClock.MAX_SKEW.toMillis();
 
   private static final int MAX_PAUSES = 32;
   private static final int MAX_STEPS = 256;
 
-  /** Why the clock passed over a time. Only the moments of a pause can be restored. */
+  /** The cause of a skip. Only the moments of a pause can be restored. */
   enum Cause {
-    /** A restart or takeover, as far as is known. */
+    /**
+     * The chain had no writer, as during a restart or a takeover. It may later turn out to have
+     * been a step.
+     */
     PAUSE,
     /** A step forward. */
     STEP,
@@ -47,10 +54,13 @@ record Timeline(
     CORRECTION
   }
 
-  /** The moments between two dates, without these. */
+  /** The moments between two dates, which are not included. */
   record Skip(long fromMillis, long toMillis, Cause cause) {}
 
-  /** No operation followed the chunk with this {@link ChunkName#id} until a moment. */
+  /**
+   * The chain is complete up to a moment, with no operation after the chunk that has this {@link
+   * ChunkName#id}.
+   */
   record Idle(int chunk, long completeMillis) {}
 
   Timeline {
@@ -67,7 +77,10 @@ record Timeline(
     return steps().size() >= MAX_STEPS;
   }
 
-  /** Adds a skip. Of the pauses, only the longest are kept. */
+  /**
+   * Adds a skip, unless it is too short to record. Beyond {@link #MAX_PAUSES}, the shortest pause
+   * is dropped.
+   */
   Timeline skipping(long fromMillis, long toMillis, Cause cause) {
     if (toMillis - fromMillis <= MAX_STEP_MILLIS) {
       return this;
@@ -85,7 +98,10 @@ record Timeline(
     return new Timeline(era, behindMillis, next, misdatedMillis, idle);
   }
 
-  /** Notes that the clock was set back to a date. If a skip has that date, the skip was a step. */
+  /**
+   * Notes that the clock was set back to a date. If that date lies within a skip, the step back has
+   * undone it: the skip was a wrong step forward, and the moments after it are misdated.
+   */
   Timeline setBackTo(long millis) {
     var undone =
         skips.stream()
@@ -123,7 +139,10 @@ record Timeline(
         : last.completeMillis();
   }
 
-  /** Returns the timeline of a chain that starts now, after one that reached a moment. */
+  /**
+   * Returns the timeline of the next chain, after this one has reached a moment. The era is raised
+   * if the clock is now before that moment.
+   */
   Timeline next(long reachedMillis, long nowMillis) {
     if (nowMillis >= reachedMillis) {
       return new Timeline(era, behindMillis, List.of(), null, null);

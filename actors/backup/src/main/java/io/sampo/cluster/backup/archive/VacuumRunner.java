@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Has a collection's replicas vacuumed periodically while its bases hold deleted data. A base
- * copies whole segments, so such data would otherwise enter every new one. The period is counted in
- * the cluster's metadata, and so outlasts restarts, takeovers and chains. Methods block; one thread
- * calls them.
+ * copies whole segments, so data that a client has deleted would otherwise enter every new base,
+ * and never leave the archive. The time of the last vacuum is in the catalog, so the period
+ * continues across restarts, takeovers and chains. Methods block; one thread calls them.
  */
 final class VacuumRunner {
-  /** Each keeps a replica open, and a collection may have thousands of closed ones. */
+  /**
+   * The most replicas that are vacuumed at once. A vacuum keeps its replica open, and a collection
+   * may have thousands of closed ones.
+   */
   private static final int MAX_CONCURRENT_REPLICAS = 8;
 
   private record Replica(ShardId shard, PeerId peer) {}
@@ -66,7 +69,10 @@ final class VacuumRunner {
     }
   }
 
-  /** A local store links the old files, so rewriting them frees nothing until the base expires. */
+  /**
+   * Throws unless the store has room for a second copy of the collection. A local store has hard
+   * links to the old files, so rewriting them frees nothing until their base expires.
+   */
   private void requireRoom(Chain.Base base) {
     if (!context.repository().hasRoom(base.sizeBytes())) {
       throw new RejectedException(
@@ -106,7 +112,10 @@ final class VacuumRunner {
     commit(new ArchiveClaims.Vacuum(current.startedMillis(), context.nowMillis()));
   }
 
-  /** Returns the replicas that a base may copy, without those that are down if others are up. */
+  /**
+   * Returns a shard's active replicas, any of which the next base may copy. Those on peers that are
+   * down are left out, unless there is no other.
+   */
   private Stream<Replica> replicas(CollectionEntry entry, ShardId shard) {
     var active =
         entry.replicas(shard).entrySet().stream()
@@ -120,7 +129,7 @@ final class VacuumRunner {
     return (alive.isEmpty() ? active : alive).stream();
   }
 
-  /** Returns the error, if there is one. */
+  /** Vacuums one replica, and returns the error if that fails. */
   private Optional<String> vacuum(Replica replica, Set<Replica> done) {
     return context
         .peers()
@@ -145,7 +154,10 @@ final class VacuumRunner {
         .join();
   }
 
-  /** Hours may have passed, and a key that is set after the claim's release would stay for good. */
+  /**
+   * Commits the state of the vacuum, unless the collection is no longer archived. A vacuum can take
+   * hours, and a key that is set after the claim's release would never be removed.
+   */
   private void commit(ArchiveClaims.Vacuum vacuum) {
     if (context.archived(collection).isPresent()) {
       context.commit(ArchiveClaims.setVacuum(collection, vacuum));

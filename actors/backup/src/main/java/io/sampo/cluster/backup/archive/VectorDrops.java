@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The deletions of vector names that shards have logged up to a moment, beside a peer of 0.3.0.
- * They void the earlier values of a name, which may have been created again.
+ * The deletions of vectors that shards have logged up to a moment, which they did while a peer ran
+ * 0.3.0. A deletion makes the vector's earlier values invalid, even if its name was created again.
  *
  * <p>Each shard logs a deletion itself, and only its own log tells exactly what came before it:
  * clocks differ, and one that is behind stamps many writes with the same millisecond.
@@ -36,7 +36,10 @@ record VectorDrops(Map<ShardLog, List<Drop>> byLog, Set<ShardLog> current) {
         drops.stream().collect(Collectors.groupingBy(Drop::log)), Set.copyOf(current));
   }
 
-  /** Returns the names whose values in an operation no longer count. */
+  /**
+   * Returns the vectors that were deleted after an operation, and whose values in it must be
+   * dropped.
+   */
   Set<String> after(ShardLog log, FeedOperation operation) {
     return names(
         current.contains(log) ? byLog.getOrDefault(log, List.of()).stream() : all(),
@@ -47,7 +50,8 @@ record VectorDrops(Map<ShardLog, List<Drop>> byLog, Set<ShardLog> current) {
   }
 
   /**
-   * Returns the names whose values in a shard of the base no longer count.
+   * Returns the vectors that were deleted after the base, and whose values in one of its shards
+   * must be dropped.
    *
    * @param isOwn accepts the log of that shard
    * @param inBase the operations of each log that the base has

@@ -233,8 +233,8 @@ record BackupCreator(
 
   private static void requireComplete(CollectionEntry entry) {
     RestoreRules.unfinished(entry)
-        .ifPresent(why -> {
-          throw new RejectedException(why);
+        .ifPresent(rejection -> {
+          throw new RejectedException(rejection);
         });
   }
 

@@ -78,8 +78,8 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
         return Optional.empty();
       }
       if (e instanceof RejectedException rejected
-          && rejected.rejection() instanceof Rejection.BadInput(var why)) {
-        throw new BadSnapshotException(why);
+          && rejected.rejection() instanceof Rejection.BadInput(var reason)) {
+        throw new BadSnapshotException(reason);
       }
       throw e;
     }
@@ -200,8 +200,8 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
     return new RejectedException(new Rejection.NotFound("Backup " + backup + " not found"));
   }
 
-  static RejectedException broken(String backup, BadSnapshotException why) {
-    return new RejectedException(new Rejection.BadInput(unusable(backup) + why.getMessage()));
+  static RejectedException broken(String backup, BadSnapshotException cause) {
+    return new RejectedException(new Rejection.BadInput(unusable(backup) + cause.getMessage()));
   }
 
   /** Recognizes a {@link #broken} error, also from another peer, which sends only its text. */

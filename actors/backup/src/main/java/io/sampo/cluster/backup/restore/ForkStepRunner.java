@@ -155,10 +155,10 @@ record ForkStepRunner(
     });
   }
 
-  private RejectedException failure(String why) {
+  private RejectedException failure(String reason) {
     return new RejectedException(
         new Rejection.BadRequest(
-            "The fork %s failed, because %s; try again".formatted(entry.name(), why)));
+            "The fork %s failed, because %s; try again".formatted(entry.name(), reason)));
   }
 
   private List<PeerId> holders(ShardId shard) {

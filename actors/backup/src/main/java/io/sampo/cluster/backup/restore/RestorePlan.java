@@ -192,9 +192,9 @@ public record RestorePlan(String collection, Content content, int place, List<In
         : shape;
   }
 
-  static RejectedException incompatible(String why) {
+  static RejectedException incompatible(String reason) {
     return new RejectedException(
-        new Rejection.BadInput("Snapshot is not compatible with existing collection: " + why));
+        new Rejection.BadInput("Snapshot is not compatible with existing collection: " + reason));
   }
 
   /**

@@ -52,8 +52,8 @@ record RestoreRun(
     return true;
   }
 
-  static RejectedException unavailable(ShardId shard, String why) {
+  static RejectedException unavailable(ShardId shard, String reason) {
     return new RejectedException(
-        new Rejection.ShardUnavailable("shard %s is not restored: %s".formatted(shard, why)));
+        new Rejection.ShardUnavailable("shard %s is not restored: %s".formatted(shard, reason)));
   }
 }

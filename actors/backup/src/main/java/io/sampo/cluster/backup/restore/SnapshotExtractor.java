@@ -80,9 +80,9 @@ record SnapshotExtractor(Catalog catalog) {
     }
   }
 
-  static RejectedException broken(BadSnapshotException why) {
+  static RejectedException broken(BadSnapshotException cause) {
     return new RejectedException(
-        new Rejection.BadInput("This file cannot be restored: " + why.getMessage()));
+        new Rejection.BadInput("This file cannot be restored: " + cause.getMessage()));
   }
 
   /** Reads the rest of the archive and verifies its checksum, if one is expected. */

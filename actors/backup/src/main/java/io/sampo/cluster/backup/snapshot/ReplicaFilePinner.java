@@ -130,7 +130,7 @@ public record ReplicaFilePinner(
           .filter(ReplicaFileSnapshotStore::isCurrent)
           .map(found -> hold(found.files()))
           .orElseGet(() -> CompletableFuture.failedFuture(failure))
-          .exceptionallyCompose(why -> hold(replica, peers, why));
+          .exceptionallyCompose(cause -> hold(replica, peers, cause));
     }
     var files = others.orElse(null);
     if (files == null) {

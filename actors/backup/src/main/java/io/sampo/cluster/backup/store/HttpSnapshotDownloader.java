@@ -158,9 +158,9 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
     return failed(from, query == null ? cause.toString() : cause.toString().replace(query, ""));
   }
 
-  private static RejectedException failed(URI from, String why) {
+  private static RejectedException failed(URI from, String reason) {
     return new RejectedException(
         new Rejection.Internal(
-            "Http request error: cannot fetch " + LenientUrlParser.redacted(from) + ": " + why));
+            "Http request error: cannot fetch " + LenientUrlParser.redacted(from) + ": " + reason));
   }
 }

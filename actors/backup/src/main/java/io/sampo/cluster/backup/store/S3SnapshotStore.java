@@ -374,7 +374,7 @@ record S3SnapshotStore(S3BucketSettings settings, S3Client client, BucketRetrier
             .formatted(settings, error.statusCode(), error.awsErrorDetails().errorMessage()));
   }
 
-  private static RejectedException failed(String why) {
-    return new RejectedException(new Rejection.Internal("The store of snapshots " + why));
+  private static RejectedException failed(String reason) {
+    return new RejectedException(new Rejection.Internal("The store of snapshots " + reason));
   }
 }
