@@ -22,19 +22,26 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * One run, which needs no checkpoint: the points show what is done. Each pass embeds again the
- * points whose text no longer has the stored {@link TextHash}, and then those that lack the vector.
+ * One run of {@code sampo embed}. Each pass first embeds again the points whose text no longer
+ * matches their stored {@link TextHash}, and then the points that lack the vector. A run needs no
+ * checkpoint, because the points themselves show what is done.
  */
 public final class Backfill implements AutoCloseable {
-  /** Clients that keep writing leave work for every pass. */
+  /**
+   * The most passes of a run. A limit is needed because clients that keep writing leave work for
+   * every pass.
+   */
   private static final int MAX_PASSES = 5;
 
-  /** Bounds the memory of the rejected texts, which later passes do not send again. */
+  /**
+   * The most rejected texts before the run fails. Their hashes are kept in memory, so that later
+   * passes do not send them again.
+   */
   private static final int MAX_REJECTED_TEXTS = 100_000;
 
   private static final int PROGRESS_STEPS = 20;
 
-  /** The step of a pass for one page. */
+  /** What a pass does with one page of points. */
   @FunctionalInterface
   private interface PageStep {
     void run(JsonNode shardKey, List<StoredPoint> page, Pass pass)
@@ -51,10 +58,16 @@ public final class Backfill implements AutoCloseable {
   private final Map<TextHash, String> rejectedTexts = new HashMap<>();
   private CollectionDefinition collection;
 
-  /** The points that the first pass has to fill, or 0 after it. */
+  /**
+   * The number of points that lacked the vector at the start, for the progress bar. It is 0 after
+   * the first pass.
+   */
   private long expected;
 
-  /** Checks the options against the collection and the model, and changes nothing. */
+  /**
+   * Prepares a run. It checks the options against the collection and the model, and changes
+   * nothing.
+   */
   public Backfill(EmbedOptions options, RestClient client, Poller poller, Consumer<String> warnings)
       throws AdminException, DataException, InterruptedException {
     this.options = options;
@@ -70,25 +83,26 @@ public final class Backfill implements AutoCloseable {
   }
 
   public EmbedReport run() throws AdminException, DataException, InterruptedException {
-    new Preflight(target, options, collection).check(!setup.continues());
+    new Preflight(target, options, collection).check(!setup.isResumed());
     if (options.keepHashes()
         && !setup.hasHashes()
-        && target.count(filter("must", options.vector())).orElse(0) > 0) {
+        && target.count(buildFilter("must", options.vector())).orElse(0) > 0) {
       warnings.accept(
           "--keep-hashes has no effect on the points that have the vector already, so their edits are not found");
     }
     setup.begin(warnings);
-    var lacking = filter("must_not", options.vector());
+    var lacking = buildFilter("must_not", options.vector());
     expected = target.count(lacking).orElse(collection.points());
     long embedded = 0;
-    // A run with a filter does not see the edits of the other points.
+    // A run with a filter always keeps the hashes. It does not look at the other points, whose
+    // edits a later run must still be able to find.
     boolean keepHashes = options.keepHashes() || options.filter().isPresent();
     for (int number = 1; ; number++) {
       var pass = new Pass();
       poller.report(
           Progress.indeterminate("Pass " + number + ": looking for new and edited texts"));
       if (setup.hasHashes()) {
-        scan(filter("must", options.hashVector()), this::renew, pass);
+        scan(buildFilter("must", options.hashVector()), this::renew, pass);
       }
       scan(lacking, this::fill, pass);
       expected = 0;
@@ -101,8 +115,12 @@ public final class Backfill implements AutoCloseable {
     }
   }
 
-  /** Returns the user's filter with one more condition. A tenant's must stay at the top level. */
-  private ObjectNode filter(String clause, String vector) {
+  /**
+   * Returns the user's filter with a {@code has_vector} condition added to one clause. The user's
+   * filter is not nested, because {@code require_tenant_filter} needs the condition on the tenant
+   * at the top level.
+   */
+  private ObjectNode buildFilter(String clause, String vector) {
     ObjectNode filter = options.filter().orElseGet(JsonNodeFactory.instance::objectNode).deepCopy();
     var given = filter.path(clause);
     var conditions = filter.putArray(clause);
@@ -121,20 +139,23 @@ public final class Backfill implements AutoCloseable {
     var request = Map.of("filter", filter, "with_payload", options.paths(), "with_vector", hashes);
     for (var key : collection.partitions()) {
       try {
-        var scan = new PointPager(target, key, request, limits().pagePoints());
-        while (scan.hasNext()) {
-          step.run(key, scan.next(), pass);
+        var pager = new PointPager(target, key, request, limits().pagePoints());
+        while (pager.hasNext()) {
+          step.run(key, pager.next(), pass);
         }
       } catch (AdminException e) {
         if (e.kind().isTransient() || target.read().partitions().contains(key)) {
           throw e;
         }
-        // The shard key was deleted with its points.
+        // The shard key was deleted meanwhile, so it has no points left to embed.
       }
     }
   }
 
-  /** Replaces outdated vectors, or deletes them if the new text has none. */
+  /**
+   * Embeds again the points whose text was edited. If the new text is missing or rejected, the
+   * outdated vector is deleted.
+   */
   private void renew(JsonNode shardKey, List<StoredPoint> page, Pass pass)
       throws AdminException, DataException, InterruptedException {
     var updates = new ArrayList<VectorUpdate>();

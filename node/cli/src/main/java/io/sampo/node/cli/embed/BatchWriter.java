@@ -13,15 +13,22 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends batches of conditional updates, and finds the texts that make one fail. The status does not
- * tell whether a text is the cause: llama.cpp responds to a long one with 500, and a full
- * collection to any with 400. So a text is blamed only if a harmless one succeeds. Thread-safe.
+ * Sends batches of conditional updates. If a batch fails, it halves it until it has found the texts
+ * that cause the failure. The status code does not tell whether a text is the cause: llama.cpp
+ * responds with 500 to a text that is too long, and a full collection with 400 to any text. A text
+ * is therefore blamed only if a <i>probe</i> with a harmless one succeeds. Thread-safe.
  */
 final class BatchWriter {
-  /** How often a single text may fail like an outage, while a harmless one succeeds. */
+  /**
+   * How often a single text is sent while it fails with a transient error, although probes succeed.
+   * It then counts as rejected.
+   */
   private static final int MAX_ATTEMPTS = 3;
 
-  /** What became of a batch. Points that were deleted meanwhile are in no count. */
+  /**
+   * What became of a batch: how many points were stored, had changed since they were read, or were
+   * rejected. Points that were deleted meanwhile are not counted.
+   */
   static final class Outcome {
     int stored;
     int changed;
@@ -73,7 +80,7 @@ final class BatchWriter {
     }
   }
 
-  /** Returns a failure that a text may have caused, and throws any other. */
+  /** Sends a batch once. Returns its failure if a text may have caused it, and throws any other. */
   private Optional<AdminException> attempt(
       JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
       throws AdminException, InterruptedException {
@@ -95,7 +102,10 @@ final class BatchWriter {
     return Optional.empty();
   }
 
-  /** A deleted or expired point fails the request, but the other points are written. */
+  /**
+   * Counts a batch's results by reading the points' hashes. This is needed after one of its points
+   * was deleted or has expired: the request then fails, although the other points are written.
+   */
   private void recount(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
       throws AdminException, InterruptedException {
     var ids = batch.stream().map(VectorUpdate::id).toList();
@@ -109,8 +119,9 @@ final class BatchWriter {
   }
 
   /**
-   * Sends an update whose filter matches nothing. It waits for the end of an outage, and throws a
-   * failure that every update would meet. Its text is new, so that no cache responds.
+   * Sends a probe: an update with a harmless text, and a filter that matches nothing. It retries
+   * until an outage has ended, and throws a failure that any update would meet. Each probe has a
+   * new text, so that the model is asked and not a cache.
    */
   private void probe(JsonNode shardKey, Object id) throws AdminException, InterruptedException {
     var points = List.of(point(id, "probe " + probes.incrementAndGet()));

@@ -12,7 +12,7 @@ import java.util.Optional;
  * What to embed, and where to store it.
  *
  * @param collection a collection or an alias
- * @param distance as the API spells it
+ * @param distance the new vector's distance, as the API spells it
  * @param keepHashes keeps the hashes of the texts even if none was edited during the run
  */
 public record EmbedOptions(
@@ -29,7 +29,7 @@ public record EmbedOptions(
     return TextSearch.HASH_PREFIX + vector;
   }
 
-  /** Returns the keys of the text as the API names them. */
+  /** Returns the source's payload keys as paths of the API. */
   List<String> paths() {
     return source.keys().stream().map(PayloadKey::path).toList();
   }

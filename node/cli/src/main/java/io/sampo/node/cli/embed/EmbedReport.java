@@ -4,10 +4,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a run. The points that are left are counted in its last pass.
+ * The result of a run. The counts of points without a vector are those of its last pass.
  *
- * @param embedded the vectors that this run stored
- * @param changed the points that were written while their text was embedded
+ * @param embedded the vectors that this run has stored
+ * @param changed the points that a client wrote between their reading and their update, which was
+ *     therefore skipped
  * @param examples the first of the rejected points
  * @param settled true if the last pass found nothing to write
  * @param hashVector the vector with the hashes of the texts, unless it was deleted

@@ -21,16 +21,19 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests to the collection. The first one fails at once, and later ones retry unless they say
- * otherwise. Thread-safe.
+ * Sends a run's requests to the collection. The first request is not retried, so that a wrong
+ * address fails at once. Later ones are, unless their method says otherwise. Thread-safe.
  */
 final class EmbedTarget {
   private static final int MAX_PAGE_BYTES = 8 << 20;
 
-  /** Twice the server's default limit for a request. */
+  /**
+   * The limit of a response with a single point. It is twice the server's default limit for a
+   * request, so any point that was written with that limit fits.
+   */
   private static final int MAX_POINT_BYTES = 64 << 20;
 
-  /** Some points, and the offset of those after them. */
+  /** A page of a scroll, and the offset of the next one, which is {@code null} after the last. */
   record Page(List<StoredPoint> points, @Nullable Object next) {}
 
   private final RestClient client;
@@ -61,7 +64,10 @@ final class EmbedTarget {
     return poller.retry(() -> CollectionDefinition.read(client, name));
   }
 
-  /** Returns the type and size of a model's vectors. It retries only after a rate limit. */
+  /**
+   * Returns the type and size of a model's vectors. Only a rate limit is retried, so that a wrong
+   * model is reported at once.
+   */
   ModelShape describe(String model) throws AdminException, InterruptedException {
     Poller.Request<ModelShape> request =
         () ->
@@ -99,7 +105,10 @@ final class EmbedTarget {
     poller.retry(() -> client.exchange("PATCH", path, body, MAX_PAGE_BYTES));
   }
 
-  /** Returns the exact number of matching points, unless strict mode or the load prevents that. */
+  /**
+   * Returns the exact number of matching points, or empty if the request fails, as in strict mode
+   * or on a busy server.
+   */
   OptionalLong count(JsonNode filter) throws InterruptedException {
     try {
       var request = Map.of("exact", true, "filter", filter);
@@ -111,7 +120,7 @@ final class EmbedTarget {
 
   Page scroll(JsonNode shardKey, Map<String, ?> shared, @Nullable Object offset, int limit)
       throws AdminException, InterruptedException {
-    var request = within(shardKey, shared);
+    var request = withShardKey(shardKey, shared);
     request.put("limit", limit);
     if (offset != null) {
       request.put("offset", offset);
@@ -125,36 +134,39 @@ final class EmbedTarget {
     return new Page(points(result.get("points")), next);
   }
 
-  /** Returns those of the points that exist, without payloads. */
+  /** Reads the hashes of these points, and leaves out those that do not exist. */
   List<StoredPoint> retrieveHashes(JsonNode shardKey, List<Object> ids)
       throws AdminException, InterruptedException {
     var request = Map.of("ids", ids, "with_payload", false, "with_vector", List.of(hashVector));
-    return points(fetch("/points", within(shardKey, request), MAX_PAGE_BYTES));
+    return points(fetch("/points", withShardKey(shardKey, request), MAX_PAGE_BYTES));
   }
 
   /** Makes one attempt to update vectors, and returns how many points met the filter. */
   int updateVectors(JsonNode shardKey, List<?> points, Map<String, ?> filter)
       throws AdminException, InterruptedException {
     poller.checkTimeout();
-    var request = within(shardKey, Map.of("points", points, "update_filter", filter));
+    var request = withShardKey(shardKey, Map.of("points", points, "update_filter", filter));
     return client
         .put(path + "/points/vectors?wait=true", request, client.requestTimeout())
         .path("changed")
         .asInt();
   }
 
-  /** Deletes a point's vector and its hash, unless a client has replaced the point. */
+  /**
+   * Deletes a point's vector and its hash. A point without a hash is left alone, because a client
+   * has then replaced it, and the vector is that client's.
+   */
   void discard(JsonNode shardKey, Object id, String vector)
       throws AdminException, InterruptedException {
     var conditions = List.of(Map.of("has_id", List.of(id)), Map.of("has_vector", hashVector));
     var request =
-        within(
+        withShardKey(
             shardKey,
             Map.of("filter", Map.of("must", conditions), "vector", List.of(vector, hashVector)));
     poller.retry(() -> client.post(path + "/points/vectors/delete?wait=true", request));
   }
 
-  private static Map<String, Object> within(JsonNode shardKey, Map<String, ?> members) {
+  private static Map<String, Object> withShardKey(JsonNode shardKey, Map<String, ?> members) {
     var request = new HashMap<String, Object>(members);
     if (!shardKey.isNull()) {
       request.put("shard_key", shardKey);
@@ -162,7 +174,10 @@ final class EmbedTarget {
     return request;
   }
 
-  /** Parses the result as the loader parses rows, so that both make the same text of a value. */
+  /**
+   * Sends a read, and returns its result. The JSON is parsed as {@code sampo load} parses rows, so
+   * that both commands turn a payload value into the same text.
+   */
   private @Nullable Object fetch(String resource, Map<String, ?> request, int maxBytes)
       throws AdminException, InterruptedException {
     poller.checkTimeout();

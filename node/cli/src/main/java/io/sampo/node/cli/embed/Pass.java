@@ -16,7 +16,7 @@ final class Pass {
 
   long stored;
 
-  /** Points that did not meet the condition of their update. */
+  /** Points whose update was skipped, because a client had written them since they were read. */
   long changed;
 
   long withoutText;

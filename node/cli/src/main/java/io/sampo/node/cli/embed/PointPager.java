@@ -17,7 +17,7 @@ final class PointPager {
   private @Nullable Object offset;
   private boolean ended;
 
-  /** Creates a scan; {@code request} has the members that all its scroll requests share. */
+  /** Creates a pager; {@code request} has the members that all its scroll requests share. */
   PointPager(EmbedTarget target, JsonNode shardKey, Map<String, ?> request, int maxPoints) {
     this.target = target;
     this.shardKey = shardKey;
@@ -30,7 +30,10 @@ final class PointPager {
     return !ended;
   }
 
-  /** Returns the next page, which is shorter while the texts are long. */
+  /**
+   * Returns the next page. After a response that is too large, pages get fewer points, and then
+   * grow again.
+   */
   List<StoredPoint> next() throws AdminException, InterruptedException {
     while (true) {
       try {

@@ -9,29 +9,39 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads points before the first write, so that a wrong key or filter changes nothing. */
+/**
+ * Reads some points before a run changes anything, so that a wrong payload key or filter is
+ * reported first.
+ */
 record Preflight(EmbedTarget target, EmbedOptions options, CollectionDefinition collection) {
-  /** An update checks the value and the number of values of each key, and the vector. */
-  private static int conditions(TextSource source) {
+  /**
+   * Returns the filter conditions that one update needs: the value and the number of values of each
+   * key, and one for the vector.
+   */
+  private static int countConditions(TextSource source) {
     return 2 * source.keys().size() + 1;
   }
 
-  /** Checks the filter. With {@code needsTexts}, it reads until each key has shown a text. */
+  /**
+   * Checks that the server accepts the filter, and that strict mode allows the updates.
+   *
+   * @param needsTexts true to also read until each payload key has shown a text in some point
+   */
   void check(boolean needsTexts) throws AdminException, DataException, InterruptedException {
     var limits = RequestLimits.of(collection, options.parallel());
-    if (limits.conditions() < conditions(options.source())) {
+    if (limits.conditions() < countConditions(options.source())) {
       throw new DataException(
           "Strict mode allows too few conditions to check that a text is unchanged",
-          "Raise filter_max_conditions to at least " + conditions(options.source()) + ".");
+          "Raise filter_max_conditions to at least " + countConditions(options.source()) + ".");
     }
     var request = new HashMap<String, Object>(Map.of("with_payload", options.paths()));
     options.filter().ifPresent(filter -> request.put("filter", filter));
     var unseen = new ArrayList<>(options.source().keys());
     boolean hasPoints = false;
     for (var shardKey : collection.partitions()) {
-      var scan = new PointPager(target, shardKey, request, limits.pagePoints());
-      while (scan.hasNext()) {
-        for (var point : next(scan)) {
+      var pager = new PointPager(target, shardKey, request, limits.pagePoints());
+      while (pager.hasNext()) {
+        for (var point : next(pager)) {
           hasPoints = true;
           unseen.removeIf(key -> point.usableText(new TextSource(List.of(key))).isPresent());
         }
@@ -47,10 +57,10 @@ record Preflight(EmbedTarget target, EmbedOptions options, CollectionDefinition 
     }
   }
 
-  private static List<StoredPoint> next(PointPager scan)
+  private static List<StoredPoint> next(PointPager pager)
       throws AdminException, DataException, InterruptedException {
     try {
-      return scan.next();
+      return pager.next();
     } catch (AdminException e) {
       if (e.kind() == AdminException.Kind.REJECTED) {
         throw new DataException(e.getMessage(), "Check --text and --filter.");

@@ -7,21 +7,31 @@ import java.util.List;
 /**
  * The size of requests that a model and the collection's strict mode accept.
  *
- * @param conditions in the filter of an update
+ * @param conditions the most conditions in the filter of an update
  */
 record RequestLimits(int pagePoints, int batchPoints, long conditions) {
-  /** A model on a CPU embeds several such batches within the default timeout of a request. */
+  /**
+   * The most texts in one update. Even a model on a CPU embeds several such batches within a
+   * request's default timeout.
+   */
   private static final int MAX_BATCH_POINTS = 32;
 
-  /** Keeps requests, which have each text twice, below the default limit of nginx. */
+  /**
+   * The most characters of text in one update. A request has each text twice, to embed it and in
+   * its filter, and should stay below nginx's default limit of 1 MB.
+   */
   private static final int MAX_BATCH_CHARS = 128 << 10;
 
-  /** A longer page keeps the model busier, but more of its texts change before they are stored. */
+  /**
+   * The batches per thread that a page holds. With more, the model would be idle less often, but
+   * more texts would be edited between their reading and their update.
+   */
   private static final int BATCHES_PER_THREAD = 2;
 
   static RequestLimits of(CollectionDefinition collection, int parallel) {
-    // A request that costs more than a minute's tokens is never admitted. After a batch with a
-    // deleted point, the others are read by id.
+    // A batch must fit the rate limits, because a request that costs more than a minute's allowance
+    // is never admitted. The read limit counts too: if a batch has a deleted point, its points are
+    // read by id.
     long rate =
         Math.min(limit(collection, "write_rate_limit"), limit(collection, "read_rate_limit"));
     int batch =

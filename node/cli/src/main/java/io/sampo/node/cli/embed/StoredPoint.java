@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A point as it was read, with only the payload keys of its text.
  *
- * @param hash of the text from which a run has made its vector
+ * @param hash the hash of the text from which a run has made the point's vector, if it is stored
  */
 record StoredPoint(Object id, Map<String, @Nullable Object> payload, Optional<TextHash> hash) {
   /** Returns the text, or empty if it is missing or its value is not a text. */

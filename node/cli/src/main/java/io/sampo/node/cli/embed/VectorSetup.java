@@ -17,13 +17,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What a run changes in the collection's definition. Until the vector is filled, its model is
- * recorded apart from {@link TextSearch}, so that searches do not favour the points that have it.
+ * Makes a run's changes to the collection's definition: it adds the vector and that of the hashes,
+ * and records the vector's <i>recipe</i> in the metadata. The recipe moves to {@link TextSearch}
+ * only when the run has finished. Searches would otherwise use the vector early, and favour the
+ * points that already have it.
  */
 final class VectorSetup {
   private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-  /** A vector's model with its options, and the keys that it embeds. */
+  /** How a vector is made: the model with its options, and the payload keys that it embeds. */
   private record Recipe(ObjectNode document, TextSource source) {
     String model() {
       return document.path("model").asText();
@@ -37,7 +39,7 @@ final class VectorSetup {
   private final ColumnShape shape;
   private final Recipe recipe;
 
-  private final boolean continues;
+  private final boolean isResumed;
   private boolean hasHashes;
 
   /** Checks the options against the collection and the model, and changes nothing. */
@@ -48,12 +50,12 @@ final class VectorSetup {
     config = collection.config();
     present = ColumnShape.ofCollection(config);
     hasHashes = present.containsKey(options.hashVector());
-    var recorded = recorded().filter(_ -> present.containsKey(options.vector()));
+    var recorded = findRecorded().filter(_ -> present.containsKey(options.vector()));
     if (recorded.isPresent() && !isWanted(recorded.get())) {
       requireUnused(recorded.get());
       recorded = Optional.empty();
     }
-    continues = recorded.isPresent();
+    isResumed = recorded.isPresent();
     recipe =
         recorded.orElse(
             new Recipe(JSON.objectNode().put("model", options.model()), options.source()));
@@ -65,7 +67,7 @@ final class VectorSetup {
     return "embed_" + options.vector();
   }
 
-  private Optional<Recipe> recorded() {
+  private Optional<Recipe> findRecorded() {
     var pending = config.path("metadata").path(pendingKey());
     if (pending.path("model").isTextual()) {
       return Optional.of(
@@ -84,7 +86,10 @@ final class VectorSetup {
     return recorded.model().equals(options.model()) && recorded.source().equals(options.source());
   }
 
-  /** If no point has the vector, the record may be that of a deleted one with the same name. */
+  /**
+   * Fails if any point has a vector that was made by another recipe. If none has, the recipe may be
+   * left from a deleted vector of the same name, and can be replaced.
+   */
   private void requireUnused(Recipe recorded) throws DataException, InterruptedException {
     var filter = JSON.objectNode();
     filter.putObject("must").put("has_vector", options.vector());
@@ -127,9 +132,12 @@ final class VectorSetup {
     }
   }
 
-  /** Returns true if the collection has the vector, and records that it is made in this way. */
-  boolean continues() {
-    return continues;
+  /**
+   * Returns true if this run continues an earlier one or a load: the vector exists, and its
+   * recorded recipe has the same model and payload keys.
+   */
+  boolean isResumed() {
+    return isResumed;
   }
 
   /** Returns the model and options to send with each text. */
@@ -137,10 +145,12 @@ final class VectorSetup {
     return recipe.document();
   }
 
-  /** Adds and records the vector, unless an earlier run has. */
+  /** Adds the vector and records its recipe, unless an earlier run has done so. */
   void begin(Consumer<String> warnings) throws AdminException, InterruptedException {
-    if (!continues) {
-      addHashes(); // its name is the longer one, so an invalid --vector changes nothing
+    if (!isResumed) {
+      // Add the vector of the hashes first. Its name is the longer one, so if the server rejects
+      // --vector as a name, nothing has changed yet.
+      addHashes();
       var keys = new HashMap<String, JsonNode>();
       var pending = JSON.objectNode().put("model", options.model());
       options.paths().forEach(pending.putArray("text")::add);
@@ -158,7 +168,7 @@ final class VectorSetup {
     }
     if (!present.containsKey(options.vector())) {
       target.addVector(options.vector(), settings());
-    } else if (!continues) {
+    } else if (!isResumed) {
       warnings.accept(
           "the vector '%s' exists; points that have it are assumed to be embedded with '%s'"
               .formatted(options.vector(), options.model()));
@@ -173,7 +183,10 @@ final class VectorSetup {
     return hasHashes;
   }
 
-  /** Adds the vector of the hashes if it is missing. A run with nothing to write needs none. */
+  /**
+   * Adds the vector of the hashes if it is missing. A resumed run calls this only before it writes,
+   * so one with nothing to do changes nothing.
+   */
   void addHashes() throws AdminException, InterruptedException {
     if (!hasHashes) {
       target.addVector(options.hashVector(), Map.of("sparse", Map.of()));
@@ -181,7 +194,10 @@ final class VectorSetup {
     }
   }
 
-  /** Forgets a deleted vector of the same name. */
+  /**
+   * Returns the metadata of a text search without the recipe of a deleted vector that had this
+   * name.
+   */
   private JsonNode without(TextSearch search) {
     var vectors = new TreeMap<>(search.vectors());
     var sources = new TreeMap<>(search.sources());
@@ -208,7 +224,12 @@ final class VectorSetup {
     };
   }
 
-  /** Lets searches and loads use the vector. {@code now} is the collection after the last pass. */
+  /**
+   * Moves the recipe to {@link TextSearch}, so that searches and loads use the vector, and deletes
+   * the hashes unless they are to be kept.
+   *
+   * @param now the collection after the last pass
+   */
   void finish(CollectionDefinition now, boolean keepHashes)
       throws AdminException, InterruptedException {
     if (now.config().path("metadata").has(pendingKey())) {

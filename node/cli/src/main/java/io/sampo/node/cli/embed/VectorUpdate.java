@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The text to embed for one point.
  *
- * @param conditions filter conditions that all hold only while the point is as it was read
+ * @param conditions the update's filter conditions, which hold only while the point's text is as it
+ *     was read
  */
 record VectorUpdate(Object id, String text, TextHash hash, List<Map<String, ?>> conditions) {
-  /** Returns an update that needs each key of the source to keep its value. */
+  /** Returns an update that applies only if each payload key of the source still has its value. */
   static VectorUpdate of(StoredPoint point, String text, TextSource source) {
     var conditions = new ArrayList<Map<String, ?>>();
     for (var key : source.keys()) {
@@ -24,14 +25,17 @@ record VectorUpdate(Object id, String text, TextHash hash, List<Map<String, ?>> 
           conditions.add(equal(key.path() + "[" + i + "]", list.get(i)));
         }
       } else if (value != null) {
-        // A match also holds for a list that has the value among others.
+        // Also require a single value, because a match holds for any list that contains the value.
         conditions.add(count(key.path(), 1));
       }
     }
     return new VectorUpdate(point.id(), text, TextHash.of(text), conditions);
   }
 
-  /** A match by value compares whole strings, also in a field with a text index. */
+  /**
+   * Returns a condition that a key has this value; for a list, only its length. A match by value
+   * compares whole strings, even in a field with a text index.
+   */
   private static Map<String, ?> equal(String path, @Nullable Object value) {
     return switch (value) {
       case null -> Map.of("is_empty", Map.of("key", path));
@@ -45,7 +49,10 @@ record VectorUpdate(Object id, String text, TextHash hash, List<Map<String, ?>> 
     return Map.of("key", path, "values_count", Map.of("gte", values, "lte", values));
   }
 
-  /** Returns an update that also leaves alone a vector that a client has written meanwhile. */
+  /**
+   * Returns an update that also requires the point to lack the vector, so that it does not
+   * overwrite one that a client has written meanwhile.
+   */
   VectorUpdate unlessPresent(String vector) {
     var all = new ArrayList<>(conditions);
     all.add(Map.of("must_not", Map.of("has_vector", vector)));

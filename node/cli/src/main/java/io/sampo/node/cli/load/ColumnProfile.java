@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class ColumnProfile {
   private static final Pattern WHOLE = Pattern.compile("-?\\d{1,15}\\.0+");
 
-  /** Thai, the first script without spaces, starts here. */
+  /**
+   * The first character of Thai, which is the first script without spaces in Unicode. Lower
+   * characters need no lookup of their script.
+   */
   private static final char FIRST_UNSPACED = '\u0e00';
 
   private static final Set<Character.UnicodeScript> UNSPACED =
@@ -35,7 +38,10 @@ final class ColumnProfile {
   /** The first value of each kind and its location, in the order of the rows. */
   private final Map<ValueKind, String> examples = new LinkedHashMap<>();
 
-  /** The kinds of the values that have a type, and of those inside JSON text. */
+  /**
+   * The kinds of the typed values. {@link #parsedKinds} has those of the values inside texts that
+   * hold JSON.
+   */
   private final Set<PayloadKind> typedKinds = EnumSet.noneOf(PayloadKind.class);
 
   private final Set<PayloadKind> parsedKinds = EnumSet.noneOf(PayloadKind.class);
@@ -52,15 +58,18 @@ final class ColumnProfile {
   /**
    * Creates an empty profile.
    *
-   * @param isVector true if its name or an option says that it holds vectors
-   * @param isText true if it will be searched as text
+   * @param isVector true if the column's name or an option says that it holds vectors
+   * @param isText true if the column will be searched as text
    */
   ColumnProfile(boolean isVector, boolean isText) {
     this.vectors = new VectorProfile(isVector);
     this.isText = isText;
   }
 
-  /** Adds a value. Returns its structure if it is a text that holds JSON, and else the value. */
+  /**
+   * Adds a value. Returns the parsed list or object if the value is a text that holds JSON, and
+   * otherwise the value itself.
+   */
   Object add(Object value, Row row, boolean isUntyped) {
     values++;
     var structure = value;
@@ -147,7 +156,7 @@ final class ColumnProfile {
     return count(kinds) > 0 && count(kinds) == values - count(ValueKind.MISSING);
   }
 
-  /** Returns the first value of a kind that matches, with its location. */
+  /** Returns the first value whose kind is wanted, with its location, for a message. */
   String example(Predicate<ValueKind> wanted) {
     return examples.entrySet().stream()
         .filter(example -> wanted.test(example.getKey()))
@@ -156,7 +165,11 @@ final class ColumnProfile {
         .orElse("its values");
   }
 
-  /** Returns the kinds of values that the payload gets with a type, or without any conversion. */
+  /**
+   * Returns the kinds that this column's values will have in the payload.
+   *
+   * @param type the type to which they are converted, or {@code null} for no conversion
+   */
   Set<PayloadKind> kinds(@Nullable ColumnType type) {
     var kinds = EnumSet.noneOf(PayloadKind.class);
     if (type == null || !type.chosen() || type.kind() == ColumnType.Kind.JSON) {

@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
  * The type of a payload column.
  *
  * @param dates the format of dates that are not in ISO 8601
- * @param chosen true if the user chose it, so that it also converts values that have a type
+ * @param chosen true if the type also converts typed values, as one that the user chose does.
+ *     Otherwise it converts only cells.
  */
 record ColumnType(Kind kind, NumberStyle style, @Nullable DateTimeFormatter dates, boolean chosen) {
   private static final String DATE_PREFIX = "date:";
 
-  /** The types. */
+  /** The types that {@code --type} can name. */
   enum Kind {
     TEXT,
     INTEGER,
@@ -42,7 +43,8 @@ record ColumnType(Kind kind, NumberStyle style, @Nullable DateTimeFormatter date
   static ColumnType parse(String name, NumberStyle style) throws DataException {
     try {
       if (name.startsWith(DATE_PREFIX)) {
-        // A strict format rejects the 31st of February, but needs an era for its years.
+        // Strict parsing rejects dates such as the 31st of February, but needs an era to resolve
+        // the year, so one is given by default.
         var dates =
             new DateTimeFormatterBuilder()
                 .parseCaseInsensitive()

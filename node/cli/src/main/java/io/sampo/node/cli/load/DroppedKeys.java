@@ -9,9 +9,15 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the keys in the sample of a collection that a load without {@code --merge} would drop. */
+/**
+ * Finds the payload keys that the collection has and the input lacks. A load without {@code
+ * --merge} removes them from the points that it overwrites.
+ */
 final class DroppedKeys {
-  /** Bounds the work per row if objects have keys such as ids. */
+  /**
+   * The most keys that are tracked. It bounds the work per row if the stored objects have arbitrary
+   * keys, such as ids.
+   */
   private static final int MAX_KEYS = 1000;
 
   private static final int MAX_LISTED_KEYS = 5;
@@ -25,7 +31,7 @@ final class DroppedKeys {
     for (var payload : plan.stored().sample()) {
       payload.forEach((name, value) -> collect(PayloadKey.of(name), value));
     }
-    // The survey has seen more rows than this class will.
+    // Any column of the survey counts as present, because this class sees only the first rows.
     plan.survey().names().stream()
         .filter(column -> !plan.skipped().contains(column) && !plan.vectors().containsKey(column))
         .filter(column -> !column.equals(plan.idColumn()))

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /**
  * The description of a collection that an export stores beside its points.
  *
- * @param vectorColumns the name of the vector in each column of a Parquet file
+ * @param vectorColumns by column of a Parquet file, the name of the vector that it holds
  */
 public record ExportHeader(CollectionDefinition collection, Map<String, String> vectorColumns) {
   private static final int FORMAT = 1;

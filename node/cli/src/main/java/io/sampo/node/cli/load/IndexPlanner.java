@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Chooses payload indexes that hold all values of their keys, and warns of those that cannot. */
+/**
+ * Chooses the types of payload indexes so that they hold all values of their keys, and warns of an
+ * index that leaves some out.
+ */
 record IndexPlanner(
     Survey survey,
     StoredPayloads stored,
@@ -23,11 +26,11 @@ record IndexPlanner(
   private static final List<String> TYPES =
       List.of("keyword", "integer", "float", "bool", "datetime", "text", "uuid", "geo");
 
-  /** The types to choose from, narrow ones first. */
+  /** The index types that are inferred, in order of preference: the narrower ones first. */
   private static final List<String> INFERRED =
       List.of("datetime", "keyword", "integer", "float", "bool", "geo");
 
-  /** Returns the values that a type of index holds. */
+  /** Returns the kinds of values that an index of this type holds. */
   static Set<PayloadKind> kindsOf(String type) {
     return switch (type) {
       case "keyword", "text" -> Set.of(PayloadKind.TEXT, PayloadKind.DATE);
@@ -45,7 +48,11 @@ record IndexPlanner(
     return schema.isObject() ? schema.path("type").asText() : schema.asText();
   }
 
-  /** Returns all indexes by path, given the values of {@code --index}. */
+  /**
+   * Returns all indexes that the collection is to have, by path.
+   *
+   * @param options the values of {@code --index}
+   */
   Map<String, JsonNode> plan(List<String> options) throws DataException {
     var indexes = new TreeMap<String, JsonNode>();
     survey.export().ifPresent(export -> indexes.putAll(export.collection().indexes()));

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 /** Matches columns with the payload keys that a collection spells or nests differently. */
 record KeyMatcher(
     Survey survey, StoredPayloads stored, Optional<TextSearch> search, Consumer<String> warnings) {
-  /** Returns the top-level keys that a sample of the collection should show. */
+  /**
+   * Returns the top-level payload keys to look for in the collection, because columns may be stored
+   * under them.
+   */
   static List<String> wantedKeys(Survey survey) {
     return survey.columns().keySet().stream()
         .filter(column -> isPlainPayload(survey, column))
@@ -25,7 +28,9 @@ record KeyMatcher(
         .toList();
   }
 
-  /** Leaves out the columns that most likely become vectors and ids. */
+  /**
+   * Returns true for a column that will probably be payload, and false for a likely id or vector.
+   */
   private static boolean isPlainPayload(Survey survey, String column) {
     return survey.isInPayload(column)
         || !(ColumnNames.simplify(column).equals("id")
@@ -76,7 +81,10 @@ record KeyMatcher(
     });
   }
 
-  /** A table has no objects, so programs flatten them into columns such as {@code page.body}. */
+  /**
+   * Matches columns such as {@code page.body} with the collection's nested keys. A table has no
+   * objects, so programs flatten them into such columns.
+   */
   private void matchNesting(Set<String> known, Map<String, PayloadKey> keys) {
     var objects = stored.objectKeys();
     search.stream()

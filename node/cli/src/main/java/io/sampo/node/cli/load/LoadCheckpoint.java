@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * How far a load has come. It is stored in the collection's metadata, so it cannot outlive the
- * points.
+ * How far a load has come. It is stored in the collection's metadata, so that deleting the
+ * collection deletes it too.
  *
  * @param input a hash of the files and options
  * @param rows the number of leading rows that are all written or rejected
@@ -36,7 +36,10 @@ record LoadCheckpoint(String input, long rows, long rejected, long rejectsBytes)
         : Optional.empty();
   }
 
-  /** Returns true if a load that numbered its rows has filled the collection. */
+  /**
+   * Returns true if a load that used row numbers as ids has filled the collection. Such a load
+   * leaves a checkpoint with 0 rows when it has finished.
+   */
   static boolean hasNumberedRows(CollectionDefinition collection) {
     return collection.config().path("metadata").path(METADATA_KEY).path("rows").asLong(-1) == 0;
   }

@@ -4,7 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user's overrides of what a load infers. Null and empty mean infer.
+ * The user's options, which override what a load would infer. A null or an empty list leaves that
+ * choice to the load.
  *
  * @param firstId numbers the rows from this id, even if they have an id column
  * @param vectors each COLUMN or NAME=COLUMN
@@ -32,7 +33,10 @@ public record LoadOptions(
     boolean merge) {
   public static final String NO_MODEL = "none";
 
-  /** Returns the text that checkpoints hash. Those of 0.3.0 must still match. */
+  /**
+   * Returns the options as the text that a checkpoint hashes. Its format must not change, so that a
+   * load which 0.3.0 began can be resumed.
+   */
   String identity() {
     return ("LoadOptions[collection=%s, id=%s, firstId=%s, vectors=%s, distance=%s, shardKey=%s, text=%s, "
             + "model=%s, dimensions=%s, language=%s, types=%s, decimal=%s, skip=%s, indexes=%s]%s")

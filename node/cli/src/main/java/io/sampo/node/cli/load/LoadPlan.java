@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * @param collection the collection as it must be before the first point is written
  * @param present the collection as it is, if it exists
  * @param idColumn null if the rows are numbered from {@code firstId}
- * @param vectors by column
- * @param texts the vectors that the server makes from columns
- * @param types by column. Other columns are loaded as they are, unless they are {@code skipped}.
+ * @param vectors by column, the vector that it holds
+ * @param texts the text vectors that columns have a text for
+ * @param types by column, its type in the payload. Other columns are loaded as they are, unless
+ *     they are {@code skipped}.
  * @param merge keeps the payload keys of stored points that their rows lack
  */
 record LoadPlan(
@@ -45,8 +46,8 @@ record LoadPlan(
   /**
    * A vector that the server makes from text.
    *
-   * @param document its model and options
-   * @param columns for those keys of the source that the input has
+   * @param document the model and its options, without a text
+   * @param columns by payload key of the source, the input's column, if it has one
    * @param isExported true if the input is an export with this vector. A row that lacks it is then
    *     embedded only if it changes the text of a stored point.
    * @param hasHashes true if {@code sampo embed} keeps the hashes of this vector's texts
@@ -67,7 +68,9 @@ record LoadPlan(
     }
   }
 
-  /** Returns true if rows may meet points that were stored before the load. */
+  /**
+   * Returns true if the collection may have had points before the load, which rows could overwrite.
+   */
   boolean hasPoints() {
     return stored.hasPoints();
   }
@@ -84,7 +87,7 @@ record LoadPlan(
     return present.map(found -> ColumnShape.ofCollection(found.config()).keySet()).orElse(Set.of());
   }
 
-  /** Returns, by vector, the payload keys that the collection embeds. */
+  /** Returns the source of each of the collection's text vectors. */
   Map<String, TextSource> textSources() {
     return TextSearch.of(collection.config())
         .map(search ->

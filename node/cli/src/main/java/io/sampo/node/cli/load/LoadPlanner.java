@@ -58,7 +58,7 @@ record LoadPlanner(
       skipped.add(survey.require(column, "--skip"));
     }
     var inference = new TypeInference(survey, stored, options.decimal(), warnings);
-    var types = chosenTypes(inference);
+    var types = parseChosenTypes(inference);
     var payload = new HashSet<>(skipped);
     payload.addAll(types.keySet());
 
@@ -69,15 +69,16 @@ record LoadPlanner(
     if (search.isPresent()) {
       textPlanner.requireSame(search.get());
     } else if (!options.texts().isEmpty()) {
-      // --distance is meant for the columns' vectors, if there are any.
+      // --distance applies to the vectors in columns if there are any, and only otherwise to the
+      // text vector.
       var distance = vectors.isEmpty() ? distance() : DEFAULT_DISTANCE;
       var before = present.isPresent() ? defined.keySet() : Set.<String>of();
       search = Optional.of(textPlanner.define(model, config, before, stored.hasPoints(), distance));
     }
     var texts =
         search.map(found -> textPlanner.plan(found, config, stored.hasPoints())).orElse(List.of());
-    var id = idColumn(skipped);
-    var shardKey = shardKeyColumn(skipped, config, present.isPresent());
+    var id = chooseIdColumn(skipped);
+    var shardKey = chooseShardKeyColumn(skipped, config, present.isPresent());
     var typed = List.copyOf(types.keySet());
     fixTypes(types, id, shardKey, texts);
     for (var column : survey.columns().keySet()) {
@@ -136,7 +137,7 @@ record LoadPlanner(
     return vectors;
   }
 
-  private Map<String, ColumnType> chosenTypes(TypeInference inference) throws DataException {
+  private Map<String, ColumnType> parseChosenTypes(TypeInference inference) throws DataException {
     var types = new LinkedHashMap<String, ColumnType>();
     for (var option : options.types()) {
       int split = option.lastIndexOf('=');
@@ -158,7 +159,10 @@ record LoadPlanner(
     return types;
   }
 
-  /** Adds the types that follow from what a column is used for. */
+  /**
+   * Adds the types that follow from a column's use as a text, an id or a shard key, unless the user
+   * has chosen one.
+   */
   private void fixTypes(
       Map<String, ColumnType> types,
       @Nullable String id,
@@ -177,7 +181,7 @@ record LoadPlanner(
     if (shardKey != null && !keys.isEmpty() && keys.stream().allMatch(JsonNode::isTextual)) {
       types.putIfAbsent(shardKey, text);
     }
-    // A key inside JSON text exists only once that is parsed.
+    // A column of JSON texts must be parsed if the plan uses a key inside it.
     survey.nested().keySet().stream()
         .map(survey::root)
         .filter(root -> survey.profile(root).hasJsonText() && survey.export().isEmpty())
@@ -186,7 +190,7 @@ record LoadPlanner(
                 root, new ColumnType(ColumnType.Kind.JSON, NumberStyle.POINT, null, true)));
   }
 
-  private @Nullable String idColumn(Set<String> skipped) throws DataException {
+  private @Nullable String chooseIdColumn(Set<String> skipped) throws DataException {
     if (options.id() != null) {
       return survey.require(options.id(), "--id");
     }
@@ -201,7 +205,11 @@ record LoadPlanner(
         .orElse(null);
   }
 
-  /** Releases before 0.4.0 did not read a range index, and their collections keep their ids. */
+  /**
+   * Returns true if this column is a pandas range index, and an earlier load has numbered the
+   * collection's points instead. Releases before 0.4.0 did not read such an index, and loading the
+   * file again must give the same ids.
+   */
   private boolean wasNumbered(String column) {
     return survey
             .index()
@@ -211,8 +219,8 @@ record LoadPlanner(
         && present.filter(LoadCheckpoint::hasNumberedRows).isPresent();
   }
 
-  private @Nullable String shardKeyColumn(Set<String> skipped, ObjectNode config, boolean exists)
-      throws DataException {
+  private @Nullable String chooseShardKeyColumn(
+      Set<String> skipped, ObjectNode config, boolean exists) throws DataException {
     var column =
         options.shardKey() != null
             ? survey.require(options.shardKey(), "--shard-key")

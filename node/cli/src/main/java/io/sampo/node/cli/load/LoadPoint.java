@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shardKey a JSON null without custom sharding
  * @param vectors by name, each a {@link RowVector} or a document
- * @param texts the values of the embedded keys that the row sets, even to null
+ * @param texts the row's values for the source keys of text vectors, including those that it sets
+ *     to null
  */
 record LoadPoint(
     Row row,

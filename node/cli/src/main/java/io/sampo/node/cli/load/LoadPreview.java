@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param creates true if the collection does not exist yet
  * @param rejected the rows that cannot be loaded, among those that were checked
- * @param repeated the rows with the id of an earlier one, if all were checked
+ * @param repeated the rows with the id of an earlier one, which only a dry run counts
  * @param sample the first points, as in an upsert
  */
 public record LoadPreview(

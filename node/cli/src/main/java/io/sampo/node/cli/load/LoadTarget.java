@@ -29,15 +29,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The collection that a load writes to. Its first request fails at once, and later ones retry.
- * Thread-safe.
+ * Sends a load's requests to its collection. The first request is not retried, so that a wrong
+ * address fails at once. Most later ones are. Thread-safe.
  */
 final class LoadTarget {
   private static final int MAX_RESPONSE_BYTES = 1 << 20;
   private static final int MAX_SAMPLE_BYTES = 4 << 20;
   private static final int MAX_PAYLOADS_BYTES = 32 << 20;
 
-  /** Limits the scan for a key that no point may have. */
+  /**
+   * The timeout of a search for points with a payload key. If no point has the key, that search
+   * scans the whole collection.
+   */
   private static final int SAMPLE_TIMEOUT_SECONDS = 5;
 
   private final RestClient client;
@@ -46,7 +49,10 @@ final class LoadTarget {
   private final String path;
   private boolean offline;
 
-  /** Creates a target. A dry run needs no server. */
+  /**
+   * Creates a target, and checks that the server responds. In a dry run without a server, the
+   * collection is assumed to be new.
+   */
   LoadTarget(
       RestClient client, Poller poller, String name, boolean dryRun, Consumer<String> warnings)
       throws AdminException, InterruptedException {
@@ -83,10 +89,11 @@ final class LoadTarget {
   }
 
   /**
-   * Has the server embed a probe. This is not retried, so that a wrong model or provider is
-   * reported at once.
+   * Returns the shape of a model's vectors, which the server finds by embedding a short text. This
+   * is not retried, so that a wrong model or provider is reported at once.
    */
-  ColumnShape shapeOf(String model) throws AdminException, DataException, InterruptedException {
+  ColumnShape describeModel(String model)
+      throws AdminException, DataException, InterruptedException {
     try {
       return ColumnShape.ofModel(
           client.post(
@@ -114,7 +121,10 @@ final class LoadTarget {
         || failure.kind() == AdminException.Kind.NOT_FOUND;
   }
 
-  /** Creates the collection, or adds what it lacks. Returns it as it is then. */
+  /**
+   * Creates the collection, or adds the vectors, indexes and settings that it lacks. Returns its
+   * definition afterwards.
+   */
   CollectionDefinition prepare(LoadPlan plan)
       throws AdminException, DataException, InterruptedException {
     var wanted = plan.collection();
@@ -144,7 +154,7 @@ final class LoadTarget {
         : poller.retry(() -> CollectionDefinition.read(client, name));
   }
 
-  /** Returns true if the collection lacked a vector. */
+  /** Adds the wanted vectors that the collection lacks, and returns true if there were any. */
   private boolean addVectors(CollectionDefinition wanted, CollectionDefinition present)
       throws AdminException, InterruptedException {
     var missing = ColumnShape.ofCollection(wanted.config());
@@ -198,7 +208,8 @@ final class LoadTarget {
   }
 
   /**
-   * Returns these keys of the payloads, by the text of their id, for the points that are stored.
+   * Reads some top-level payload keys of those points that exist. The result is keyed by the text
+   * of each id.
    */
   Map<String, Map<String, @Nullable Object>> retrieve(List<LoadPoint> points, Set<String> keys)
       throws AdminException, InterruptedException {
@@ -218,7 +229,10 @@ final class LoadTarget {
     return payloads;
   }
 
-  /** Returns a {@code with_payload} for top-level keys, of which a path cannot name all. */
+  /**
+   * Returns the {@code with_payload} that selects these top-level keys. It selects the whole
+   * payload if a key cannot be written as a path.
+   */
   private static Object selection(Set<String> keys) {
     if (keys.isEmpty()
         || keys.stream().anyMatch(key -> key.isEmpty() || key.matches("(?s).*[\"\\\\].*"))) {
@@ -228,10 +242,11 @@ final class LoadTarget {
   }
 
   /**
-   * Returns the payloads of the first points, or of the first that have any of the keys. It is
-   * empty if the server does not tell, as in strict mode without an index.
+   * Returns the payloads of the first points, or, if keys are given, of the first that have any of
+   * them. Returns empty if the server rejects the request, as strict mode does for a key without an
+   * index.
    */
-  Optional<List<Map<String, @Nullable Object>>> payloads(List<String> keys, int limit)
+  Optional<List<Map<String, @Nullable Object>>> samplePayloads(List<String> keys, int limit)
       throws AdminException, InterruptedException {
     var request = new HashMap<String, Object>(Map.of("limit", (long) limit, "with_payload", true));
     if (!keys.isEmpty()) {
@@ -249,7 +264,7 @@ final class LoadTarget {
       return Optional.of(points.stream().map(LoadTarget::payload).toList());
     } catch (AdminException e) {
       if (e.kind() == AdminException.Kind.TOO_LARGE && limit > 1) {
-        return payloads(keys, Math.max(1, limit / 10));
+        return samplePayloads(keys, Math.max(1, limit / 10));
       } else if (keys.isEmpty() && e.kind().isTransient()) {
         throw e;
       }
@@ -257,7 +272,7 @@ final class LoadTarget {
     }
   }
 
-  /** Returns the points of a response. */
+  /** Sends a read once, and returns the points in its response. */
   private List<Map<String, @Nullable Object>> read(
       String resource, Map<String, Object> request, int maxBytes)
       throws AdminException, InterruptedException {
@@ -294,7 +309,7 @@ final class LoadTarget {
   }
 
   /** Returns the first numeric ids from {@code first} on, in ascending order. */
-  List<Long> idsFrom(long first, long limit) throws AdminException, InterruptedException {
+  List<Long> listIdsFrom(long first, long limit) throws AdminException, InterruptedException {
     var request = Map.<String, Object>of("offset", first, "limit", limit, "with_payload", false);
     return read("/points/scroll", request, MAX_RESPONSE_BYTES).stream()
         .flatMap(point -> point.get("id") instanceof Long id ? Stream.of(id) : Stream.empty())
@@ -306,7 +321,10 @@ final class LoadTarget {
     return path;
   }
 
-  /** Counts the points without a vector, unless the key or strict mode forbids that. */
+  /**
+   * Counts the points that lack a vector. Returns empty if the request fails, as when the API key
+   * or strict mode forbids it.
+   */
   OptionalLong countWithout(String vector) throws InterruptedException {
     var filter = Map.of("must_not", List.of(Map.of("has_vector", vector)));
     try {

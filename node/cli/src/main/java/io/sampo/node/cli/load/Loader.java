@@ -30,30 +30,38 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One load: it plans and checks without changing anything, and then uploads from the last
- * checkpoint.
+ * One run of {@code sampo load}. The constructor surveys the input and makes the plan, and {@link
+ * #check} converts the first rows. Neither changes anything. {@link #run} then uploads the rows
+ * after the last checkpoint.
  */
 public final class Loader {
   /**
-   * The rows that are converted before the first write, so that a general mistake changes nothing.
+   * The number of rows that are converted before the first write, so that a mistake in the options
+   * is reported before anything changes.
    */
   private static final long CHECKED_ROWS = 10_000;
 
   private static final int SAMPLE_POINTS = 3;
   private static final int MAX_BATCH_ROWS = 1000;
 
-  /** A model on a CPU embeds several such batches within the default timeout of a request. */
+  /**
+   * The most rows in a batch whose texts a model embeds. Even a model on a CPU embeds several such
+   * batches within a request's default timeout.
+   */
   private static final int MAX_MODEL_BATCH_ROWS = 32;
 
   private static final int PROGRESS_STEPS = 20;
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
 
-  /** The server, the clock and the receiver of warnings. */
+  /**
+   * What a load needs from its surroundings: the server, the clock and the receiver of warnings.
+   */
   public record Context(
       RestClient client, Poller poller, Ticker ticker, Consumer<String> warnings) {}
 
   /**
-   * The options that do not affect which points result.
+   * The options that do not affect how a row becomes a point, and so are not part of a checkpoint's
+   * hash.
    *
    * @param restart ignores the checkpoint
    * @param limit the number of leading rows to load
@@ -76,10 +84,13 @@ public final class Loader {
   private final LoadCheckpoint start;
   private final Optional<LoadCheckpoint> stored;
 
-  /** The rows to load. */
+  /** The number of rows to load. */
   private final long total;
 
-  /** True if only a part of the input is loaded, which neither resumes nor can be resumed. */
+  /**
+   * True if only the first rows are loaded. Such a trial ignores any checkpoint, and stores no
+   * progress.
+   */
   private final boolean isTrial;
 
   private LoadCheckpoint reached;
@@ -161,7 +172,10 @@ public final class Loader {
     }
   }
 
-  /** Returns a row that the survey has counted. */
+  /**
+   * Returns the next row. The survey has counted it, so its absence means that the input has
+   * changed.
+   */
   private static Row next(Input.Cursor cursor) throws DataException {
     var row = cursor.next();
     if (row == null) {
@@ -195,7 +209,7 @@ public final class Loader {
     return repeated;
   }
 
-  /** Warns with a text that follows a number. */
+  /** Warns with a count, followed by the text. */
   private void warn(long count, String text) {
     context.warnings().accept(String.format(Locale.ROOT, "%,d %s", count, text));
   }
@@ -209,7 +223,8 @@ public final class Loader {
   }
 
   /**
-   * Returns true if row numbers would become the ids in a collection that another input has filled.
+   * Returns true if the load would use row numbers as ids in a collection that another input has
+   * filled, and so may overwrite unrelated points.
    */
   public boolean mayOverwrite() {
     return plan.idColumn() == null
@@ -264,7 +279,8 @@ public final class Loader {
       }
       repeated = reportRepeats(repeats);
     }
-    // Numbered rows leave the hash of their input, by which mayOverwrite recognizes a repetition.
+    // A load that numbered its rows leaves the hash of its input behind. By that, mayOverwrite
+    // recognizes a later load of the same input as harmless.
     if (saved) {
       save(plan.idColumn() == null ? start.toJson() : NullNode.getInstance());
     }
@@ -314,7 +330,10 @@ public final class Loader {
     }
   }
 
-  /** No input is expected to have the hashes that {@code sampo embed} keeps. */
+  /**
+   * Returns the vectors without those in which {@code sampo embed} keeps its hashes. No input is
+   * expected to have them, so their absence needs no warning.
+   */
   private static Set<String> withoutHashes(Set<String> vectors) {
     var others = new TreeSet<>(vectors);
     others.removeIf(name -> name.startsWith(TextSearch.HASH_PREFIX));
@@ -404,7 +423,10 @@ public final class Loader {
     }
   }
 
-  /** Stores the checkpoint. A failure costs only time, since a row can be written twice. */
+  /**
+   * Stores the checkpoint. A failure is only a warning, because a resumed load then just writes
+   * some rows again.
+   */
   private void save(JsonNode checkpoint) throws InterruptedException {
     try {
       if (maySave) {

@@ -8,11 +8,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Operations on nested keys. They copy an inner object to change it, since rows share those. */
+/**
+ * Operations on the nested keys of a payload. They replace an inner object with a changed copy,
+ * because several rows may share it.
+ */
 final class NestedKeys {
   private NestedKeys() {}
 
-  /** Returns the new value, or, if both are objects, the old one with the new one's keys merged. */
+  /**
+   * Returns the new value. If both values are objects, it returns the old one with the new one's
+   * keys merged into it, at every level.
+   */
   static @Nullable Object merge(@Nullable Object old, @Nullable Object value) {
     var before = JsonValues.asObject(old);
     var changes = JsonValues.asObject(value);
@@ -24,7 +30,10 @@ final class NestedKeys {
     return merged;
   }
 
-  /** Returns true if merging a payload sets a key, or replaces an object around it. */
+  /**
+   * Returns true if merging this payload would change a key: it has the key, or a value that is no
+   * object in place of one of the key's parents.
+   */
   static boolean sets(Map<String, @Nullable Object> payload, PayloadKey key) {
     var object = payload;
     for (var part : key.parts()) {
@@ -39,7 +48,10 @@ final class NestedKeys {
     return true;
   }
 
-  /** Adds a nested key. A null gives way to a value. */
+  /**
+   * Adds a nested key. If the key or a parent already has another value, a null on either side
+   * gives way, and two values are an error.
+   */
   static void insert(
       List<String> path, @Nullable Object value, Map<String, @Nullable Object> object)
       throws BadValueException {

@@ -9,7 +9,7 @@ public enum NumberStyle {
   POINT('.', ','),
   COMMA(',', '.');
 
-  /** More than the digits of the largest double. */
+  /** The longest text that is parsed as a number. The largest double has 309 digits. */
   private static final int MAX_CHARS = 400;
 
   private final char mark;
@@ -18,8 +18,8 @@ public enum NumberStyle {
   NumberStyle(char mark, char thousands) {
     this.mark = mark;
     var fraction = "[" + mark + "]\\d+";
-    // Digits in groups between plain spaces are a number only with a fraction. Otherwise they may
-    // be a phone number.
+    // Groups of digits that are separated by plain spaces count as a number only if a fraction
+    // follows. Otherwise they may be a phone number.
     pattern =
         Pattern.compile(
             "[-+\u2212]?((\\d+("
@@ -63,7 +63,10 @@ public enum NumberStyle {
     return Double.isFinite(number) ? number : null;
   }
 
-  /** The most common case needs no pattern. */
+  /**
+   * Returns true for up to 18 plain digits. They are the most common numbers, always fit a long,
+   * and need no regular expression.
+   */
   private static boolean isShortInteger(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (text.charAt(i) < '0' || text.charAt(i) > '9') {

@@ -7,7 +7,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What a payload value is to filters and indexes. A list has the kinds of its elements. */
+/**
+ * The kind of a payload value, as filters and indexes tell them apart. A list has the kinds of its
+ * elements.
+ */
 enum PayloadKind {
   TEXT("text"),
   DATE("text"),
@@ -35,7 +38,7 @@ enum PayloadKind {
       case Boolean _ -> kinds.add(BOOLEAN);
       case List<?> list -> {
         for (var element : list) {
-          // Most long lists are vectors.
+          // Skip further floats quickly, because most long lists are vectors.
           if (!(element instanceof Double && kinds.contains(FLOAT))) {
             collect(element, kinds);
           }
@@ -47,7 +50,10 @@ enum PayloadKind {
     }
   }
 
-  /** Names the groups of kinds that one condition of a filter can match together. */
+  /**
+   * Returns the names of the families of these kinds. One filter condition can match all kinds of a
+   * family, such as integers and floats.
+   */
   static Set<String> families(Set<PayloadKind> kinds) {
     return kinds.stream().map(kind -> kind.family).collect(Collectors.toCollection(TreeSet::new));
   }

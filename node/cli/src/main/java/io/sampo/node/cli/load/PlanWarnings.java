@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 
 /** Warns of the defaults in a plan that may surprise, and of the options that it does not use. */
 record PlanWarnings(LoadPlan plan, LoadOptions options, Consumer<String> warnings) {
-  /** Other names of ids. The last two are those of a data frame's unnamed index in a CSV file. */
+  /**
+   * Column names other than {@code id} that suggest ids. The last two are what a data frame's
+   * unnamed index is called in a CSV file.
+   */
   private static final List<String> ID_COLUMNS =
       List.of("uuid", "pk", PandasIndex.UNNAMED, "column_1", "Unnamed: 0");
 

@@ -63,13 +63,16 @@ final class PointMapper {
   /** The collection's shard keys by their text. */
   private final Map<String, List<JsonNode>> shardKeys;
 
-  /** The nested keys that are vectors or skipped, and so leave the payload. */
+  /** The nested keys that are removed from the payload, because they are vectors or are skipped. */
   private final List<String> extracted;
 
-  /** The columns that are stored inside an object. */
+  /** By column, its nested payload key, for the columns that are stored inside an object. */
   private final Map<String, PayloadKey> flattened = new LinkedHashMap<>();
 
-  /** The cosine vectors that an export holds as the collection stores them. */
+  /**
+   * The encodings of the cosine vectors that an export holds already normalized. Normalizing them
+   * again could change their last bits, so each is replaced by an input that gives the same bits.
+   */
   private final Map<String, DenseVectorEncoding> stored = new HashMap<>();
 
   PointMapper(LoadPlan plan) {
@@ -111,12 +114,14 @@ final class PointMapper {
     String column = null;
     try {
       column = plan.idColumn();
-      var id = column == null ? PointId.num(plan.firstId() + position) : id(value(row, column));
+      var id =
+          column == null ? PointId.num(plan.firstId() + position) : toId(readValue(row, column));
       JsonNode shardKey = NullNode.getInstance();
       if (plan.shardKeyColumn() != null) {
         column = plan.shardKeyColumn();
-        shardKey = shardKey(convert(row, column));
-        // 7 and "7" would be two keys, which no file means.
+        shardKey = toShardKey(convert(row, column));
+        // Use the collection's key with the same text. The server treats 7 and "7" as two keys, but
+        // a file means the same by both.
         var present = shardKeys.getOrDefault(shardKey.asText(), List.of());
         shardKey = present.size() == 1 ? present.getFirst() : shardKey;
       }
@@ -143,7 +148,7 @@ final class PointMapper {
         column = name;
         var vector = plan.vectors().get(name);
         if (vector != null) {
-          addVector(vector, value(row, name), vectors);
+          addVector(vector, readValue(row, name), vectors);
         }
         NestedKeys.remove(plan.survey().payloadKey(name).parts(), payload);
       }
@@ -166,8 +171,9 @@ final class PointMapper {
   }
 
   /**
-   * An id stays in the payload if the point's id does not show it, and a shard key unless the row
-   * is a point.
+   * Returns true if a column's value goes into the payload. The id column does only if the point's
+   * id differs from it, as for a text that became a UUID. The shard key's column does unless the
+   * rows have the form of points.
    */
   private boolean isPayload(String column, @Nullable Object value, PointId id)
       throws BadValueException {
@@ -189,7 +195,7 @@ final class PointMapper {
   }
 
   /** Returns a column's value as the file has it. */
-  private @Nullable Object value(Row row, String column) throws BadValueException {
+  private @Nullable Object readValue(Row row, String column) throws BadValueException {
     var nested = plan.survey().nested().get(column);
     if (nested == null) {
       return row.values().get(column);
@@ -202,7 +208,7 @@ final class PointMapper {
   }
 
   private @Nullable Object convert(Row row, String column) throws BadValueException {
-    var value = value(row, column);
+    var value = readValue(row, column);
     var type = plan.types().get(column);
     return value != null
             && type != null
@@ -211,7 +217,7 @@ final class PointMapper {
         : value;
   }
 
-  private static PointId id(@Nullable Object value) throws BadValueException {
+  private static PointId toId(@Nullable Object value) throws BadValueException {
     if (value instanceof Long number && number >= 0) {
       return PointId.num(number);
     }
@@ -246,10 +252,10 @@ final class PointMapper {
   }
 
   /**
-   * Returns the node that parsing the key's JSON would give, since nodes of different classes are
-   * never equal.
+   * Returns a shard key as the kind of node that parsing its JSON would give. It is compared with
+   * parsed keys, and nodes of different classes are never equal.
    */
-  private static JsonNode shardKey(@Nullable Object value) throws BadValueException {
+  private static JsonNode toShardKey(@Nullable Object value) throws BadValueException {
     var nodes = JsonNodeFactory.instance;
     return switch (value) {
       case null -> throw new BadValueException("the row has no shard key");
@@ -269,7 +275,7 @@ final class PointMapper {
   private void addVector(
       LoadPlan.Vector wanted, @Nullable Object value, Map<String, Object> vectors)
       throws BadValueException {
-    // An empty object is a sparse vector without entries.
+    // An empty object usually means no vector, but for a sparse vector it is one without entries.
     boolean isEmptySparse =
         value instanceof Map<?, ?> map
             && map.isEmpty()
@@ -298,10 +304,12 @@ final class PointMapper {
     var keys = text.source().keys();
     for (var key : keys) {
       var column = text.columns().get(key);
-      // Several columns keep their types, and the text must be that of the payload.
+      // With several keys, the columns keep their own types in the payload. Use the converted
+      // value, so that the text is the one that the stored payload gives.
       var value =
-          column == null ? null : keys.size() == 1 ? value(row, column) : convert(row, column);
-      // One file may have the key in an object or a point's payload, and another one as a column.
+          column == null ? null : keys.size() == 1 ? readValue(row, column) : convert(row, column);
+      // Fall back to the payload, because one file may have the key as a column, and another inside
+      // an object or a point's payload.
       value = value == null ? key.find(point.payload()) : value;
       if (value != null
           || (plan.merge()
@@ -316,7 +324,10 @@ final class PointMapper {
     }
   }
 
-  /** Sets the document and the hash of a text among a row's vectors, unless columns have them. */
+  /**
+   * Sets a text vector's document, and the hash of its text, among a row's vectors. A vector that a
+   * column provides stays as it is.
+   */
   void embed(LoadPlan.Text text, Optional<String> content, Map<String, Object> vectors) {
     vectors.computeIfPresent(
         text.vector(), (_, given) -> given instanceof RowVector ? given : null);

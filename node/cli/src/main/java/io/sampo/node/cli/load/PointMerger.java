@@ -13,9 +13,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works out what the rows with one id change in their point, as if one after the other.
+ * Combines the rows that have one id into one change of their point, with the same effect as
+ * writing them in order.
  *
- * @param sources what each vector of a text embeds, even if the input has no column for it
+ * @param sources the source of each of the collection's text vectors, even if the input has no
+ *     column for it
  */
 record PointMerger(
     LoadPlan plan, PointMapper mapper, Map<String, TextSource> sources, Set<String> allVectors) {
@@ -24,13 +26,17 @@ record PointMerger(
   }
 
   /**
-   * What to write.
+   * The change of one point.
    *
+   * @param point the vectors and payload to write
    * @param emptied the vectors to delete, because their text is now blank
    */
   record Change(LoadPoint point, Set<String> emptied) {}
 
-  /** Returns the top-level keys of the stored points that these rows need. */
+  /**
+   * Returns the top-level payload keys that must be read from the stored points to combine these
+   * rows with them.
+   */
   Set<String> neededKeys(List<LoadPoint> rows) {
     var keys = new TreeSet<String>();
     plan.texts().stream()
@@ -52,9 +58,10 @@ record PointMerger(
   }
 
   /**
-   * Combines rows.
+   * Combines the rows of one id, in order.
    *
-   * @param stored the {@link #neededKeys} of their point, or null if it is written whole
+   * @param stored the stored point's values of the {@link #neededKeys}, or null if the point is
+   *     upserted as a whole
    */
   Change combine(List<LoadPoint> rows, @Nullable Map<String, @Nullable Object> stored)
       throws BadValueException {
@@ -96,8 +103,9 @@ record PointMerger(
   }
 
   /**
-   * Deletes the vectors of the texts that a row removes by replacing the payload. A vector stays if
-   * its text is neither stored nor a column of the input, as after {@code --skip}.
+   * Marks for deletion the text vectors whose text a row removes by replacing the payload. A vector
+   * stays if its text is neither stored nor a column of the input, as after a load with {@code
+   * --skip}, because the row then does not change that text.
    */
   private void dropRemovedTexts(
       LoadPoint row, Map<String, @Nullable Object> stored, Change change) {
@@ -135,8 +143,9 @@ record PointMerger(
   }
 
   /**
-   * Returns false if a row of an export lacks a vector that its point lacks too, or has for this
-   * text.
+   * Returns true if a row of an export replaces a text vector: it or an earlier row has the vector,
+   * or it changes the stored text. Otherwise the point keeps the vector that it has, or stays
+   * without one.
    */
   private static boolean replacesVector(
       LoadPlan.Text text,

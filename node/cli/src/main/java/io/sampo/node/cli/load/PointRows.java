@@ -20,7 +20,7 @@ final class PointRows {
   static final String VECTOR_PREFIX = "vector.";
   static final String PAYLOAD_PREFIX = "payload.";
 
-  /** What a search or a scroll says about a point, and is no part of it. */
+  /** The keys that a search or a scroll adds to a point, and that are not stored. */
   static final List<String> RESULT_KEYS = List.of("score", "version", "order_value");
 
   private static final Set<String> KEYS =
@@ -31,7 +31,10 @@ final class PointRows {
 
   private PointRows() {}
 
-  /** Returns true if a row has nothing that a point lacks, apart from the skipped columns. */
+  /**
+   * Returns true if a row could be a point: apart from the skipped columns, it has only keys that a
+   * point or a search result has.
+   */
   static boolean fits(Row row, Collection<String> skipped) {
     var values = row.values();
     boolean isHit = values.containsKey("score") && values.containsKey("version");
@@ -47,7 +50,8 @@ final class PointRows {
   }
 
   /**
-   * Returns true if a row that {@link #fits} has something that a row of a table is unlikely to.
+   * Returns true if a row that {@link #fits} is probably a point, because it has a payload, named
+   * vectors or a shard key. An id and a vector alone could be a table's.
    */
   static boolean isPoint(Row row) {
     var values = row.values();
@@ -88,7 +92,7 @@ final class PointRows {
             columns.put(column, value);
           }
         });
-    // The values inside a cell of JSON have types.
+    // A payload in a cell is JSON, so its values are typed even in a CSV file.
     var origin =
         hasPayload && row.origin().isUntyped()
             ? Row.Origin.typed(row.origin().file(), row.origin().unit())

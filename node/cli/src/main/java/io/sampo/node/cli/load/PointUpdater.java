@@ -18,15 +18,21 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes points without erasing what their rows lack. An upsert would replace a whole point, so a
- * stored one that has something to keep gets its vectors and its payload updated instead.
- * Thread-safe, for different ids.
+ * Writes points without erasing what their rows lack. An upsert replaces a whole point. So if a
+ * stored point has vectors or payload keys to keep, its vectors and payload are updated instead.
+ * Thread-safe, as long as concurrent calls have different ids.
  */
 final class PointUpdater {
-  /** The server applies the operations of a request one after the other. */
+  /**
+   * The most operations in one batch request. The server applies them one after the other, so more
+   * would make the request slow.
+   */
   private static final int MAX_OPERATIONS = 100;
 
-  /** An attempt fails if another client deletes one of its points after the lookup. */
+  /**
+   * The attempts to write a batch. One fails if another client deletes one of its points between
+   * the lookup and the update.
+   */
   private static final int MAX_ATTEMPTS = 3;
 
   private final LoadPlan plan;
@@ -56,7 +62,9 @@ final class PointUpdater {
     return updated.get();
   }
 
-  /** Returns the names of the vectors that such rows lacked. */
+  /**
+   * Returns the names of the vectors that updated points have kept, because their rows lacked them.
+   */
   Set<String> keptVectors() {
     return new TreeSet<>(keptVectors);
   }
@@ -88,7 +96,10 @@ final class PointUpdater {
     }
   }
 
-  /** Returns true if a request failed on a vector of hashes that no longer exists. */
+  /**
+   * If a request has failed because {@code sampo embed} has deleted its vector of hashes, this
+   * notes that vector and returns true, so that the request is repeated without it.
+   */
   private boolean noteDeletedHashes(AdminException failure)
       throws AdminException, InterruptedException {
     if (failure.kind() != AdminException.Kind.REJECTED
@@ -107,7 +118,10 @@ final class PointUpdater {
     target.upsert(points);
   }
 
-  /** Writes points, of which the {@code partial} ones may have something to keep. */
+  /**
+   * Looks up the {@code partial} points, whose rows may lack something that a stored point has. It
+   * updates those that exist, and upserts all others.
+   */
   private void update(List<LoadPoint> points, List<LoadPoint> partial)
       throws AdminException, InterruptedException {
     var stored = target.retrieve(partial, merger.neededKeys(partial));
@@ -128,7 +142,7 @@ final class PointUpdater {
     if (!whole.isEmpty()) {
       upsert(whole);
     }
-    var operations = operations(changes);
+    var operations = toOperations(changes);
     for (int i = 0; i < operations.size(); i += MAX_OPERATIONS) {
       target.update(operations.subList(i, Math.min(operations.size(), i + MAX_OPERATIONS)));
     }
@@ -153,8 +167,11 @@ final class PointUpdater {
     }
   }
 
-  /** The vectors come first, because they are what the server may reject. */
-  private List<Map<String, Object>> operations(List<PointMerger.Change> changes) {
+  /**
+   * Returns the operations of a batch request for these changes. The vectors come first, because
+   * the server may reject them, and the payloads should then stay unchanged.
+   */
+  private List<Map<String, Object>> toOperations(List<PointMerger.Change> changes) {
     var vectors = new ArrayList<Map<String, Object>>();
     var deletions = new LinkedHashMap<List<String>, List<Object>>();
     var payloads = new LinkedHashMap<Map<String, @Nullable Object>, List<Object>>();

@@ -21,7 +21,10 @@ final class RejectsFile implements AutoCloseable {
   private final FileChannel channel;
   private long size;
 
-  /** Opens the file, and keeps the first bytes, which a resumed load has written before. */
+  /**
+   * Opens the file, and truncates it to {@code keptBytes}: the part that belongs to the checkpoint
+   * from which the load resumes.
+   */
   RejectsFile(Path path, long keptBytes) throws DataException {
     this.path = path;
     try {

@@ -9,7 +9,11 @@ import java.util.function.Consumer;
 record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnings) {
   private static final int MAX_LISTED_IDS = 50;
 
-  /** Checks the collection after the load of a whole input, which has this many different ids. */
+  /**
+   * Checks the collection after a whole input was loaded.
+   *
+   * @param ids the number of different ids in that input
+   */
   void report(long ids) throws InterruptedException {
     if (!plan.hasPoints()) {
       return;
@@ -25,14 +29,17 @@ record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnin
     }
   }
 
-  /** Points after a gap in the ids belong to an input with another {@code --first-id}. */
+  /**
+   * Warns of the points whose ids directly follow the last row's number. Points after a break in
+   * the ids are ignored, because they belong to an input with another {@code --first-id}.
+   */
   private void reportAfterLastRow(long next) throws AdminException, InterruptedException {
     long limit =
         Math.clamp(
             plan.collection().strictLimit("max_query_limit").asLong(MAX_LISTED_IDS),
             1,
             MAX_LISTED_IDS);
-    var ids = target.idsFrom(next, limit);
+    var ids = target.listIdsFrom(next, limit);
     int count = 0;
     while (count < ids.size() && ids.get(count) == next + count) {
       count++;
@@ -47,7 +54,10 @@ record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnin
     }
   }
 
-  /** An input that replaces less than half of the points is taken for additions or corrections. */
+  /**
+   * Warns of the points whose ids the input lacks, if they are at most half of the collection. If
+   * they are more, the input is probably meant to add to it or to correct it.
+   */
   private void reportOtherIds(long ids) throws AdminException, InterruptedException {
     long before = plan.present().map(CollectionDefinition::points).orElse(0L);
     long remaining = target.find().map(CollectionDefinition::points).orElse(0L) - ids;

@@ -19,8 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts the points whose id an earlier one had, in constant memory. It sorts a 64-bit hash of each
- * id in runs, and merges the runs from a temporary file.
+ * Counts the points whose id an earlier one had, in constant memory. It is an external merge sort
+ * of the ids' 64-bit hashes: it writes sorted runs to a temporary file, and counts equal neighbours
+ * while it merges them.
  */
 final class RepeatCounter implements AutoCloseable {
   private static final int RUN_IDS = 1 << 18;
@@ -94,7 +95,10 @@ final class RepeatCounter implements AutoCloseable {
     size = 0;
   }
 
-  /** The load itself needs no temporary file, so it goes on. */
+  /**
+   * Gives up counting with a warning. The load continues, because only this count needs the
+   * temporary file.
+   */
   private void fail(IOException cause) {
     failed = true;
     warnings.accept(
@@ -131,7 +135,10 @@ final class RepeatCounter implements AutoCloseable {
     return repeats;
   }
 
-  /** A cursor over sorted hashes in the file, or over the last ones, which are still in memory. */
+  /**
+   * A cursor over one sorted run. All runs are in the file, except the last, which is still in
+   * memory.
+   */
   private final class Run {
     private final long first;
     private final int length;
@@ -174,7 +181,7 @@ final class RepeatCounter implements AutoCloseable {
         file.close();
       }
     } catch (IOException _) {
-      // Its content is no longer needed.
+      // A failure to close loses nothing, because the file's content is no longer needed.
     }
   }
 }

@@ -5,11 +5,15 @@ import io.sampo.storage.model.PointId;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * A Bloom filter of the ids of one load, which spares new points a lookup. Each id sets four bits
- * of one word. Thread-safe.
+ * A Bloom filter of the ids that a load has written. A row whose id is certainly new to the load
+ * need not be merged with an earlier row's point, which saves a lookup. Each id sets four bits of
+ * one word. Thread-safe.
  */
 final class SeenIds {
-  /** 8 MiB. Beyond some million ids, more and more new ones are looked up. */
+  /**
+   * The filter's largest size, which is 8 MiB. Beyond a few million ids it fills up, which only
+   * causes more lookups.
+   */
   private static final int MAX_WORDS = 1 << 20;
 
   private final AtomicLongArray words;
@@ -21,7 +25,8 @@ final class SeenIds {
   /** Adds an id, and returns false only if it is certainly new. */
   boolean add(PointId id) {
     long hash = SplitMix64.mix(RepeatCounter.hash(id) + 1);
-    // A shift uses the lowest six bits of its distance.
+    // Each shift selects one bit by six bits of the hash, because Java ignores the rest of a
+    // shift's distance.
     long bits = (1L << hash) | (1L << (hash >>> 6)) | (1L << (hash >>> 12)) | (1L << (hash >>> 18));
     int word = (int) ((hash >>> 32) % words.length());
     return (words.getAndAccumulate(word, bits, (old, more) -> old | more) & bits) == bits;

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a collection has under its payload keys, judging by a sample of its points and by its
- * indexes. So it also describes the points that other programs wrote.
+ * The payload keys of a collection and the kinds of their values, judging by a sample of its points
+ * and by its indexes. It needs no record of earlier loads, so it also covers points that other
+ * programs wrote.
  *
  * @param hasPoints false only if the collection is known to be empty
  */
@@ -27,7 +28,10 @@ record StoredPayloads(
 
   private static final int SAMPLE_POINTS = 100;
 
-  /** Bounds the requests for keys that the first points lack. Only the last scans all points. */
+  /**
+   * The most requests for points with the keys that the sample still lacks. Only a request that
+   * finds nothing scans all points, and it is the last.
+   */
   private static final int MAX_SEARCHES = 10;
 
   private static final int MAX_SEARCHED_KEYS = 50;
@@ -39,7 +43,7 @@ record StoredPayloads(
     int limit =
         Math.clamp(
             collection.strictLimit("max_query_limit").asLong(SAMPLE_POINTS), 1, SAMPLE_POINTS);
-    var first = target.payloads(List.of(), limit);
+    var first = target.samplePayloads(List.of(), limit);
     var sample = new ArrayList<>(first.orElse(List.of()));
     var stored =
         new StoredPayloads(first.isEmpty() || !sample.isEmpty(), sample, collection.indexes());
@@ -50,7 +54,8 @@ record StoredPayloads(
               .limit(MAX_SEARCHED_KEYS)
               .toList();
       if (missing.isEmpty()
-          || !sample.addAll(target.payloads(missing, Math.min(limit, 10)).orElse(List.of()))) {
+          || !sample.addAll(
+              target.samplePayloads(missing, Math.min(limit, 10)).orElse(List.of()))) {
         break;
       }
     }
@@ -89,7 +94,10 @@ record StoredPayloads(
     return kinds;
   }
 
-  /** Returns the type of a column that gives such values, unless they are mixed or unknown. */
+  /**
+   * Returns the column type that produces values like those stored under a key. Returns empty if
+   * they are of several families, or if there are none.
+   */
   Optional<ColumnType.Kind> type(PayloadKey key) {
     if (values(key).anyMatch(value -> value instanceof List || value instanceof Map)) {
       return Optional.of(ColumnType.Kind.JSON);
@@ -98,7 +106,7 @@ record StoredPayloads(
     if (PayloadKind.families(kinds).size() != 1) {
       return Optional.empty();
     }
-    // Floats include integers, and text includes dates.
+    // Choose the widest kind of the family: floats include integers, and text includes dates.
     return Optional.of(
         switch (kinds.contains(PayloadKind.FLOAT) ? PayloadKind.FLOAT : Collections.min(kinds)) {
           case TEXT -> ColumnType.Kind.TEXT;
@@ -111,7 +119,8 @@ record StoredPayloads(
   }
 
   /**
-   * Returns true if the key is text on purpose: it has an index for that, or codes such as 01067.
+   * Returns true if a key's values are meant to be text even if they look like numbers: it has an
+   * index for text, or codes such as 01067.
    */
   boolean holdsCodes(PayloadKey key) {
     return IndexPlanner.kindsOf(index(key)).contains(PayloadKind.TEXT)

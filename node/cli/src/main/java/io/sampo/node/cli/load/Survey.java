@@ -12,9 +12,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What a {@link Surveyor} has found. A column is a top-level one, or a key inside one.
+ * What a {@link Surveyor} has found. Its methods accept as a column both a top-level one and a
+ * nested key inside one.
  *
- * @param nested the keys inside columns that an option names or that may hold vectors
+ * @param nested the nested keys that have profiles, because an option names them or they may hold
+ *     vectors
  * @param renamed the payload key of each column that the collection spells or nests differently
  * @param points true if the rows have the form of {@link PointRows}
  * @param onlyExports true if every file is an export
@@ -31,7 +33,7 @@ record Survey(
     boolean onlyExports) {
   private static final int MAX_LISTED_COLUMNS = 30;
 
-  /** A key whose root is a top-level column. */
+  /** A nested key, whose root is a top-level column, with its profile. */
   record Nested(PayloadKey key, ColumnProfile profile) {}
 
   Survey withKeys(Map<String, PayloadKey> keys) {
@@ -86,15 +88,18 @@ record Survey(
         : Objects.requireNonNullElseGet(columns.get(column), () -> new ColumnProfile(false, false));
   }
 
-  /** Returns the top-level column that a column is, or is inside of. */
+  /**
+   * Returns the top-level column that contains a nested key, or the column itself if it is
+   * top-level.
+   */
   String root(String column) {
     var inner = nested.get(column);
     return inner == null ? column : inner.key().root();
   }
 
   /**
-   * Returns true for a key inside the payload of a point, which is never inferred to be anything
-   * else.
+   * Returns true if the rows have the form of points, and this column is a key of their payload.
+   * Such a column is never inferred to be an id or a vector.
    */
   boolean isInPayload(String column) {
     return points && column.startsWith(PointRows.PAYLOAD_PREFIX);

@@ -14,14 +14,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The columns that the options and the collection make a survey look at more closely.
+ * The columns that a survey must look at more closely, because the options or the collection name
+ * them.
  *
- * @param keys all that are named, which may be nested
- * @param vectors the simplified names of those with vectors
- * @param texts the simplified names of those to search as text
- * @param indexed the simplified names of those with an index
- * @param choosesTokenizer true if the texts will decide how words are split
- * @param exists true if the collection does
+ * @param keys all columns and nested keys that are named
+ * @param vectors the simplified names of the columns with vectors
+ * @param texts the simplified names of the columns to search as text
+ * @param indexed the simplified names of the columns with a payload index
+ * @param choosesTokenizer true if this load sets up text search, so that its texts decide how words
+ *     are split
+ * @param exists true if the collection exists
  */
 record SurveyFocus(
     List<PayloadKey> keys,
@@ -77,13 +79,19 @@ record SurveyFocus(
         !Collections.disjoint(names, texts));
   }
 
-  /** Returns true if an index must fit a column, which is called {@code key} in the payload. */
+  /**
+   * Returns true if a column has a payload index, whose type must then fit all its values. The
+   * column is called {@code key} in the payload.
+   */
   boolean isIndexed(String column, String key) {
     return indexed.contains(ColumnNames.simplify(column))
         || indexed.contains(ColumnNames.simplify(key));
   }
 
-  /** Returns the named keys inside a column, each with the column as its root. */
+  /**
+   * Returns those of the named {@link #keys} that are nested inside a column, each with the column
+   * as its root.
+   */
   List<PayloadKey> inside(String column, String key) {
     var inside = new ArrayList<PayloadKey>();
     for (var named : keys) {

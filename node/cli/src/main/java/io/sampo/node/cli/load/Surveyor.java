@@ -20,14 +20,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first pass over the input. It reads all rows of text files, since the last row may decide a
- * column's type. Of a file with a schema it reads the first rows, and further only the columns that
- * those leave undecided.
+ * Makes the {@link Survey}, in a first pass over the input. It reads all rows of a text file,
+ * because the last row may decide a column's type. Of a file with a schema, such as Parquet, it
+ * reads the first rows, and after those only the columns whose plan is still undecided.
  */
 final class Surveyor {
   private static final int SAMPLE_ROWS = 1000;
 
-  /** Further keys of JSON rows are loaded as they are. */
+  /**
+   * The most columns that get a profile. Further keys of JSON rows are loaded without conversion.
+   */
   private static final int MAX_COLUMNS = 10_000;
 
   /** The levels of objects in which vectors are looked for. */
@@ -49,7 +51,10 @@ final class Surveyor {
   private boolean points;
   private boolean onlyExports = true;
 
-  /** The first row that has a payload and is no point, which makes all rows those of a table. */
+  /**
+   * The first row that has a payload, but also columns that a point lacks. If there is one, all
+   * rows are treated as those of a table.
+   */
   private @Nullable Row tableRow;
 
   private @Nullable Row firstFault;
@@ -58,7 +63,9 @@ final class Surveyor {
   private @Nullable Row firstRow;
 
   /**
-   * Creates a surveyor, for which a malformed row among the first {@code strictRows} is an error.
+   * Creates a surveyor.
+   *
+   * @param strictRows the number of leading rows among which a malformed one fails the survey
    */
   Surveyor(Input input, SurveyFocus focus, long strictRows, Poller poller) {
     this.input = input;
@@ -110,7 +117,10 @@ final class Surveyor {
         onlyExports);
   }
 
-  /** Adds the text columns whose cells are all empty, since they remove stored texts. */
+  /**
+   * Adds profiles for the searched text columns whose cells are all empty. They would otherwise be
+   * unknown to the plan, although their rows remove stored texts.
+   */
   private void addEmptiedTexts() {
     if (firstRow != null && !focus.choosesTokenizer() && !points) {
       firstRow.origin().header().stream()
@@ -129,7 +139,9 @@ final class Surveyor {
     }
   }
 
-  /** Adds the first rows of a file, and returns their number. */
+  /**
+   * Adds up to {@code maxRows} rows of a file to the profiles, and returns how many it has read.
+   */
   private long read(Input.Part file, long maxRows) throws DataException, AdminException {
     long count = 0;
     try (var cursor = file.read(Set.of())) {
@@ -164,7 +176,7 @@ final class Surveyor {
         sampledSchemas.add(schema.types());
       }
     }
-    var wanted = undecided(schema);
+    var wanted = findUndecided(schema);
     if (sampled == schema.rows() || wanted.isEmpty() || exportHeader != null) {
       return schema.rows();
     }
@@ -177,7 +189,7 @@ final class Surveyor {
         }
         if (count % SAMPLE_ROWS == 0) {
           poller.checkTimeout();
-          if (undecided(schema).isEmpty()) {
+          if (findUndecided(schema).isEmpty()) {
             break;
           }
         }
@@ -187,7 +199,7 @@ final class Surveyor {
   }
 
   /** Returns the columns of a file whose further values may change the plan. */
-  private Set<String> undecided(Input.Schema schema) {
+  private Set<String> findUndecided(Input.Schema schema) {
     var undecided = new HashSet<>(schema.types().keySet());
     columns.keySet().forEach(name -> undecided.remove(fieldOf(name)));
     columns.forEach((name, column) -> {
@@ -216,7 +228,10 @@ final class Surveyor {
         || (focus.exists() && column.count(ValueKind.FLOAT) > 0 && column.isWhole());
   }
 
-  /** Returns the file's column from which a column of a point was unpacked. */
+  /**
+   * Returns the file's own column for a column of a flattened point, such as {@code payload} for
+   * {@code payload.title}.
+   */
   private String fieldOf(String column) {
     return points
             && (column.startsWith(PointRows.PAYLOAD_PREFIX)

@@ -33,15 +33,24 @@ record TextPlanner(
   private static final Set<String> UNSPACED_LANGUAGES =
       Set.of("chinese", "japanese", "thai", "lao", "khmer", "burmese");
 
-  /** Characters of prose per term that BM25 keeps, counting spaces and stop words. */
+  /**
+   * The average characters of prose per term that BM25 keeps, including spaces and stop words. It
+   * converts a text's length to BM25's {@code avg_len}.
+   */
   private static final double CHARS_PER_TERM = 9;
 
   private static final double UNSPACED_CHARS_PER_TERM = 2.5;
 
-  /** The tokenizer for scripts without spaces drops numbers, which a few names do not justify. */
+  /**
+   * The share of texts in a script without spaces from which the multilingual tokenizer is chosen.
+   * That tokenizer drops numbers, which a few foreign names do not justify.
+   */
   private static final double MIN_UNSPACED_SHARE = 0.01;
 
-  /** Returns the embedding model for a collection that is not set up for text yet. */
+  /**
+   * Returns the embedding model for a collection that has no text search yet: that of {@code
+   * --model}, or else the server's only one.
+   */
   Optional<String> chooseModel() throws DataException, AdminException, InterruptedException {
     if (options.model() != null) {
       return Optional.of(options.model()).filter(model -> !model.equals(LoadOptions.NO_MODEL));
@@ -102,7 +111,8 @@ record TextPlanner(
    * Adds the vectors for {@code --text} to a collection's {@code config}, unless it has them.
    *
    * @param present the vectors that the collection had before this load
-   * @param hasPoints true if other programs may have filled those vectors, whose settings then stay
+   * @param hasPoints true if other programs may have filled those vectors. Their settings are then
+   *     left unchanged.
    */
   TextSearch define(
       Optional<String> model,
@@ -112,7 +122,7 @@ record TextPlanner(
       String distance)
       throws DataException, AdminException, InterruptedException {
     boolean isUnused = !hasPoints || !present.contains(BM25_VECTOR);
-    var search = TextSearch.of(BM25_VECTOR, bm25(isUnused), source());
+    var search = TextSearch.of(BM25_VECTOR, newBm25Document(isUnused), source());
     add(config, new LoadPlan.Vector(BM25_VECTOR, ColumnShape.SPARSE), present, distance);
     var settings = config.withObject("/params/sparse_vectors/" + BM25_VECTOR);
     if (isUnused && !settings.hasNonNull("modifier")) {
@@ -123,7 +133,7 @@ record TextPlanner(
       var shape =
           options.dimensions() != null
               ? new ColumnShape(ColumnShape.Kind.DENSE, options.dimensions())
-              : target.shapeOf(model.get());
+              : target.describeModel(model.get());
       add(config, new LoadPlan.Vector(MODEL_VECTOR, shape), present, distance);
       if (hasPoints && present.contains(MODEL_VECTOR)) {
         warnings.accept(
@@ -135,7 +145,7 @@ record TextPlanner(
     return search;
   }
 
-  private ObjectNode bm25(boolean choosesTokens) throws DataException {
+  private ObjectNode newBm25Document(boolean choosesTokens) throws DataException {
     var profiles = columns().stream().map(survey::profile).toList();
     double share =
         profiles.stream()
@@ -166,8 +176,8 @@ record TextPlanner(
   }
 
   private static String requireLanguage(String language) throws DataException {
-    // The server would accept any name, and use neither stop words nor a stemmer for an unknown
-    // one.
+    // Check the name here, because the server accepts any. For one that it does not know, it would
+    // silently use neither stop words nor a stemmer.
     if (!language.equals("none")
         && !UNSPACED_LANGUAGES.contains(language)
         && !TextIndexLanguages.STOPWORDS.containsKey(language)
@@ -198,7 +208,10 @@ record TextPlanner(
     VectorPlanner.define(config, vector, distance);
   }
 
-  /** Returns the vectors for which the input has a text, and warns of what a search will miss. */
+  /**
+   * Returns the text vectors for which the input has a text, and warns if their settings will make
+   * a search miss words.
+   */
   List<LoadPlan.Text> plan(TextSearch search, JsonNode config, boolean hasPoints) {
     var defined = ColumnShape.ofCollection(config).keySet();
     var exported =
@@ -232,7 +245,10 @@ record TextPlanner(
     return texts;
   }
 
-  /** A row without a nested text may still replace the object around it. */
+  /**
+   * Returns true if a merge could change a source although no column has its text: a column may
+   * replace the object that contains one of its keys.
+   */
   private boolean mayMergeOver(TextSource source) {
     return options.merge()
         && survey.columns().keySet().stream()

@@ -28,7 +28,10 @@ final class TypeInference {
   private final @Nullable NumberStyle chosenStyle;
   private final Consumer<String> warnings;
 
-  /** The number styles that some column of numbers can only be read in. */
+  /**
+   * The number styles that the input proves: each is the only one in which some column of numbers
+   * can be read.
+   */
   private final Set<NumberStyle> evidence = EnumSet.noneOf(NumberStyle.class);
 
   TypeInference(
@@ -59,18 +62,19 @@ final class TypeInference {
   /** Returns the type that the user named for a column. */
   ColumnType parse(String column, String type) throws DataException {
     return ColumnType.parse(
-        type, type.matches("(?i)integer|float") ? style(column) : NumberStyle.POINT);
+        type, type.matches("(?i)integer|float") ? chooseStyle(column) : NumberStyle.POINT);
   }
 
   /**
-   * Returns the type that the collection has for a column if its values fit, and else their own.
+   * Returns a column's type: the one that the collection has under its key if the column's values
+   * fit that, and otherwise the type of those values.
    */
   ColumnType infer(String name) throws DataException {
     var column = survey.profile(name);
     var earlier = stored.type(survey.payloadKey(name)).orElse(null);
     boolean isCsv = column.delimiter() != 0;
     if (earlier == null || survey.export().isPresent()) {
-      return ofValues(name);
+      return inferFromValues(name);
     } else if (isCsv && earlier == Kind.TEXT) {
       if (!stored.holdsCodes(survey.payloadKey(name))
           && (column.isAll(ValueKind.NUMBERS)
@@ -84,9 +88,10 @@ final class TypeInference {
     } else if (isCsv && column.count(ValueKind.MISSING) == column.values()) {
       return ColumnType.inferred(earlier);
     }
-    var own = ofValues(name);
+    var own = inferFromValues(name);
     if (earlier == Kind.INTEGER && own.kind() == Kind.FLOAT && column.isWhole()) {
-      // pandas turns a column of integers into floats as soon as one is missing.
+      // Load whole floats as integers, because pandas turns a column of integers into floats as
+      // soon as one value is missing.
       return new ColumnType(Kind.INTEGER, own.style(), null, true);
     }
     return earlier == Kind.FLOAT && own.kind() == Kind.INTEGER
@@ -106,7 +111,7 @@ final class TypeInference {
     }
   }
 
-  private ColumnType ofValues(String name) throws DataException {
+  private ColumnType inferFromValues(String name) throws DataException {
     var column = survey.profile(name);
     var kind =
         KINDS.entrySet().stream()
@@ -114,7 +119,7 @@ final class TypeInference {
             .map(Map.Entry::getKey)
             .findFirst()
             .orElse(Kind.TEXT);
-    var type = kind == Kind.FLOAT ? number(name) : ColumnType.inferred(kind);
+    var type = kind == Kind.FLOAT ? inferNumber(name) : ColumnType.inferred(kind);
     if (kind == Kind.TEXT) {
       explainText(name);
     }
@@ -130,9 +135,9 @@ final class TypeInference {
     return type;
   }
 
-  private ColumnType number(String name) throws DataException {
+  private ColumnType inferNumber(String name) throws DataException {
     var column = survey.profile(name);
-    var style = style(name);
+    var style = chooseStyle(name);
     var foreign =
         style == NumberStyle.POINT
             ? Set.of(ValueKind.COMMA, ValueKind.DOTTED)
@@ -148,7 +153,7 @@ final class TypeInference {
         column.hasFraction(style) ? Kind.FLOAT : Kind.INTEGER, style, null, false);
   }
 
-  private NumberStyle style(String name) throws DataException {
+  private NumberStyle chooseStyle(String name) throws DataException {
     if (chosenStyle != null) {
       return chosenStyle;
     }
@@ -227,7 +232,8 @@ final class TypeInference {
   }
 
   private void warn(String column, String text) {
-    // The values of an export are meant as they are.
+    // An export needs no warning, because its values already have the types that its collection
+    // had.
     if (survey.export().isEmpty()) {
       warnings.accept("column '" + survey.key(column) + "' " + text);
     }

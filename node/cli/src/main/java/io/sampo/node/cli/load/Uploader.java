@@ -27,10 +27,13 @@ import java.util.stream.Collectors;
  * thread may use it.
  */
 final class Uploader implements AutoCloseable {
-  /** Keeps requests below the default limit of nginx. */
+  /** The estimated size of a batch, which keeps requests below nginx's default limit of 1 MB. */
   private static final long MAX_BATCH_BYTES = 900 << 10;
 
-  /** Each rejection by the server costs several requests, and that many have a common cause. */
+  /**
+   * The most rows that the server may reject before the load fails. Finding each takes several
+   * requests, and so many probably have a common cause.
+   */
   private static final int MAX_SERVER_REJECTIONS = 200;
 
   /** Receives each batch when it and all earlier ones are done. */
@@ -127,7 +130,10 @@ final class Uploader implements AutoCloseable {
     uploads.add(new Upload(full, threads.submit(() -> send(full))));
   }
 
-  /** A single row that is larger than a batch takes the room of several. */
+  /**
+   * Returns true if another batch may be sent now. Bytes are limited as well as batches, because a
+   * single row can be larger than {@link #MAX_BATCH_BYTES}.
+   */
   private boolean hasRoom(Batch next) {
     long bytes = next.bytes + uploads.stream().mapToLong(upload -> upload.batch().bytes).sum();
     return uploads.isEmpty() || (uploads.size() < parallel && bytes <= parallel * MAX_BATCH_BYTES);

@@ -8,25 +8,33 @@ import org.jspecify.annotations.Nullable;
 /** What one value looks like. */
 enum ValueKind {
   INTEGER,
-  /** A float that reads the same in both number styles. */
+  /** A float that has the same value in both number styles, such as 1e3. */
   FLOAT,
-  /** A number only with a decimal point, such as 1.5 or 1,234,567. */
+  /** A number that can only be read with a decimal point, such as 1.5 or 1,234,567. */
   POINT,
-  /** A number only with a decimal comma, such as 1,5. */
+  /** A number that can only be read with a decimal comma, such as 1,5. */
   COMMA,
-  /** Such as 1.234. */
+  /** A number whose point may mark decimals or thousands, such as 1.234. */
   AMBIGUOUS_POINT,
-  /** Such as 1,234. */
+  /** A number whose comma may mark decimals or thousands, such as 1,234. */
   AMBIGUOUS_COMMA,
-  /** Such as 1.234.567, which may also be an address or a version. */
+  /**
+   * A number with points between thousands, such as 1.234.567. It may also be an address or a
+   * version.
+   */
   DOTTED,
-  /** Digits that a number would not preserve: with a leading zero or plus, or too many. */
+  /**
+   * Digits that would change as a number: they have a leading zero or plus sign, or are too many
+   * for 64 bits.
+   */
   CODE,
   /** A number with a unit, a currency or brackets. */
   DECORATED,
   /** A marker such as NA, which is a missing value unless its column is text. */
   MISSING,
-  /** A number in a string of a format that has types. */
+  /**
+   * A number inside a string, in a format that has types and so could have stored it as a number.
+   */
   QUOTED,
   BOOLEAN,
   ISO_DATE,
@@ -126,7 +134,7 @@ enum ValueKind {
     } else if (point.equals(comma)) {
       return point instanceof Double ? FLOAT : INTEGER;
     }
-    // Where commas separate the fields, a point is a decimal point.
+    // In a file whose fields are separated by commas, a point is taken for a decimal point.
     return hasComma ? AMBIGUOUS_COMMA : delimiter == ',' ? POINT : AMBIGUOUS_POINT;
   }
 

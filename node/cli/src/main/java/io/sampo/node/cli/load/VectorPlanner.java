@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  *
  * @param defined the vectors that the collection has, or was exported with
  * @param fromText those of them that the server makes from text
- * @param isOpen true if columns may add vectors without being told to
+ * @param isOpen true if a column may add a new vector to the collection without {@code --vector}
  */
 record VectorPlanner(
     Survey survey,
@@ -27,7 +27,10 @@ record VectorPlanner(
     Set<String> fromText,
     boolean isOpen,
     Consumer<String> warnings) {
-  /** Shorter lists of floats, such as coordinates, are payload unless their name says otherwise. */
+  /**
+   * The fewest floats that a list needs to be inferred as a vector. Shorter ones, such as
+   * coordinates, are payload unless the column's name suggests a vector.
+   */
   private static final int MIN_DIMENSIONS = 16;
 
   private static final Set<String> PINECONE_COLUMNS =
@@ -127,7 +130,8 @@ record VectorPlanner(
       return true;
     }
     boolean isNamed = ColumnNames.mentionsVector(column);
-    // An earlier load has decided for payload.
+    // If the collection has this key in its payloads, an earlier load has made it payload. It stays
+    // so, unless its name suggests a vector and the collection can take one of this shape.
     if (!stored.kinds(survey.payloadKey(column)).isEmpty()
         && !(isNamed && (isOpen || defined.containsValue(shape)))) {
       return false;
@@ -150,7 +154,8 @@ record VectorPlanner(
     var problem = profile.problem();
     boolean isNamed = ColumnNames.mentionsVector(column);
     boolean isCertain = ColumnNames.isJustVector(column);
-    // Unlike "vector", this word has no other meaning.
+    // A name that ends in "embedding" deserves a warning, because unlike "vector" that word has no
+    // other meaning.
     boolean isEmbedding = column.matches("(?is).*embeddings?");
     if (inferred && problem.isPresent() && (isCertain || (isNamed && profile.isShortened()))) {
       throw new DataException(
@@ -229,7 +234,8 @@ record VectorPlanner(
             .filter(
                 name -> shape.equals(defined.get(name)) && !name.startsWith(TextSearch.HASH_PREFIX))
             .toList();
-    // All sparse vectors have one shape, but the indices of another model mean other words.
+    // Prefer the vectors that are not made from text. A sparse column never matches a text vector:
+    // all sparse vectors have the same shape, but another model's indices stand for other words.
     if (shape.equals(ColumnShape.SPARSE) || !fromText.containsAll(fitting)) {
       fitting = fitting.stream().filter(name -> !fromText.contains(name)).toList();
     }

@@ -15,12 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class VectorProfile {
   private static final int MAX_SHAPES = 16;
 
-  /** The start of numbers in brackets, also inside a call such as {@code array([0.5}. */
+  /**
+   * Matches the start of a printed list of numbers, also inside a call such as {@code array([0.5}.
+   */
   private static final Pattern PRINTED =
       Pattern.compile(
           "([\\w.]{1,12}\\()?[\\[{(][\\[{(\\s]*+([\\w.]{1,14}\\([\\[\\s]*+)?[-+]?\\.?\\d");
 
-  /** Bytes as Base64, as hexadecimal digits, or as Python prints them. */
+  /**
+   * Matches the start of encoded bytes: in Base64, in hexadecimal digits, or as Python prints them.
+   */
   private static final Pattern ENCODED = Pattern.compile("(\\\\x)?[\\w+/]{32}|b['\"].*\\\\x");
 
   private final boolean isNamed;
@@ -31,12 +35,17 @@ final class VectorProfile {
   private boolean shortened;
   private boolean hasFraction;
 
-  /** A column that {@code isNamed} as a vector may also hold bare numbers, or values by index. */
+  /**
+   * Creates an empty profile.
+   *
+   * @param isNamed true if the column's name or an option says that it holds vectors. More forms
+   *     are then accepted, such as numbers without brackets and objects of values by index.
+   */
   VectorProfile(boolean isNamed) {
     this.isNamed = isNamed;
   }
 
-  /** Takes a value, or the structure of a text that holds JSON. */
+  /** Adds a value. For a text that holds JSON, the caller passes the parsed list or object. */
   void add(Object value, Row row) {
     if ((isNamed || !(value instanceof String)) && RowVector.isAbsent(value)) {
       return;
@@ -95,8 +104,8 @@ final class VectorProfile {
   }
 
   private void add(RowVector vector, Object value) {
-    // Without a name, {2023: 0.5} is more likely a table than a vector, unlike pgvector's
-    // {1:0.5}/9.
+    // Unless the column is named as a vector, {2023: 0.5} is more likely a table than a sparse
+    // vector. pgvector's form, {1:0.5}/9, is unambiguous.
     if (!isNamed
         && vector instanceof RowVector.Sparse
         && value instanceof String text
@@ -132,12 +141,15 @@ final class VectorProfile {
     return isUniform() && (hasFraction || shape().equals(Optional.of(ColumnShape.SPARSE)));
   }
 
-  /** Returns why the first value cannot be read, if most look like vectors and cannot. */
+  /** If most values look like vectors but cannot be read, returns the error of the first. */
   Optional<String> problem() {
     return Optional.ofNullable(problem).filter(_ -> 2 * unreadable > filled);
   }
 
-  /** Returns true if the program that printed the values has left out numbers. */
+  /**
+   * Returns true if the values cannot be read because the program that printed them has replaced
+   * numbers with "...".
+   */
   boolean isShortened() {
     return shortened && problem().isPresent();
   }
