@@ -1,34 +1,24 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.index.graph.GraphBuildParallelLoop;
-import io.sampo.storage.index.graph.GraphSettings;
-import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.CollectionInfo;
-import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.Reservation;
-import io.sampo.storage.optimizer.BulkUploadDetector;
+import io.sampo.storage.optimizer.IndexingDelay;
 import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.optimizer.MergeThresholds;
-import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.WritableSegmentSet;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.OptimizerReport.Outcome;
-import io.sampo.storage.shard.OptimizerReport.Work;
 import io.sampo.storage.shard.ShardStats.Optimizations;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -37,36 +27,24 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Merges and indexes segments in the background, one merge at a time. Writes continue meanwhile:
- * the shard's lock is held only to pick the sources and to swap in the output.
- */
+/// Decides when a shard's segments are merged and indexed, one merge at a time. {@link MergePolicy}
+/// says which merge is *due*, and a {@link RunningMerge} carries it out.
+///
+/// 1. After every change, {@link #wake} looks for a due merge. Unless {@link IndexingDelay} lets it
+///    wait, a task is *scheduled* on the background executor.
+/// 2. The task plans again, since the segments may have changed, and *runs* what fits on the disk.
+/// 3. Its end wakes the optimizer again. A failure *pauses* merging until {@link #resume}, which is
+///    due after a delay if memory or disk space was lacking.
+///
+/// At most one task is scheduled, and a merge runs only within that task.
 final class ShardOptimizer {
-  /**
-   * Number of pending changes that a merge may replay while it holds the shard's lock. These are
-   * the deletions and payload updates that arrived during the merge. Replaying this many takes
-   * about 1 ms.
-   */
-  private static final int MAX_LOCKED_CATCH_UP = 1000;
-
-  /**
-   * Maximum number of times that a merge replays concurrent writes without the shard's lock. It
-   * then takes the lock and replays the rest.
-   */
-  private static final int MAX_CATCH_UP_ROUNDS = 8;
-
-  /** Heap bytes per row of a graph build. Links and quantized vectors are off heap. */
-  private static final int GRAPH_HEAP_BYTES_PER_ROW = 64;
-
   private static final String CLOSED = "the shard was closed";
   private static final String TURNED_OFF = "optimizations were turned off";
 
-  private static final Duration PAUSE_POLL = Duration.ofMillis(50);
-  private static final Duration UPLOAD_POLL = BulkUploadDetector.WINDOW.dividedBy(4);
+  private static final Duration DELAY_POLL = IndexingDelay.WINDOW.dividedBy(4);
 
   private final ReentrantLock writing;
   private final Condition idle;
@@ -87,7 +65,7 @@ final class ShardOptimizer {
   private volatile boolean lacksRoom;
   private boolean scheduled;
   private boolean paused;
-  private final BulkUploadDetector uploads = new BulkUploadDetector();
+  private final IndexingDelay delay = new IndexingDelay();
   private final VacuumRequest vacuum = new VacuumRequest();
   private boolean isTimerSet;
 
@@ -111,27 +89,6 @@ final class ShardOptimizer {
     void mergeFailed(StorageException failure);
   }
 
-  private static final class RunningMerge {
-    private final DiskBudget.Use use;
-    private final SegmentMerger merge;
-    private final MergeProgress tracker;
-    private final List<@Nullable GraphSettings> graphs;
-
-    /** The reason why the merge was cancelled, or {@code null}. */
-    private volatile @Nullable String cancelled;
-
-    RunningMerge(
-        DiskBudget.Use use,
-        SegmentMerger merge,
-        MergeProgress tracker,
-        List<@Nullable GraphSettings> graphs) {
-      this.use = use;
-      this.merge = merge;
-      this.tracker = tracker;
-      this.graphs = graphs;
-    }
-  }
-
   ShardOptimizer(
       ReentrantLock writing,
       ShardWriter writer,
@@ -150,7 +107,7 @@ final class ShardOptimizer {
 
   /** Returns the most rows whose graph build needs no more than half of the memory budget. */
   static long maxSegmentRows(MemoryBudget memory) {
-    return memory.limitBytes() / 2 / GRAPH_HEAP_BYTES_PER_ROW;
+    return memory.limitBytes() / 2 / RunningMerge.GRAPH_HEAP_BYTES_PER_ROW;
   }
 
   /** Returns the error of the last merge, or {@code null} if it succeeded. */
@@ -192,8 +149,8 @@ final class ShardOptimizer {
     return history.report(
         owner.view(),
         thresholds,
-        now == null ? null : now.tracker.now(),
-        now == null ? List.of() : now.merge.sources());
+        now == null ? null : now.progress().now(),
+        now == null ? List.of() : now.sources());
   }
 
   /** Applies new thresholds and cancels a merge that they make obsolete. Requires the lock. */
@@ -201,23 +158,11 @@ final class ShardOptimizer {
     thresholds = changed;
     var now = running;
     if (now != null && !changed.enabled()) {
-      now.cancelled = TURNED_OFF;
-    } else if (now != null && !now.graphs.equals(graphs(now.merge))) {
-      now.cancelled = "the settings of the index have changed";
+      now.cancel(TURNED_OFF);
+    } else if (now != null && now.isOutdated()) {
+      now.cancel("the settings of the index have changed");
     }
     wake();
-  }
-
-  /**
-   * Returns the configured graph settings for each vector field of the merged segment, even if the
-   * segment is too small to be indexed.
-   */
-  private List<@Nullable GraphSettings> graphs(SegmentMerger merge) {
-    var graphs = new ArrayList<@Nullable GraphSettings>();
-    for (var field : merge.merged().layout().slots()) {
-      graphs.add(writer.indexing().graph(field));
-    }
-    return graphs;
   }
 
   /** Allows merges again after a failure. Requires the lock. */
@@ -232,8 +177,8 @@ final class ShardOptimizer {
    */
   void indexDiscarded(Segment segment) {
     var now = running;
-    if (now != null && now.merge.sources().contains(segment)) {
-      now.cancelled = "an index file is damaged";
+    if (now != null && now.sources().contains(segment)) {
+      now.cancel("an index file is damaged");
       error = null;
     }
     resume();
@@ -283,7 +228,6 @@ final class ShardOptimizer {
       return;
     }
     settleVacuum();
-    uploads.tick(settings.clock().instant());
     var next = next();
     due = next.isPresent();
     if (lacksRoom && !(due && thresholds.enabled())) {
@@ -295,7 +239,7 @@ final class ShardOptimizer {
       return;
     }
     triggered = true;
-    if (waitsForUpload(next.orElseThrow())) {
+    if (isDelayed(next.orElseThrow())) {
       wakeLater();
       return;
     }
@@ -312,26 +256,39 @@ final class ShardOptimizer {
     for (var view : owner.view().segments()) {
       var segment = view.segment();
       if (!segment.isSealed()) {
-        uploads.written(segment.number(), segment.bytes());
+        delay.written(segment.number(), segment.bytes());
       }
     }
+    delay.tick(settings.clock().instant());
   }
 
-  private boolean waitsForUpload(DueMerge next) {
-    return writer.indexing().mayDelayIndexing(writer.schema().fields())
-        && uploads.delays(
-            next.merge(), MergeHistory.mergeStats(owner.view().segments()), thresholds);
+  private boolean isDelayed(DueMerge next) {
+    var views = owner.view().segments();
+    return !vacuum.isPending()
+        && writer.indexing().mayDelayIndexing(writer.schema().fields())
+        && delay.delays(next.merge(), MergeHistory.mergeStats(views), thresholds, scans(views));
   }
 
-  /**
-   * Schedules another check for due merges after a short delay. Polling is needed because no event
-   * signals that a bulk upload has ended.
-   */
+  /** Returns the most searches that have scanned a vector field for lack of a graph. */
+  private static long scans(List<SegmentView> views) {
+    long most = 0;
+    for (var view : views) {
+      for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+        if (view.segment().vectors(slot) instanceof DenseFieldStorage dense
+            && dense.unindexedBytes(view.indexing()) > 0) {
+          most = Math.max(most, dense.codes().searches());
+        }
+      }
+    }
+    return most;
+  }
+
+  /** Looks for due merges again soon, because no event signals that the writes have ended. */
   private void wakeLater() {
     if (!isTimerSet) {
       isTimerSet = true;
       CompletableFuture.delayedExecutor(
-              UPLOAD_POLL.toMillis(), TimeUnit.MILLISECONDS, settings.background())
+              DELAY_POLL.toMillis(), TimeUnit.MILLISECONDS, settings.background())
           .execute(this::onTimer);
     }
   }
@@ -364,25 +321,21 @@ final class ShardOptimizer {
   }
 
   private void run() {
-    awaitUnpaused();
+    RunningMerge.awaitUnpaused(settings, () -> closed);
     var now = begin();
     if (now == null) {
       return;
     }
-    Outcome outcome = new Outcome.Cancelled(CLOSED);
-    try (var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
-      reserve(scratch, points(now.merge) * heapBytesPerRow(now));
-      if (merge(now)) {
-        outcome = new Outcome.Done();
-      }
+    Outcome outcome = null;
+    try {
+      outcome = now.run() ? new Outcome.Done() : null;
       error = null;
       lacksRoom = false;
       retryDelay.recordAttempt(true);
     } catch (CancellationException _) {
-      // `cancelled` holds the reason.
+      // The merge knows the reason.
     } catch (StorageException e) {
-      // Ignore the error if a shard reset has deleted the merge's source segments.
-      if (isOfCurrentSegments(now.merge)) {
+      if (now.hasSources()) {
         outcome = fail(e.failure().describe());
         retryIfDiskFull(e);
         owner.mergeFailed(e);
@@ -398,14 +351,10 @@ final class ShardOptimizer {
       throw e;
     } finally {
       if (!(outcome instanceof Outcome.Done)) {
-        now.merge.discard();
+        now.discard();
       }
-      var why = now.cancelled;
-      end(
-          now,
-          outcome instanceof Outcome.Cancelled && why != null
-              ? new Outcome.Cancelled(why)
-              : outcome);
+      var reason = Objects.requireNonNullElse(now.cancellation(), CLOSED);
+      end(now, outcome == null ? new Outcome.Cancelled(reason) : outcome);
     }
   }
 
@@ -415,104 +364,6 @@ final class ShardOptimizer {
       retryDelay.recordAttempt(false);
       lacksRoom = true;
     }
-  }
-
-  private boolean isOfCurrentSegments(SegmentMerger merge) {
-    writing.lock();
-    try {
-      return merge.group().contains(merge.sources());
-    } finally {
-      writing.unlock();
-    }
-  }
-
-  private long heapBytesPerRow(RunningMerge now) {
-    boolean buildsGraph =
-        !now.merge.preservesRowNumbers()
-            && writer.indexing().indexingBytes() > 0
-            && now.graphs.stream().anyMatch(Objects::nonNull);
-    return buildsGraph ? GRAPH_HEAP_BYTES_PER_ROW : Integer.BYTES;
-  }
-
-  /**
-   * Reserves memory for a merge. If other work is using the memory budget, the reservation is
-   * granted anyway and exceeds it. Throws only if the amount could never fit in the budget.
-   */
-  private static void reserve(Reservation scratch, long bytes) {
-    try {
-      scratch.grow(bytes);
-    } catch (RejectedException e) {
-      if (!(e.rejection() instanceof Rejection.Overloaded)) {
-        throw e;
-      }
-      scratch.force(bytes);
-    }
-  }
-
-  /** Runs a merge. Returns true if its output replaced the sources. */
-  private boolean merge(RunningMerge now) {
-    var merge = now.merge;
-    now.tracker.begin(Work.COPY, points(merge));
-    var copied =
-        merge.copy(() -> {
-          now.tracker.progress(merge.merged().rowCount());
-          awaitUnpaused();
-          return isOver(now);
-        });
-    if (!copied) {
-      return false;
-    }
-    now.tracker.progress(merge.merged().rowCount());
-    now.tracker.begin(Work.INDEX, 0);
-    writeIndexFiles(now, writer.schemas(merge));
-    merge.finish(
-        writer.indexing(),
-        new GraphBuildParallelLoop(
-            settings.helpers(),
-            settings.buildThreads(),
-            () -> {
-              awaitUnpaused();
-              return isOver(now);
-            }));
-    SegmentPageCachePolicy.disableReadAhead(merge.merged(), writer.indexing());
-    if (!replace(now)) {
-      return false;
-    }
-    SegmentPageCachePolicy.release(merge.sources(), writer.indexing());
-    merge.merged().indexFiles().applyMemoryModes(writer.indexing().config().params().idTracker());
-    return true;
-  }
-
-  /** Writes the merged segment's id index and the given payload indexes, and drops any others. */
-  private void writeIndexFiles(RunningMerge now, Map<JsonPath, FieldSchema> schemas) {
-    now.merge
-        .merged()
-        .indexFiles()
-        .adjust(
-            schemas,
-            settings.memory(),
-            () -> {
-              awaitUnpaused();
-              return isOver(now);
-            });
-  }
-
-  /** Blocks while the node has paused merges. Must not hold the lock. */
-  private void awaitUnpaused() {
-    while (!closed && settings.mergesPaused().getAsBoolean()) {
-      LockSupport.parkNanos(PAUSE_POLL.toNanos());
-    }
-  }
-
-  private static long points(SegmentMerger merge) {
-    return merge.sources().stream().mapToLong(Segment::liveCount).sum();
-  }
-
-  private boolean isOver(RunningMerge now) {
-    if (now.cancelled == null && space.mustYield(now.use)) {
-      now.cancelled = "the disk is almost full";
-    }
-    return closed || now.cancelled != null;
   }
 
   private @Nullable RunningMerge begin() {
@@ -531,19 +382,16 @@ final class ShardOptimizer {
           space
               .findFitting(next.get().merge(), MergeHistory.mergeStats(views), thresholds)
               .orElseThrow(space::diskFull);
-      var rewrite = fit.merge();
-      uploads.started(rewrite);
-      var sizes = MergeHistory.sizes(views, rewrite.segments());
-      var merge = writer.beginMerge(next.get().group(), rewrite, owner.view().operation());
-      owner.segmentsChanged();
-      var now =
+      running =
           new RunningMerge(
-              fit.use(),
-              merge,
-              new MergeProgress(merge.merged().number(), rewrite.why(), sizes, settings.clock()),
-              graphs(merge));
-      running = now;
-      return now;
+              writing,
+              writer,
+              settings,
+              owner,
+              next.get().group(),
+              fit.merge(),
+              () -> space.mustYield(fit.use()));
+      return running;
     } catch (StorageException e) {
       error = e.failure().describe();
       paused = true;
@@ -554,41 +402,6 @@ final class ShardOptimizer {
     } finally {
       writing.unlock();
     }
-  }
-
-  /** Swaps in the merged segment. Returns false if the shard was closed, failed or reset. */
-  private boolean replace(RunningMerge now) {
-    var merge = now.merge;
-    while (!isOver(now)) {
-      for (int round = 0;
-          round < MAX_CATCH_UP_ROUNDS && merge.catchUp() > MAX_LOCKED_CATCH_UP;
-          round++) {
-        if (isOver(now)) {
-          return false;
-        }
-      }
-      var schemas = PayloadIndexBuilder.schemas(List.of());
-      writing.lock();
-      try {
-        if (isOver(now) || owner.hasFailed()) {
-          return false;
-        }
-        schemas = writer.schemas(merge);
-        if (merge.merged().indexes().schemas().equals(schemas)) {
-          var replaced = writer.replace(merge);
-          if (replaced) {
-            owner.segmentsChanged();
-          }
-          return replaced;
-        }
-      } finally {
-        writing.unlock();
-      }
-      // Payload indexes were created or dropped during the merge. Update the merged segment's
-      // indexes outside the lock, because building them is slow.
-      writeIndexFiles(now, schemas);
-    }
-    return false;
   }
 
   private Outcome fail(String why) {
@@ -604,11 +417,11 @@ final class ShardOptimizer {
   }
 
   private void end(RunningMerge now, Outcome outcome) {
-    var done = now.tracker.end(outcome);
+    var done = now.progress().end(outcome);
     history.add(done);
     if (outcome instanceof Outcome.Done && done.ended() != null) {
       var took = Duration.between(done.started(), done.ended());
-      ended = ended.and(now.merge.merged().rowCount(), took, done.ended());
+      ended = ended.and(now.outputRows(), took, done.ended());
     }
     writing.lock();
     try {
@@ -629,6 +442,10 @@ final class ShardOptimizer {
   void close() {
     closed = true;
     vacuum.fail(CLOSED);
+    var now = running;
+    if (now != null) {
+      now.cancel(CLOSED);
+    }
     while (running != null) {
       idle.awaitUninterruptibly();
     }

@@ -7,7 +7,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.Deadline;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ public final class LazyBinaryQuantizedVectors {
   private final int dimension;
   private final Distance distance;
   private final IntFunction<float[]> vectors;
-  private final AtomicInteger searches = new AtomicInteger();
+  private final AtomicLong searches = new AtomicLong();
   private volatile @Nullable Known known;
 
   private record Known(BinaryQuantizedVectorTable table, int count) {}
@@ -66,16 +66,22 @@ public final class LazyBinaryQuantizedVectors {
    * @param deadline the search's deadline, of which this uses a small fraction
    */
   public boolean catchUp(int bound, long worthNanos, Deadline deadline) {
+    long count = searches.incrementAndGet();
     if (covers(bound)) {
       return true;
     }
-    if (known == null && searches.incrementAndGet() <= SEARCHES_BEFORE_QUANTIZING) {
+    if (known == null && count <= SEARCHES_BEFORE_QUANTIZING) {
       return false;
     }
     long worth = worthNanos / ((long) NANOS_PER_DIMENSION * dimension);
     long untilNanos = System.nanoTime() + deadline.allowed().toNanos() / TIMEOUT_DIVISOR;
     BooleanSupplier isLate = () -> System.nanoTime() - untilNanos >= 0;
     return extend(bound, Math.clamp(worth, MIN_BATCH, Integer.MAX_VALUE), isLate).count() >= bound;
+  }
+
+  /** Returns how many searches have asked for the codes with {@link #catchUp}. */
+  public long searches() {
+    return searches.get();
   }
 
   /** Returns true if the first {@code bound} vectors are quantized. */

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class EngineHarness implements AutoCloseable {
 
   private final Path folder;
   private final CollectionConfig config;
-  private final Queue<Runnable> background = new ArrayDeque<>();
+  private final Queue<Runnable> background = new ConcurrentLinkedQueue<>();
   private final Queue<Runnable> reviews = new ArrayDeque<>();
   private long pageCacheBytes = Long.MAX_VALUE / 2;
   private long inlineRoomBytes = Long.MAX_VALUE;
@@ -75,6 +76,7 @@ public final class EngineHarness implements AutoCloseable {
 
   private Instant now = NOW;
   private Runnable duringRewrite = () -> {};
+  private boolean isInRewriteHook;
 
   public EngineHarness(Path folder, CollectionConfig config, Disk disk, long sealBytes) {
     this(folder, config, disk, sealBytes, MemoryBudget.unlimited());
@@ -97,7 +99,7 @@ public final class EngineHarness implements AutoCloseable {
             sealBytes,
             () -> {
               if (engine != null && !reopening && engine.stats().runningOptimizations() > 0) {
-                duringRewrite.run();
+                runRewriteHook();
               }
               return now;
             },
@@ -156,6 +158,18 @@ public final class EngineHarness implements AutoCloseable {
    */
   public void duringRewrites(Runnable action) {
     duringRewrite = action;
+  }
+
+  /** The hook's own writes read the clock too, which must not run it again. */
+  private void runRewriteHook() {
+    if (!isInRewriteHook) {
+      isInRewriteHook = true;
+      try {
+        duringRewrite.run();
+      } finally {
+        isInRewriteHook = false;
+      }
+    }
   }
 
   /** Advances the test clock, which otherwise stands still. */
