@@ -20,6 +20,11 @@ public final class InlineCopy {
   /** Writing takes as long as one search per row saves, and begins at this part of that number. */
   private static final int ROWS_PER_SEARCH = 16;
 
+  // Enough usual searches for the JIT to optimize their kernels. They add about 2% to a build.
+  private static final int REHEARSALS = 256;
+  private static final int REHEARSAL_EF = 100;
+  private static final int REHEARSAL_LIMIT = 10;
+
   private final LongAdder searches = new LongAdder();
   private final GraphFile.Content content;
   private final GraphSettings settings;
@@ -90,10 +95,25 @@ public final class InlineCopy {
       var coded =
           new Graph(
               graph.rows(), links, graph.entries(), graph.space(), graph.copies(), graph.codes());
-      index =
+      var copy =
           new GraphIndex(
               new GraphFile.Content(
                   file, settings, content.linked(), coded, content.table(), null, false));
+      rehearse(copy, workers);
+      index = copy;
+    }
+  }
+
+  /**
+   * Searches the copy before any client does. A node's first copy needs a SIMD kernel that nothing
+   * else has used, and the callers of such a kernel wait until it is compiled (see bin/jvm).
+   */
+  private void rehearse(GraphIndex copy, GraphBuildParallelLoop workers) {
+    var rows = content.graph().rows();
+    for (int i = 0; i < REHEARSALS && !workers.cancelled().getAsBoolean(); i++) {
+      var query = rows.get(i * (rows.count() / REHEARSALS));
+      var _ =
+          copy.search(query, REHEARSAL_EF, GraphSearchFilter.ALL, REHEARSAL_LIMIT, (_, _) -> {});
     }
   }
 
