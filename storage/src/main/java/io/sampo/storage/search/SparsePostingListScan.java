@@ -1,27 +1,29 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.index.sparse.BlockScores;
 import io.sampo.storage.index.sparse.Postings;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorField;
-import java.util.Arrays;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**
- * Exhaustive sparse vector search. Accumulates postings for one block of rows at a time, so that
- * the sums stay in the L1 cache. Rows with a score of 0 are not hits.
+ * Exhaustive sparse vector search. Accumulates postings for one block of rows at a time. Rows with
+ * a score of 0 are not hits.
+ *
+ * <p>It skips no postings. On BM25 vectors, MaxScore saved at most a tenth for the top 10, and lost
+ * more than that for the top 100, because a lookup costs as much as many additions.
  */
 final class SparsePostingListScan implements SegmentSearchStrategy {
-  private static final int BLOCK = 1 << 12;
 
   /** Postings per parallel task. */
   private static final int PART = 200_000;
 
   private static final double NANOS_PER_POSTING = 1.2;
-  private static final double NANOS_PER_ROW = 0.6;
+  private static final double NANOS_PER_ROW = 0.1;
 
   private final NearestQuery query;
   private final SegmentView view;
@@ -57,7 +59,7 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
   @Override
   public int unitsPerTask() {
     long rows = PART * (long) view.bound() / Math.max(1, count);
-    return Math.clamp(rows, BLOCK, Integer.MAX_VALUE);
+    return Math.clamp(rows, BlockScores.ROWS, Integer.MAX_VALUE);
   }
 
   @Override
@@ -69,7 +71,7 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var matching = new FilterMatchingRows(view, plan, tally);
     var candidates = matching.candidates() == null ? null : matching.candidates().getIntIterator();
-    var sums = new float[BLOCK];
+    var sums = new BlockScores();
     var next = new int[postings.length];
     for (int i = 0; i < next.length; i++) {
       next[i] = postings[i].seek(from);
@@ -77,50 +79,29 @@ final class SparsePostingListScan implements SegmentSearchStrategy {
     long added = 0;
     for (int first = nextRow(next); first < to; first = nextRow(next)) {
       query.deadline().check();
-      int end = (int) Math.min(to, (long) first + BLOCK);
+      int end = (int) Math.min(to, (long) first + BlockScores.ROWS);
+      sums.reset(first, hits.floor());
       for (int i = 0; i < postings.length; i++) {
-        int position = postings[i].add(next[i], end, factors[i], sums, first);
+        int position = postings[i].add(next[i], end, factors[i], sums);
         added += position - next[i];
         next[i] = position;
       }
-      if (candidates == null) {
-        offer(sums, first, end, matching, hits);
-      } else {
-        offer(sums, first, end, candidates, matching, hits);
+      for (int row = sums.pollMarked(); row >= 0; row = sums.pollMarked()) {
+        float sum = sums.sum(row);
+        if (!(sum < hits.floor())
+            && sum != 0
+            && (candidates == null || contains(candidates, row))
+            && matching.candidateMatches(row)) {
+          hits.offer(sum, segment, row);
+        }
       }
-      Arrays.fill(sums, 0);
     }
     tally.vectorsCompared(added * (Integer.BYTES + Float.BYTES));
   }
 
-  private void offer(float[] sums, int first, int end, FilterMatchingRows matching, TopHits hits) {
-    float floor = hits.floor();
-    for (int i = 0; i < end - first; i++) {
-      float sum = sums[i];
-      // Test the floor first: unlike the test for zero, the processor predicts its result.
-      if (!(sum < floor) && sum != 0 && matching.candidateMatches(first + i)) {
-        hits.offer(sum, segment, first + i);
-        floor = hits.floor();
-      }
-    }
-  }
-
-  /** Collects the hits of a block by iterating over the filter's candidates only. */
-  private void offer(
-      float[] sums,
-      int first,
-      int end,
-      PeekableIntIterator candidates,
-      FilterMatchingRows matching,
-      TopHits hits) {
-    candidates.advanceIfNeeded(first);
-    while (candidates.hasNext() && candidates.peekNext() < end) {
-      int row = candidates.next();
-      float sum = sums[row - first];
-      if (!(sum < hits.floor()) && sum != 0 && matching.candidateMatches(row)) {
-        hits.offer(sum, segment, row);
-      }
-    }
+  private static boolean contains(PeekableIntIterator candidates, int row) {
+    candidates.advanceIfNeeded(row);
+    return candidates.hasNext() && candidates.peekNext() == row;
   }
 
   /** Returns the smallest unprocessed row in any posting list. */

@@ -53,14 +53,14 @@ final class AppendablePostingList implements Postings {
   }
 
   @Override
-  public int add(int position, int end, float factor, float[] sums, int first) {
+  public int add(int position, int end, float factor, BlockScores sums) {
     int known = count;
     var current = columns;
     var rows = current.rows;
     var weights = current.weights;
     int at = position;
     for (; at < known && rows[at] < end; at++) {
-      sums[rows[at] - first] += factor * weights[at];
+      sums.add(rows[at], factor * weights[at]);
     }
     return at;
   }

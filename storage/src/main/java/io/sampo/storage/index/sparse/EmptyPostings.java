@@ -14,7 +14,7 @@ record EmptyPostings() implements Postings {
   }
 
   @Override
-  public int add(int position, int end, float factor, float[] sums, int first) {
+  public int add(int position, int end, float factor, BlockScores sums) {
     return 0;
   }
 }

@@ -11,12 +11,12 @@ public interface Postings {
   int row(int position);
 
   /**
-   * Adds {@code factor} times each weight to {@code sums[row - first]}, from {@code position} until
-   * row {@code end} (exclusive).
+   * Adds {@code factor} times each weight to its row's sum, from {@code position} until row {@code
+   * end} (exclusive).
    *
    * @return the position of the first row at or after {@code end}
    */
-  int add(int position, int end, float factor, float[] sums, int first);
+  int add(int position, int end, float factor, BlockScores sums);
 
   /** Returns the position of the first row at or after {@code row}, or {@link #count}. */
   default int seek(int row) {

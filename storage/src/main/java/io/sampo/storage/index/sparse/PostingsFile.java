@@ -90,7 +90,7 @@ public final class PostingsFile implements InvertedIndex {
     }
 
     @Override
-    public int add(int position, int end, float factor, float[] sums, int first) {
+    public int add(int position, int end, float factor, BlockScores sums) {
       long weightsAt = rowsAt + (long) count * Integer.BYTES;
       int at = position;
       for (; at < count; at++) {
@@ -98,7 +98,7 @@ public final class PostingsFile implements InvertedIndex {
         if (row >= end) {
           break;
         }
-        sums[row - first] += factor * encoding.decode(memory, weightsAt, count, at);
+        sums.add(row, factor * encoding.decode(memory, weightsAt, count, at));
       }
       return at;
     }

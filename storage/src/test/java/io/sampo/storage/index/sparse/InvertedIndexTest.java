@@ -127,10 +127,15 @@ class InvertedIndexTest {
   /** Accumulates all weights with factor 2, in two row ranges. */
   private static float[] added(Postings postings) {
     int middle = ROWS / 3;
-    var sums = new float[ROWS];
-    int next = postings.add(0, middle, 2, sums, 0);
+    var block = new BlockScores();
+    block.reset(0, 0);
+    int next = postings.add(0, middle, 2, block);
     assertThat(next).isEqualTo(postings.seek(middle));
-    assertThat(postings.add(next, ROWS, 2, sums, 0)).isEqualTo(postings.count());
+    assertThat(postings.add(next, ROWS, 2, block)).isEqualTo(postings.count());
+    var sums = new float[ROWS];
+    for (int row = 0; row < ROWS; row++) {
+      sums[row] = block.sum(row);
+    }
     return sums;
   }
 }
