@@ -95,6 +95,16 @@ public final class BinaryQuantizedQuery {
   /** Builds the lookup tables for a query, which is preprocessed like the stored vectors. */
   public void set(float[] query) {
     locate(query);
+    var last = space.isCentred() ? null : LastQueryTables.ofThisThread();
+    if (last == null) {
+      buildTables(query);
+    } else if (!last.restore(query, this)) {
+      buildTables(query);
+      last.save(query, this);
+    }
+  }
+
+  private void buildTables(float[] query) {
     space.apply(query, weight, rotated, spare);
     var numbers = rotated;
     float most = Float.MIN_NORMAL;
