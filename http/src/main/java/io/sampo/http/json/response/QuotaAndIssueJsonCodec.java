@@ -174,6 +174,21 @@ public final class QuotaAndIssueJsonCodec {
                           "refactor",
                           "No listed peer could take them. Bring one back and follow GET /cluster/plan,"
                               + " drop those that are surplus, or use move_shard, which adds its target to the placement"));
+      case Issue.SmallShards(var collection, var shards, var points, var advised, _) ->
+          members
+              .field("id", "SMALL_SHARDS/" + collection)
+              .field(
+                  "description",
+                  "Collection `%s` has about %d points in %d shards, and each search pays for every shard"
+                      .formatted(collection, points, shards))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          ("Unless it will grow much, reshard it to a shard_number of %d, and"
+                                  + " raise replication_factor to spread searches over the peers")
+                              .formatted(advised)));
       case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
       case Issue.LowRecall(var report, _) -> lowRecall(report, members);
       case Issue.TooManyCollections(var collections, _) ->

@@ -58,6 +58,14 @@ public sealed interface Issue {
   /** The measured recall of a kind of search is below its target, or low without one. */
   record LowRecall(RecallReport report, Instant seen) implements Issue {}
 
+  /**
+   * A collection's shards are so small that searches would cost less with {@code advised} shards.
+   *
+   * @param points estimated from this peer's replicas
+   */
+  record SmallShards(String collection, int shards, long points, int advised, Instant seen)
+      implements Issue {}
+
   /** Returns the affected collection, or {@code null} for a node-level issue. */
   default @Nullable String relatedCollection() {
     return switch (this) {
@@ -68,6 +76,7 @@ public sealed interface Issue {
       case DamagedVectors vectors -> vectors.collection();
       case IneffectiveSetting setting -> setting.collection();
       case MisplacedShardKey key -> key.collection();
+      case SmallShards shards -> shards.collection();
       case LowRecall low -> low.report().collection();
       case PeerFault _, TooManyCollections _ -> null;
     };

@@ -24,10 +24,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The unresolved issues observed since startup. Thread-safe. */
 public final class IssueRegistry {
@@ -36,6 +38,16 @@ public final class IssueRegistry {
    * collection is usually the better design.
    */
   static final int MANY_COLLECTIONS = 30;
+
+  /**
+   * Shards with fewer points are small. A search costs little more in one of ten times the size.
+   */
+  private static final long SMALL_SHARD_POINTS = 100_000;
+
+  private static final long ADVISED_SHARD_POINTS = 1_000_000;
+
+  /** A smaller collection is cheap to search in any layout, or has yet to be loaded. */
+  private static final long MIN_ADVISED_POINTS = 50_000;
 
   /** Limit on unindexed-field issues, since clients can name arbitrary fields. */
   private static final int MAX_FIELD_ISSUES = 1000;
@@ -55,6 +67,9 @@ public final class IssueRegistry {
    * reported again only when the count exceeds this value.
    */
   private volatile int accepted;
+
+  /** The collections whose small shards were an issue when the issues were last cleared. */
+  private volatile Set<UUID> acceptedLayouts = Set.of();
 
   private record Field(UUID collection, JsonPath path) {}
 
@@ -142,6 +157,9 @@ public final class IssueRegistry {
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
     for (var entry : state.collections().values()) {
       all.addAll(ofReplicas(entry));
+      if (!acceptedLayouts.contains(entry.uuid())) {
+        findSmallShards(entry).ifPresent(all::add);
+      }
       for (var key : entry.keys()) {
         var outside = ShardKeyPlacement.outside(state, entry, key);
         if (!outside.isEmpty()) {
@@ -178,6 +196,31 @@ public final class IssueRegistry {
     return found;
   }
 
+  /**
+   * Skips custom sharding, whose shards separate tenants, and collections without dense vectors.
+   */
+  private Optional<Issue> findSmallShards(CollectionEntry entry) {
+    int shards = entry.shards().size();
+    if (shards == 1
+        || entry.isKeyed()
+        || entry.resharding() != null
+        || entry.config().params().vectors().byName().isEmpty()) {
+      return Optional.empty();
+    }
+    // The largest replica stands for all, because another may still be receiving its points.
+    long largest =
+        entry.shardIds().stream()
+            .flatMap(shard -> replicas.apply(entry.replica(shard)).stream())
+            .mapToLong(replica -> replica.stats().summary().points())
+            .max()
+            .orElse(0);
+    long points = largest * shards;
+    int advised = (int) Math.ceilDiv(points, ADVISED_SHARD_POINTS);
+    return largest < SMALL_SHARD_POINTS && points >= MIN_ADVISED_POINTS
+        ? Optional.of(new Issue.SmallShards(entry.name(), shards, points, advised, clock.instant()))
+        : Optional.empty();
+  }
+
   private static boolean isSolved(CatalogState state, Field field) {
     var entry = state.collection(field.collection()).orElse(null);
     return entry == null || entry.indexes().containsKey(field.path().text());
@@ -188,6 +231,11 @@ public final class IssueRegistry {
     fields.clear();
     differing.clear();
     repairs.clear();
+    acceptedLayouts =
+        catalog.get().collections().values().stream()
+            .filter(entry -> findSmallShards(entry).isPresent())
+            .map(CollectionEntry::uuid)
+            .collect(Collectors.toUnmodifiableSet());
     accepted = catalog.get().collections().size();
   }
 }

@@ -7,15 +7,23 @@ import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.ReplicaStats;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
+import io.sampo.storage.shard.ShardStatusAndSize;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -23,7 +31,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class IssueRegistryTest {
   private static final CollectionConfig CONFIG =
@@ -38,16 +49,71 @@ class IssueRegistryTest {
           null,
           null);
 
+  private long pointsPerReplica;
   private CatalogState state = CatalogState.EMPTY;
   private final IssueRegistry issues =
       new IssueRegistry(
           () -> state,
-          _ -> Optional.empty(),
+          _ -> Optional.of(replica()),
           List::of,
           List::of,
           new RepairedVectors(() -> Instant.EPOCH),
           () -> Instant.EPOCH,
           Duration.ofMillis(100));
+
+  private ReplicaHandle replica() {
+    return (ReplicaHandle)
+        Proxy.newProxyInstance(
+            ReplicaHandle.class.getClassLoader(),
+            new Class<?>[] {ReplicaHandle.class, ReplicaStats.class},
+            (self, method, _) ->
+                switch (method.getName()) {
+                  case "stats" -> self;
+                  case "damage" -> Optional.empty();
+                  case "failedIndexes" -> Map.of();
+                  case "summary" ->
+                      new ShardStatusAndSize(CollectionInfo.Status.GREEN, pointsPerReplica, 0);
+                  default -> throw new UnsupportedOperationException(method.getName());
+                });
+  }
+
+  private void sharded(UUID uuid, int count) {
+    var vectors = VectorsConfig.unnamed(VectorParams.of(2, Distance.DOT));
+    var params =
+        new CollectionParams(
+            vectors, Map.of(), count, null, 1, 1, null, null, true, null, null, null);
+    var config =
+        new CollectionConfig(
+            params, CONFIG.hnsw(), CONFIG.optimizers(), CONFIG.wal(), null, null, null, null);
+    var shards = new TreeMap<Integer, Map<Long, ReplicaState>>();
+    IntStream.range(0, count).forEach(shard -> shards.put(shard, Map.of(1L, ReplicaState.ACTIVE)));
+    var entry = new CollectionEntry("c", uuid, config, Map.of(), shards, List.of(), List.of(), 0);
+    state =
+        CatalogStateMachine.evolve(
+            CatalogState.EMPTY, new CatalogEvent.CollectionCreated(1, entry));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"12,10000,1", "24,90000,3", "12,100000,0", "12,1000,0", "1,60000,0"})
+  void fewerShardsAreAdvisedIfTheyAreSmall(int shards, long points, int advised) {
+    pointsPerReplica = points;
+    sharded(new UUID(0, 1), shards);
+
+    var issue = new Issue.SmallShards("c", shards, shards * points, advised, Instant.EPOCH);
+    assertThat(issues.list()).isEqualTo(advised == 0 ? List.of() : List.of(issue));
+  }
+
+  @Test
+  void clearingAcceptsTheShardsOfThatCollectionOnly() {
+    pointsPerReplica = 10_000;
+    sharded(new UUID(0, 1), 12);
+
+    issues.clear();
+    assertThat(issues.list()).isEmpty();
+
+    sharded(new UUID(0, 2), 12);
+    assertThat(issues.list()).hasSize(1);
+  }
 
   private void collection(String name, Map<String, FieldSchema> indexes) {
     collection(name, new UUID(0, 1), indexes);
