@@ -94,7 +94,8 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     int limit = target.query().search().limit();
     // Finding promising rows takes many tests and exact scores, which earlier hits make
     // unnecessary.
-    boolean skipsFirstPass = (matching.isCostly() || scorer.isPruned()) && hits.size() >= limit;
+    boolean hasFloor = hits.size() >= limit || hits.floor() > target.query().minScore();
+    boolean skipsFirstPass = (matching.isCostly() || scorer.isPruned()) && hasFloor;
     var promising =
         new TopRowsByEstimatedScore(skipsFirstPass ? 0 : Math.max(FIRST_PASS_ROWS, limit));
     int first = from - from % BinaryQuantizedBlockEncoder.BLOCK;

@@ -25,6 +25,15 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
   /** Above this size, the default ef grows with the fourth root of a graph's rows. */
   private static final int LARGE_GRAPH_ROWS = 500_000;
 
+  /** A shard with this many points gets the whole default ef, however many others there are. */
+  private static final int FULL_BEAM_POINTS = 100_000;
+
+  /** Even the smallest shard gets a quarter of the default ef, the square root of this. */
+  private static final double MIN_SHARD_SIZE = 1.0 / 16;
+
+  /** The least ratio of a shard's default ef to its limit, for the last of many merged hits. */
+  private static final double SHARD_EF_PER_HIT = 1.75;
+
   /**
    * A scan exceeds its estimate by this factor if its hits are distant, as it prunes fewer rows.
    */
@@ -50,6 +59,25 @@ record HnswSearchBeamWidth(int ef, int unscaledEf, double share) {
     double size = Math.max(1, (double) linked / LARGE_GRAPH_ROWS);
     long ef = Math.round(efConstruct * Math.sqrt(Math.sqrt(size)));
     return Math.max(ef, limit + Math.max(limit / 3, (limit - ef) / 2));
+  }
+
+  /**
+   * Returns the default ef in one of several shards. Small graphs together find more than one large
+   * graph would, so a narrower beam keeps its recall. Large shards have no such surplus.
+   *
+   * @param limit the limit of the shard
+   * @param fraction the part of all points that the shard has
+   * @param points the number of points in the shard
+   */
+  static long defaultEf(int efConstruct, int linked, int limit, double fraction, long points) {
+    if (fraction >= 1) {
+      return defaultEf(efConstruct, linked, limit);
+    }
+    double size =
+        Math.clamp(Math.max(fraction, (double) points / FULL_BEAM_POINTS), MIN_SHARD_SIZE, 1);
+    return Math.max(
+        defaultEf((int) Math.ceil(efConstruct * Math.sqrt(size)), linked, limit),
+        (long) (SHARD_EF_PER_HIT * limit));
   }
 
   private static int clamped(long width) {

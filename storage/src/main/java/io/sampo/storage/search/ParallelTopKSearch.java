@@ -6,6 +6,7 @@ import io.sampo.storage.scheduling.ReadPool;
 import io.sampo.storage.scheduling.ReadTask;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
+import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,23 @@ final class ParallelTopKSearch {
   private final Supplier<List<SegmentView>> segments;
   private final TopKQuery query;
   private final ShardIoUsageMeter usage;
+  private final CompletableFuture<List<ScoredPoint>> response = new CompletableFuture<>();
+
+  /** The place of a search among those of other shards. The defaults are for a search alone. */
+  interface Position {
+    Position ALONE = new Position() {};
+
+    /** Returns the score below which no hit is needed. */
+    default float floor() {
+      return Float.NEGATIVE_INFINITY;
+    }
+
+    /** Called before the first task. {@code isLong} means that the search is worth a thread. */
+    default void onPlanned(boolean isLong) {}
+
+    /** Called with the hits before the response completes, unless there are no tasks. */
+    default void onFound(TopHits hits) {}
+  }
 
   /** Creates a search. {@code segments} may take long, and is called once, on the executor. */
   ParallelTopKSearch(
@@ -42,34 +60,51 @@ final class ParallelTopKSearch {
     this.usage = usage;
   }
 
+  CompletableFuture<List<ScoredPoint>> response() {
+    return response;
+  }
+
   CompletionStage<List<ScoredPoint>> run(Executor executor, int parallelism) {
-    var response = new CompletableFuture<List<ScoredPoint>>();
     Runnable search =
         () -> {
-          try {
-            query.deadline().profile().dequeue();
-            long beganNanos = ReadPool.workNanos();
-            query.deadline().check();
-            var views = segments.get();
-            var searchers = query.searchers(views);
-            var parts = SegmentSearchTask.of(searchers);
-            if (parts.isEmpty()) {
-              response.complete(List.of());
-              return;
-            }
-            var times = new SearchTimes(searchers, parts, beganNanos);
-            var workers = new Workers(views, times, parts, response);
-            long threads = Math.min(parallelism, 1 + countHelpers(searchers));
-            for (int i = 1; i < Math.min(threads, parts.size()); i++) {
-              query.deadline().followingUp(executor).execute(workers::work);
-            }
-            workers.work();
-          } catch (Throwable failure) {
-            response.completeExceptionally(failure);
-          }
+          query.deadline().profile().dequeue();
+          runHere(executor, parallelism, Position.ALONE);
         };
     query.deadline().submit(executor, ReadTask.Kind.READ, search, response::completeExceptionally);
     return response;
+  }
+
+  Deadline deadline() {
+    return query.deadline();
+  }
+
+  /** Plans the search and works on it on this thread. Failures go to the {@link #response}. */
+  void runHere(Executor executor, int parallelism, Position position) {
+    try {
+      long beganNanos = ReadPool.workNanos();
+      query.deadline().check();
+      var views = segments.get();
+      var searchers = query.searchers(views);
+      var parts = SegmentSearchTask.of(searchers);
+      if (parts.isEmpty()) {
+        response.complete(List.of());
+        return;
+      }
+      long costNanos = 0;
+      for (var searcher : searchers) {
+        costNanos += searcher.costNanos();
+      }
+      position.onPlanned(costNanos >= MIN_NANOS_PER_THREAD);
+      var times = new SearchTimes(searchers, parts, beganNanos);
+      var workers = new Workers(views, times, parts, position);
+      long threads = Math.min(parallelism, 1 + countHelpers(searchers));
+      for (int i = 1; i < Math.min(threads, parts.size()); i++) {
+        query.deadline().followingUp(executor).execute(workers::work);
+      }
+      workers.work();
+    } catch (Throwable failure) {
+      response.completeExceptionally(failure);
+    }
   }
 
   /**
@@ -96,7 +131,7 @@ final class ParallelTopKSearch {
     private final List<SegmentView> views;
     private final SearchTimes times;
     private final List<SegmentSearchTask> parts;
-    private final CompletableFuture<List<ScoredPoint>> response;
+    private final Position position;
     private final AtomicInteger next = new AtomicInteger();
     private final AtomicInteger unfinished;
     private final AtomicBoolean isReported = new AtomicBoolean();
@@ -106,11 +141,11 @@ final class ParallelTopKSearch {
         List<SegmentView> views,
         SearchTimes times,
         List<SegmentSearchTask> parts,
-        CompletableFuture<List<ScoredPoint>> response) {
+        Position position) {
       this.views = views;
       this.times = times;
       this.parts = parts;
-      this.response = response;
+      this.position = position;
       unfinished = new AtomicInteger(parts.size());
     }
 
@@ -126,7 +161,7 @@ final class ParallelTopKSearch {
                 views,
                 query.limit(),
                 query.largerIdFirst(),
-                query.minScore(),
+                Math.max(query.minScore(), position.floor()),
                 query.deadline().memory());
         found.add(hits);
         for (; number < parts.size() && !response.isDone(); number = next.getAndIncrement()) {
@@ -139,6 +174,7 @@ final class ParallelTopKSearch {
             times.finish(hits, tally);
             tally.publish();
             report(hits);
+            position.onFound(hits);
             response.complete(respond(hits));
           }
         }

@@ -28,10 +28,42 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
-/**
- * Picks the cheapest search strategy for each segment: graph search, quantized scan or exact scan.
- * While no segment has a graph, all segments are scanned exactly.
- */
+/// Chooses how to search each segment of a shard. An instance plans one segment.
+///
+/// ## Terms
+///
+/// - *Candidates* are the rows that payload indexes select for the filter. *Matches* are the live
+///   rows that pass the whole filter.
+/// - *Codes* are the one-bit vectors that scans rank by. *Ranking vectors* are the finer ones of a
+///   graph, and *quantized vectors* those that the collection's quantization asks for.
+/// - `wanted` is the number of rows that a strategy collects. It exceeds the limit if they are
+///   rescored with the original vectors afterwards.
+/// - A segment is *cold* if an ordinary search of its graph would wait for the disk.
+///
+/// ## Rules of choice
+///
+/// The first rule that applies decides. Costs are estimates of {@link SearchCostModel}.
+///
+/// 1. Cold segments share a {@link ColdSearch}, which minimizes reads instead of CPU time.
+/// 2. A sparse vector uses its inverted index, unless scoring the candidates costs less.
+/// 3. An `exact` search scans the original vectors. Any other skips the segments that
+///    `indexed_only` leaves out.
+/// 4. The scan is also exact while no segment of the shard has a graph, and in a segment whose
+///    graph is unreliable.
+/// 5. Otherwise the cheapest scan is found: of the quantized vectors if there are any, or else of
+///    original vectors, ranking vectors or codes. It is the plan if the matches are below
+///    `full_scan_threshold`.
+/// 6. The main graph, or that of a payload value, replaces the scan if it costs less or if the
+///    request asks for ACORN. The scan remains its fallback.
+/// 7. Packed codes of a recurring filter replace either if they cost much less.
+///
+/// ## Invariants
+///
+/// - Every strategy returns only matches, so a wrong estimate costs time but never a wrong hit.
+/// - `0 < limit <= wanted <= rows of the segment`.
+/// - The segments' shares of the matches add up to 1. Each narrows the beam of its graph, as the
+///   shard's share of the collection does for the default beam ({@link HnswSearchBeamWidth}).
+/// - An exact search has no cold segment, and uses no graph.
 public final class SearchPlan {
   /** Error margin for quantized scans, in standard errors; see {@link BinaryQuantizedScan}. */
   static final float STRICT_ERROR_MARGIN = 5;
@@ -43,6 +75,11 @@ public final class SearchPlan {
 
   /** The oversampling that the usual beam of a cold search stands for. */
   private static final long OVERSAMPLING_PER_BEAM = 3;
+
+  /** Below 8 bits, this many times the usual rows are rescored, and a few more for small limits. */
+  private static final long COARSE_RESCORING_FACTOR = 2;
+
+  private static final long COARSE_RESCORING_EXTRA = 6;
 
   /** Minimum ratio of ef to the limit if some rows are deleted or filtered out. */
   static final double FILTERED_EF_PER_HIT = 1.5;
@@ -72,6 +109,9 @@ public final class SearchPlan {
   /** The fraction of the shard's potentially matching points that are in this segment. */
   private double share = 1;
 
+  /** The number of points in the shard. */
+  private long shardPoints;
+
   /**
    * True if any segment has a graph, which makes the result approximate anyway. Segments without
    * one then use a quantized scan, whose recall is far higher than a graph's.
@@ -92,8 +132,10 @@ public final class SearchPlan {
     this.slot = slot;
     this.isApproximate = isApproximate;
     var search = query.search();
+    assert search.limit() > 0 && search.limit() <= view.bound();
     cached = findColdGraph();
-    // The first case needs the exact set of matching rows, and the second must avoid payloads.
+    assert cached == null || !search.params().exact();
+    // `indexed_only` needs the exact set of candidates, and a cold search must not read payloads.
     boolean isIndexOnly = search.params().indexedOnly() || cached != null;
     var plan =
         FilterPlan.of(
@@ -115,12 +157,12 @@ public final class SearchPlan {
         || ColdSearch.usualReads(query, graph.settings().ef()) > HnswSearchBeamWidth.MAX_EF) {
       return null;
     }
-    var held = graph.cold().cached(view.segment().cache());
+    var inCache = graph.cold().cached(view.segment().cache());
     boolean readsNoVectors =
-        held.hasQuantized()
+        inCache.hasQuantized()
             && !QuantizationPolicy.areIgnored(params)
             && !QuantizationPolicy.areRescored(graph.settings().bits(), params);
-    return held.hasAll() || readsNoVectors ? null : held;
+    return inCache.hasAll() || readsNoVectors ? null : inCache;
   }
 
   private static boolean hasGraph(SegmentView view, VectorField field) {
@@ -149,11 +191,13 @@ public final class SearchPlan {
             new SearchPlan(query.limitedTo(view.bound()), view, i, slot, isApproximate, policy));
       }
     }
-    double all = plans.stream().mapToDouble(SearchPlan::expected).sum();
+    double matches = plans.stream().mapToDouble(SearchPlan::estimateMatches).sum();
+    long points = views.stream().mapToLong(SegmentView::live).sum();
     var searchers = new ArrayList<SegmentSearchStrategy>();
     var cold = new ArrayList<ColdSegment>();
     for (var plan : plans) {
-      plan.share = plan.expected() / all;
+      plan.share = plan.estimateMatches() / matches;
+      plan.shardPoints = points;
       var segment = plan.planColdSearch();
       var searcher = segment == null ? plan.choose() : null;
       if (segment != null) {
@@ -162,12 +206,14 @@ public final class SearchPlan {
         searchers.add(searcher);
       }
     }
+    assert !(matches > 0)
+        || Math.abs(plans.stream().mapToDouble(plan -> plan.share).sum() - 1) < 1e-6;
     var rescoring =
         views.isEmpty() || QuantizationPolicy.areIgnored(query.search().params())
             ? RescoringStrategy.AUTO
             : views.getFirst().indexing().rescoring(query.field());
     if (rescoring == RescoringStrategy.BY_SEGMENT) {
-      cold.forEach(one -> searchers.addFirst(new ColdSearch(query, List.of(one))));
+      cold.forEach(coldSegment -> searchers.addFirst(new ColdSearch(query, List.of(coldSegment))));
     } else if (!cold.isEmpty()) {
       searchers.addFirst(new ColdSearch(query, cold));
     }
@@ -176,7 +222,7 @@ public final class SearchPlan {
         : searchers;
   }
 
-  private double expected() {
+  private double estimateMatches() {
     return FilterMatchingRows.estimate(view, filter);
   }
 
@@ -234,7 +280,7 @@ public final class SearchPlan {
     int wanted =
         Math.min(
             view.bound(),
-            QuantizationPolicy.oversampled(isRescored ? widened(quantized) : limit, params));
+            QuantizationPolicy.oversampled(isRescored ? countRescored(quantized) : limit, params));
     var scoring = MaxSimScoring.quantized(query, multi, quantized);
     var scan =
         new RowByRowScoringScan(
@@ -277,18 +323,19 @@ public final class SearchPlan {
     if (graph == null ? !isApproximate : !graph.isReliable()) {
       return exact(rows, dense);
     }
-    var compact = graph == null || QuantizationPolicy.areIgnored(params) ? null : graph.compact();
+    var quantized = graph == null || QuantizationPolicy.areIgnored(params) ? null : graph.compact();
     int limit = query.search().limit();
-    if (compact == null) {
+    if (quantized == null) {
       var chosen = cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense));
       return preferPackedCodes(dense, chosen);
     }
-    boolean isRescored = QuantizationPolicy.areRescored(compact.bits(), params);
+    boolean isRescored = QuantizationPolicy.areRescored(quantized.bits(), params);
     int wanted =
         Math.min(
-            view.bound(), QuantizationPolicy.oversampled(isRescored ? widened() : limit, params));
+            view.bound(),
+            QuantizationPolicy.oversampled(isRescored ? countRescored() : limit, params));
     var estimating =
-        cheapest(dense, wanted, new GraphScoringMode.Quantized(), scan(dense, compact, wanted));
+        cheapest(dense, wanted, new GraphScoringMode.Quantized(), scan(dense, quantized, wanted));
     return isRescored
         ? new OversampleAndRescoreSearch(estimating, wanted, dense, query.vector(), segment)
         : estimating;
@@ -301,17 +348,14 @@ public final class SearchPlan {
     }
     var given = query.search().params().hnswEf();
     int limit = query.search().limit();
-    long ef =
-        given == null
-            ? HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked(), limit)
-            : given;
+    long ef = given == null ? defaultEf(graph) : given;
     int least = Math.max(limit, ColdRescorer.MIN_JUDGED_HITS);
     // Oversampling asks for a higher recall, which a wider beam gives without any reads.
     long oversampled = QuantizationPolicy.oversampled(least, query.search().params());
-    long wide =
+    long widenedEf =
         Math.max(
             ef, Math.min(ef, Integer.MAX_VALUE) * oversampled / (OVERSAMPLING_PER_BEAM * least));
-    var beam = HnswSearchBeamWidth.of(wide, least + least / 2, share).atMost(graph.linked());
+    var beam = HnswSearchBeamWidth.of(widenedEf, least + least / 2, share).atMost(graph.linked());
     return new ColdSegment(query, view, segment, filter, graph, cached, beam, policy);
   }
 
@@ -331,9 +375,9 @@ public final class SearchPlan {
   }
 
   /** Returns a scan of the quantized vectors of all matching rows. */
-  private SegmentSearchStrategy scan(DenseFieldStorage dense, QuantizedRows compact, int wanted) {
-    var codes = new LazyQuantizedQuery(compact, query.dense());
-    long bytes = compact.strideBytes();
+  private SegmentSearchStrategy scan(DenseFieldStorage dense, QuantizedRows quantized, int wanted) {
+    var codes = new LazyQuantizedQuery(quantized, query.dense());
+    long bytes = quantized.strideBytes();
     var estimating =
         new RowByRowScoringScan(
             query,
@@ -360,13 +404,16 @@ public final class SearchPlan {
    * stored in the graph.
    */
   private SegmentSearchStrategy scan(
-      DenseFieldStorage dense, RoaringBitmap few, QuantizedRows own) {
-    var codes = new LazyQuantizedQuery(own, query.dense());
+      DenseFieldStorage dense, RoaringBitmap candidates, QuantizedRows ranking) {
+    var codes = new LazyQuantizedQuery(ranking, query.dense());
     var estimating =
         candidateScan(
-            few, own.rowBytes(), () -> new QuantizedQueryScorer(own, codes.get())::scores);
-    var exact = candidateScan(few, dense.averageBytes(), () -> dense.blockScorer(query.dense()));
-    return new QuantizedScanWithFallback(estimating, exact, codes, widened(own), segment);
+            candidates,
+            ranking.rowBytes(),
+            () -> new QuantizedQueryScorer(ranking, codes.get())::scores);
+    var exact =
+        candidateScan(candidates, dense.averageBytes(), () -> dense.blockScorer(query.dense()));
+    return new QuantizedScanWithFallback(estimating, exact, codes, countRescored(ranking), segment);
   }
 
   private PrefilteredVectorScan candidateScan(
@@ -403,10 +450,10 @@ public final class SearchPlan {
   private CodedSegment coded(
       DenseFieldStorage dense, BinaryQuantizedVectorTable table, long blocks) {
     var graph = dense.graph();
-    float errors =
+    float errorMargin =
         graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN;
     return new CodedSegment(
-        query, view, segment, slot, dense.rows(), filter, table, blocks, errors);
+        query, view, segment, slot, dense.rows(), filter, table, blocks, errorMargin);
   }
 
   /** Returns a graph search, or {@code scan} if that is cheaper. */
@@ -415,17 +462,20 @@ public final class SearchPlan {
       int wanted,
       GraphScoringMode scoringMode,
       SegmentSearchStrategy scan) {
+    assert !query.search().params().exact();
+    assert query.search().limit() <= wanted && wanted <= view.bound();
     long vectorBytes = Math.min(filter.estimate().max(), view.live()) * vectors.averageBytes();
     if (vectorBytes < view.indexing().fullScanBytes(query.field())) {
       return scan;
     }
     var graphSearch = graphSearch(vectors.graph(), wanted, scoringMode, scan);
-    var within = graphSearch(vectors.groups(), wanted, scoringMode, scan);
-    if (within != null
+    var payloadGraphSearch = graphSearch(vectors.groups(), wanted, scoringMode, scan);
+    if (payloadGraphSearch != null
         && (graphSearch == null
             || policy.uses(
-                PlanOption.PAYLOAD_GRAPH, within.costNanos() < graphSearch.costNanos()))) {
-      graphSearch = within;
+                PlanOption.PAYLOAD_GRAPH,
+                payloadGraphSearch.costNanos() < graphSearch.costNanos()))) {
+      graphSearch = payloadGraphSearch;
     }
     return graphSearch != null
             && (graphSearch.skips()
@@ -451,9 +501,9 @@ public final class SearchPlan {
       return null;
     }
     var given = query.search().params().hnswEf();
-    long met = group == null ? view.bound() : group.getLongCardinality();
-    double accepted = expected() / met;
-    boolean skips = accepted < 1 && skips(accepted);
+    long reachableRows = group == null ? view.bound() : group.getLongCardinality();
+    double accepted = estimateMatches() / reachableRows;
+    boolean usesAcorn = accepted < 1 && usesAcorn(accepted);
     // A beam that holds no more matches than the limit misses many of the last hits.
     int least =
         accepted < 1
@@ -462,12 +512,13 @@ public final class SearchPlan {
     var searchEf =
         HnswSearchBeamWidth.of(given == null ? defaultEf(graph, accepted) : given, least, share)
             .atMost(graph.linked());
-    if (HnswSearchBeamWidth.among(searchEf.unscaledEf(), skips ? 1 : accepted, graph.linked())
+    if (HnswSearchBeamWidth.among(searchEf.unscaledEf(), usesAcorn ? 1 : accepted, graph.linked())
         > HnswSearchBeamWidth.MAX_EF) {
       return null;
     }
-    var way = new GraphSearch.WalkParams(searchEf, accepted, wanted, scoringMode, skips, group);
-    return new GraphSearch(query, view, segment, filter, graph, way, scan);
+    var walk =
+        new GraphSearch.WalkParams(searchEf, accepted, wanted, scoringMode, usesAcorn, group);
+    return new GraphSearch(query, view, segment, filter, graph, walk, scan);
   }
 
   /**
@@ -475,35 +526,42 @@ public final class SearchPlan {
    * scan, which misses almost nothing. Without one, the graph needs a wider beam to come close.
    */
   private long defaultEf(GraphIndex graph, double accepted) {
-    long ef =
-        HnswSearchBeamWidth.defaultEf(
-            graph.settings().ef(), graph.linked(), query.search().limit());
+    long ef = defaultEf(graph);
     return !filter.exact() && accepted < SELECTIVE
         ? Math.max(ef, 2 * HnswSearchBeamWidth.defaultEf(graph.settings().ef(), graph.linked(), 1))
         : ef;
   }
 
+  /** Returns the default ef for this shard, before it is divided among the segments. */
+  private long defaultEf(GraphIndex graph) {
+    var search = query.search();
+    double fraction = search.share() == null ? 1 : search.share().fraction();
+    return HnswSearchBeamWidth.defaultEf(
+        graph.settings().ef(), graph.linked(), search.limit(), fraction, shardPoints);
+  }
+
   /** Returns true if the request enables ACORN and the filter's selectivity suits it. */
-  private boolean skips(double share) {
+  private boolean usesAcorn(double accepted) {
     var acorn = query.search().params().acorn();
     return acorn != null
         && acorn.enable()
-        && share >= MIN_ACORN_SELECTIVITY
-        && share
+        && accepted >= MIN_ACORN_SELECTIVITY
+        && accepted
             <= (acorn.maxSelectivity() == null
                 ? DEFAULT_ACORN_SELECTIVITY
                 : acorn.maxSelectivity());
   }
 
   /** Returns the limit plus a small margin for rescoring, which covers the quantization error. */
-  private int widened() {
+  private int countRescored() {
     int limit = query.search().limit();
     return limit + Math.max(2, limit / 8);
   }
 
   /** Returns how many candidates to rescore after ranking by these quantized vectors. */
-  private int widened(QuantizedRows own) {
-    return own.bits() == Byte.SIZE ? widened() : (int) Math.min(2L * widened() + 6, view.bound());
+  private int countRescored(QuantizedRows ranking) {
+    long coarse = COARSE_RESCORING_FACTOR * countRescored() + COARSE_RESCORING_EXTRA;
+    return ranking.bits() == Byte.SIZE ? countRescored() : (int) Math.min(coarse, view.bound());
   }
 
   /** Returns the cheapest scan, exact or quantized, of a dense vector field. */
@@ -516,17 +574,17 @@ public final class SearchPlan {
     long blocks = BinaryQuantizedScan.estimateBlocks(view.bound(), filter.candidates());
     long least =
         Math.min(rows.costNanos(), SearchCostModel.codes(blocks, dense.rows().scoringCostBytes()));
-    var few = filter.candidates();
-    var own = graph == null ? null : graph.rankingVectors();
-    if (own != null && few != null) {
-      var estimates = scan(dense, few, own);
+    var candidates = filter.candidates();
+    var ranking = graph == null ? null : graph.rankingVectors();
+    if (ranking != null && candidates != null) {
+      var estimates = scan(dense, candidates, ranking);
       // The filter lookups count only between scans, because a graph search has them too.
       long lookupNanos = blocks * SearchCostModel.FILTERED_BLOCK_NANOS;
       if (policy.uses(
           PlanOption.CANDIDATE_SCAN,
           estimates.costNanos() < Math.min(rows.costNanos(), least + lookupNanos))) {
         return new OversampleAndRescoreSearch(
-            estimates, widened(own), dense, query.vector(), segment);
+            estimates, countRescored(ranking), dense, query.vector(), segment);
       }
     }
     if (!policy.uses(PlanOption.BINARY_SCAN, least < rows.costNanos())) {

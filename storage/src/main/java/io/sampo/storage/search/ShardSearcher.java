@@ -36,6 +36,7 @@ import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.RecallProbe;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardRecommendRequest;
+import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardTextSearchRequest;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
@@ -477,16 +478,18 @@ public record ShardSearcher(
   public CompletionStage<List<ScoredPoint>> search(
       ShardVectorSearchRequest search, Deadline deadline) {
     return search(
-        search.using(), field -> new NearestTopKQuery(NearestQuery.of(field, search, deadline)));
+        search.using(),
+        search.share(),
+        field -> new NearestTopKQuery(NearestQuery.of(field, search, deadline)));
   }
 
   private CompletionStage<List<ScoredPoint>> search(
       ShardRecommendRequest search, Deadline deadline) {
-    return search(search.using(), field -> RecommendTopKQuery.of(field, search, deadline));
+    return search(search.using(), null, field -> RecommendTopKQuery.of(field, search, deadline));
   }
 
   private CompletionStage<List<ScoredPoint>> search(
-      String using, Function<VectorField, TopKQuery> query) {
+      String using, @Nullable ShardShare share, Function<VectorField, TopKQuery> query) {
     try {
       var field = schema.require(using);
       var topK = query.apply(field);
@@ -494,8 +497,10 @@ public record ShardSearcher(
         seen.forEach(view -> view.segment().cache().countSearch());
       }
       settings.cache().poll();
-      return new ParallelTopKSearch(() -> unexpired(seen, topK.deadline()), topK, usage)
-          .run(settings.search(), settings.searchParallelism());
+      var search = new ParallelTopKSearch(() -> unexpired(seen, topK.deadline()), topK, usage);
+      return share != null && JointSearch.accepts(share, pointCount())
+          ? JointSearch.submit(search, share, settings.search(), settings.searchParallelism())
+          : search.run(settings.search(), settings.searchParallelism());
     } catch (RejectedException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param using the vector name
  * @param query the client's vector, not yet normalized
  * @param scoreThreshold hits must have a strictly better client-facing score
+ * @param share {@code null} if no other shard is searched, or if a peer of 0.4.0 coordinates
  */
 public record ShardVectorSearchRequest(
     String using,
@@ -18,18 +19,38 @@ public record ShardVectorSearchRequest(
     Filter filter,
     SearchParams params,
     @Nullable Float scoreThreshold,
-    int limit) {
+    int limit,
+    @Nullable ShardShare share) {
+  public ShardVectorSearchRequest(
+      String using,
+      VectorValue query,
+      Filter filter,
+      SearchParams params,
+      @Nullable Float scoreThreshold,
+      int limit) {
+    this(using, query, filter, params, scoreThreshold, limit, null);
+  }
+
+  /** Returns the number of hits that are kept of all shards together. */
+  public int mergedLimit() {
+    return share == null ? limit : share.mergedLimit();
+  }
+
+  public ShardVectorSearchRequest withShare(@Nullable ShardShare other) {
+    return new ShardVectorSearchRequest(using, query, filter, params, scoreThreshold, limit, other);
+  }
+
   /** Returns this search restricted by an additional filter. */
   public ShardVectorSearchRequest among(Filter others) {
     return new ShardVectorSearchRequest(
-        using, query, filter.and(others), params, scoreThreshold, limit);
+        using, query, filter.and(others), params, scoreThreshold, limit, share);
   }
 
   public ShardVectorSearchRequest withParams(SearchParams other) {
-    return new ShardVectorSearchRequest(using, query, filter, other, scoreThreshold, limit);
+    return new ShardVectorSearchRequest(using, query, filter, other, scoreThreshold, limit, share);
   }
 
   public ShardVectorSearchRequest withLimit(int other) {
-    return new ShardVectorSearchRequest(using, query, filter, params, scoreThreshold, other);
+    return new ShardVectorSearchRequest(using, query, filter, params, scoreThreshold, other, share);
   }
 }

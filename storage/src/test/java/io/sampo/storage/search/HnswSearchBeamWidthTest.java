@@ -35,4 +35,14 @@ class HnswSearchBeamWidthTest {
     assertThat(HnswSearchBeamWidth.defaultEf(100, 8_000_000, 10)).isEqualTo(200);
     assertThat(HnswSearchBeamWidth.defaultEf(100, 100_000, 1_000)).isEqualTo(1_450);
   }
+
+  @Test
+  void onlySmallShardsGetANarrowerDefault() {
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 9_000, 5, 0.09, 9_000)).isEqualTo(30);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 9_000, 5, 0.09, 64_000)).isEqualTo(80);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 100_000, 5, 0.09, 100_000)).isEqualTo(100);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 500, 3, 0.001, 500)).isEqualTo(25);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 9_000, 40, 0.09, 9_000)).isEqualTo(70);
+    assertThat(HnswSearchBeamWidth.defaultEf(100, 9_000, 100, 1, 9_000)).isEqualTo(133);
+  }
 }

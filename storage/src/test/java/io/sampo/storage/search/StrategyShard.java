@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -126,11 +127,24 @@ final class StrategyShard implements AutoCloseable {
   private final VectorDistribution data;
   private final Distance distance;
   private final Set<Trait> traits;
+  private final Predicate<PointId> owned;
   private final int dimension;
   private final EngineHarness rig;
 
   StrategyShard(
       Path folder, VectorDistribution data, Distance distance, int points, Set<Trait> traits) {
+    this(folder, data, distance, points, traits, _ -> true);
+  }
+
+  /** Creates a shard that has only some of those points. */
+  StrategyShard(
+      Path folder,
+      VectorDistribution data,
+      Distance distance,
+      int points,
+      Set<Trait> traits,
+      Predicate<PointId> owned) {
+    this.owned = owned;
     this.data = data;
     this.distance = distance;
     this.traits = traits;
@@ -224,7 +238,8 @@ final class StrategyShard implements AutoCloseable {
   }
 
   private void upsert(int from, int to) {
-    rig.apply(new UpdateOperation.Upsert(IntStream.range(from, to).mapToObj(this::point).toList()));
+    var points = IntStream.range(from, to).mapToObj(this::point);
+    rig.apply(new UpdateOperation.Upsert(points.filter(point -> owned.test(point.id())).toList()));
   }
 
   private Point point(int id) {

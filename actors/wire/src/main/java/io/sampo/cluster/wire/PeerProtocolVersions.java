@@ -11,7 +11,9 @@ public final class PeerProtocolVersions {
   /** Adds versions of vectors, ids of files, and replicas that follow the catalog's schema. */
   public static final int RELEASE_0_4 = 12;
 
-  /** Adds the identity of a connection's ends, and the stages of a peer's removal. */
+  /**
+   * Adds the identity of a connection's ends, the stages of a peer's removal, and bundles of reads.
+   */
   public static final int RELEASE_0_5 = 13;
 
   /**

@@ -7,7 +7,9 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
@@ -32,6 +34,9 @@ public final class HashRing {
   private final long[] positions;
 
   private final ShardId[] owners;
+
+  /** The part of all hashes that each shard owns. */
+  private final Map<ShardId, Double> fractions = new HashMap<>();
 
   /** Returns the ring of these shards, which may be one that was built recently. */
   public static HashRing of(List<ShardId> shards) {
@@ -65,6 +70,15 @@ public final class HashRing {
       }
       owners[at] = ids[i / VIRTUAL_NODES];
     }
+    for (int i = 0; i < positions.length; i++) {
+      long arc = positions[i] - positions[Math.floorMod(i - 1, positions.length)]; // unsigned
+      fractions.merge(owners[i], (arc >>> 1) * 0x1p-63, Double::sum);
+    }
+  }
+
+  /** Returns the part of all ids that a shard owns, or 1 if the ring lacks the shard. */
+  public double fraction(ShardId shard) {
+    return Math.min(1, fractions.getOrDefault(shard, 1.0));
   }
 
   /** Returns the shard that owns a point. The ring must not be empty. */

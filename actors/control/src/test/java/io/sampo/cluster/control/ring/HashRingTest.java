@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import io.sampo.storage.filter.PointIdShardingHash;
 import io.sampo.storage.model.PointId;
@@ -67,5 +68,18 @@ class HashRingTest {
         }
       }
     }
+  }
+
+  @Test
+  void aShardsFractionIsItsShareOfTheIds() {
+    var shards = IntStream.range(0, 5).mapToObj(ShardId::new).toList();
+    var ring = new HashRing(shards);
+    var counts = new int[shards.size()];
+    IntStream.range(0, 100_000).forEach(id -> counts[ring.owner(PointId.num(id)).value()]++);
+
+    for (var shard : shards) {
+      assertThat(ring.fraction(shard)).isCloseTo(counts[shard.value()] / 1e5, within(0.004));
+    }
+    assertThat(new HashRing(List.of()).fraction(shards.getFirst())).isOne();
   }
 }

@@ -2,14 +2,14 @@ package io.sampo.cluster.data.query;
 
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
-import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardRecommendRequest;
+import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardTextSearchRequest;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a query stage that each shard executes on its own points. */
 public sealed interface ShardQuery {
@@ -109,17 +109,16 @@ public sealed interface ShardQuery {
       return search.filter();
     }
 
-    public ShardReadRequest.Search read(
-        Filter filter, int limit, PayloadSelector payload, VectorSelector vectors) {
-      var asked =
-          new ShardVectorSearchRequest(
-              search.using(),
-              search.query(),
-              filter,
-              search.params(),
-              search.scoreThreshold(),
-              limit);
-      return new ShardReadRequest.Search(asked, payload, vectors);
+    /** Returns the search of one shard. {@code share} is {@code null} if it is the only one. */
+    public ShardVectorSearchRequest forShard(Filter filter, int limit, @Nullable ShardShare share) {
+      var params = search.params();
+      var ef = params.hnswEf();
+      // A client's beam is never narrower than its own limit, whatever the limit of the shard.
+      if (share != null && ef != null && ef < share.mergedLimit()) {
+        params = params.withHnswEf(share.mergedLimit());
+      }
+      return new ShardVectorSearchRequest(
+          search.using(), search.query(), filter, params, search.scoreThreshold(), limit, share);
     }
 
     /** Merges the shards' hits into the overall top {@code limit}. */

@@ -103,6 +103,7 @@ final class FacetAndDistanceMatrixExecutor {
         .find(
             new ShardQuery.Sampled(seeds.getAsLong(), having),
             request.sample(),
+            0,
             ExcludedPoints.NONE,
             vector)
         .thenCompose(points ->

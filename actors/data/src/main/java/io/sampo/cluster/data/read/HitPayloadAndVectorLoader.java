@@ -6,6 +6,7 @@ import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ReadRound;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -114,11 +115,9 @@ final class HitPayloadAndVectorLoader {
     for (var entry : missing.entrySet()) {
       long share = count == 1 ? Deadline.ALL_CONTENT : PAGE_BYTES * entry.getValue().size() / count;
       var source = entry.getKey();
+      var shards = source.shards().with(deadline.reserving(scratch).loadingAtMost(share));
       loads.add(
-          source
-              .shards()
-              .with(deadline.reserving(scratch).loadingAtMost(share))
-              .load(entry.getValue(), source.selection(), loaded::put));
+          ReadRound.collect(() -> shards.load(entry.getValue(), source.selection(), loaded::put)));
     }
     return Futures.all(loads)
         .whenComplete((_, _) -> scratch.close())

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /**
  * The shards that one query reads. Each local shard is read from a snapshot taken when the query
@@ -42,14 +43,22 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
   /**
    * Runs a query on all shards and merges the hits. Payloads and vectors are included if that saves
    * a round trip.
+   *
+   * @param skipped the number of best hits that the caller will drop
    */
   CompletionStage<List<ScoredPoint>> find(
-      ShardQuery request, int limit, ExcludedPoints without, PayloadAndVectorSelector selection) {
+      ShardQuery request,
+      int limit,
+      int skipped,
+      ExcludedPoints without,
+      PayloadAndVectorSelector selection) {
     return ask(
         all,
         source -> without.narrow(source.shard().key(), request.filter()),
+        collection::fraction,
         request,
         limit,
+        skipped,
         selection);
   }
 
@@ -58,6 +67,7 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
       List<List<ScoredPoint>> lists,
       ShardQuery request,
       int limit,
+      int skipped,
       PayloadAndVectorSelector selection) {
     var byShard = new IdentityHashMap<ScatterGather.Source, Set<PointId>>();
     for (var hits : lists) {
@@ -70,16 +80,20 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
     return ask(
         new ScatterGather(all.sources().stream().filter(byShard::containsKey).toList()),
         source -> Filter.must(new Condition.HasId(byShard.getOrDefault(source, Set.of()))),
+        _ -> 1,
         request,
         limit,
+        skipped,
         selection);
   }
 
   private CompletionStage<List<ScoredPoint>> ask(
       ScatterGather shards,
       Function<ScatterGather.Source, Filter> filters,
+      ToDoubleFunction<ShardReadTarget> fractions,
       ShardQuery request,
       int limit,
+      int skipped,
       PayloadAndVectorSelector selection) {
     if (request instanceof ShardQuery.Nearest(var search, _) && !search.using().isEmpty()) {
       deadline.profile().put(ProfileDetail.VECTOR, search.using());
@@ -131,19 +145,8 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
                   deadline)
               .thenApply(found -> ShardResultMerger.best(found, true, limit));
       case ShardQuery.Nearest nearest ->
-          shards
-              .ask(
-                  source -> {
-                    // Remote shards return payloads and vectors right away, to save a round trip.
-                    // So does a sole shard, whose hits all stay in the result.
-                    boolean isEager = source.view().isRemote() || shards.sources().size() == 1;
-                    var wanted = isEager ? selection : PayloadAndVectorSelector.NONE;
-                    return nearest.read(
-                        filters.apply(source), limit, wanted.payload(), wanted.vectors());
-                  },
-                  ShardReadTarget::keyedHits,
-                  deadline)
-              .thenApply(found -> nearest.merge(found, limit));
+          new NearestSearch(nearest, limit, shards.sources(), filters, fractions, deadline)
+              .run(selection, skipped);
     };
   }
 

@@ -13,6 +13,7 @@ import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ReadRound;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -150,16 +151,7 @@ final class QueryBatch {
       List<RankedHits> rankings, long hits, Deadline deadline) {
     var share =
         deadline.loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES / Math.max(1, planned.size()));
-    var wave = new ArrayList<CompletionStage<RankedHits>>();
-    for (long size = 0; next < planned.size(); next++) {
-
-      size += Math.min(planned.get(next).map(Planned::maxHits).orElse(0L), MAX_WAVE_HITS);
-      if (size > MAX_WAVE_HITS) {
-        break;
-      }
-      wave.add(rank(next, share));
-    }
-    return Futures.results(wave)
+    return Futures.results(ReadRound.collect(() -> startWave(share)))
         .thenCompose(ranked -> {
           rankings.addAll(ranked);
           long total = hits + ranked.stream().mapToLong(one -> one.hits().size()).sum();
@@ -168,6 +160,18 @@ final class QueryBatch {
               ? done
               : done.thenComposeAsync(_ -> rank(rankings, total, deadline), reads);
         });
+  }
+
+  private List<CompletionStage<RankedHits>> startWave(Deadline deadline) {
+    var wave = new ArrayList<CompletionStage<RankedHits>>();
+    for (long size = 0; next < planned.size(); next++) {
+      size += Math.min(planned.get(next).map(Planned::maxHits).orElse(0L), MAX_WAVE_HITS);
+      if (size > MAX_WAVE_HITS) {
+        break;
+      }
+      wave.add(rank(next, deadline));
+    }
+    return wave;
   }
 
   private CompletionStage<RankedHits> rank(int index, Deadline deadline) {

@@ -22,6 +22,7 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.search.QueryVectorValidator;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ReadRound;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.HashSet;
 import java.util.List;
@@ -155,7 +156,8 @@ final class QueryExecutor {
   CompletionStage<RankedHits> rank(
       QueryStage stage, int offset, RankedHits.Source source, Deadline deadline) {
     var scratch = ChildMemoryReservation.within(deadline.memory());
-    return run(stage, source.shards().with(deadline.reserving(scratch)), source.selection())
+    var shards = source.shards().with(deadline.reserving(scratch));
+    return ReadRound.collect(() -> run(stage, shards, source.selection(), offset))
         .whenComplete((_, _) -> scratch.close())
         .thenApply(hits -> {
           // Copy the hits, because a sublist would keep the whole merged list in memory.
@@ -167,16 +169,19 @@ final class QueryExecutor {
   }
 
   private CompletionStage<List<ScoredPoint>> run(
-      QueryStage stage, PerQueryShardReaders outer, PayloadAndVectorSelector selection) {
+      QueryStage stage,
+      PerQueryShardReaders outer,
+      PayloadAndVectorSelector selection,
+      int offset) {
     var deadline = outer.deadline();
     deadline.check();
     var step = deadline.profile().begin(stage.label()).set(ProfileDetail.LIMIT, stage.limit());
     var shards = outer.with(deadline.within(step));
     var hits =
         stage.inner().isEmpty()
-            ? run(stage, List.of(), shards, selection)
+            ? run(stage, List.of(), shards, selection, offset)
             : runAll(stage.inner(), shards)
-                .thenCompose(lists -> run(stage, lists, shards, selection));
+                .thenCompose(lists -> run(stage, lists, shards, selection, offset));
     return hits.whenComplete((found, failure) -> {
       if (found != null) {
         step.set(ProfileDetail.HITS, found.size());
@@ -185,23 +190,24 @@ final class QueryExecutor {
     });
   }
 
-  /** Runs a stage on {@code lists}, the hits of its prefetches. */
+  /** Runs a stage on {@code lists}, the hits of its prefetches. The caller applies the offset. */
   private CompletionStage<List<ScoredPoint>> run(
       QueryStage stage,
       List<List<ScoredPoint>> lists,
       PerQueryShardReaders shards,
-      PayloadAndVectorSelector selection) {
+      PayloadAndVectorSelector selection,
+      int offset) {
     return switch (stage) {
       case QueryStage.Find(var request, var limit, var without) ->
-          shards.find(request, limit, without, selection);
+          shards.find(request, limit, offset, without, selection);
       case QueryStage.Rescore(_, var request, var limit) ->
-          shards.rescore(lists, request, limit, selection);
+          shards.rescore(lists, request, limit, offset, selection);
       case QueryStage.Fuse fuse -> CompletableFuture.completedFuture(fuse.merge(lists));
       case QueryStage.Compute compute -> shards.compute(lists, compute);
       case QueryStage.Diversify(var candidates, var diversity, var limit) -> {
         var vector = new VectorSelector.Named(List.of(diversity.using()));
         var compared = new PayloadAndVectorSelector(PayloadSelector.NONE, vector);
-        yield run(candidates, lists, shards, compared)
+        yield run(candidates, lists, shards, compared, 0)
             .thenCompose(hits ->
                 HitPayloadAndVectorLoader.all(
                     new RankedHits(hits, new RankedHits.Source(shards, compared)),
@@ -222,7 +228,7 @@ final class QueryExecutor {
       }
       case QueryStage.Shuffle shuffle -> CompletableFuture.completedFuture(shuffle.choose(lists));
       case QueryStage.WithPrefetchScores scores ->
-          run(scores.stage(), lists, shards, selection)
+          run(scores.stage(), lists, shards, selection, offset)
               .thenApply(hits -> scores.annotate(hits, lists, shards.deadline()));
     };
   }
@@ -233,7 +239,7 @@ final class QueryExecutor {
     var deadline = shards.deadline();
     return Futures.results(
             stages.stream()
-                .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE))
+                .map(stage -> run(stage, shards, PayloadAndVectorSelector.NONE, 0))
                 .toList())
         .thenApply(lists -> {
           // Reserve memory for the enclosing query stage, which copies every prefetched hit.

@@ -5,6 +5,7 @@ import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ReadRound;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
 import java.util.ArrayList;
@@ -39,6 +40,9 @@ public record ScatterGather(List<Source> sources) {
         ShardReadRequest<A> request, Deadline deadline, UnaryOperator<A> next) {
       var step = deadline.profile().begin("shard");
       step.set(ProfileDetail.SHARD, shard.shard().value()).put(ProfileDetail.READ, request.label());
+      if (request instanceof ShardReadRequest.Search(var search, _, _) && search.share() != null) {
+        step.set(ProfileDetail.LIMIT, search.limit());
+      }
       return step.endThen(view.read(request, deadline.within(step)), next);
     }
   }
@@ -77,6 +81,13 @@ public record ScatterGather(List<Source> sources) {
    * @param named attaches the shard key to a shard's result
    */
   public <A> CompletionStage<List<A>> ask(
+      Function<Source, ShardReadRequest<A>> request,
+      BiFunction<ShardReadTarget, A, A> named,
+      Deadline deadline) {
+    return ReadRound.collect(() -> start(request, named, deadline));
+  }
+
+  private <A> CompletionStage<List<A>> start(
       Function<Source, ShardReadRequest<A>> request,
       BiFunction<ShardReadTarget, A, A> named,
       Deadline deadline) {

@@ -18,16 +18,17 @@ final class ExactHits {
   private final double[] weights;
 
   /**
-   * Creates the reference for a search with this limit.
+   * Creates the reference for a search that keeps {@code limit} hits of all shards.
    *
    * @param hits best first, and not empty
+   * @param shardLimit the number of hits that this shard was asked for
    * @param shards the number of shards over which the searched points are hashed
    */
-  ExactHits(List<ScoredPoint> hits, int limit, int shards) {
+  ExactHits(List<ScoredPoint> hits, int shardLimit, int limit, int shards) {
     this.hits = hits;
     ids = hits.stream().map(ScoredPoint::id).collect(Collectors.toSet());
     weights = new double[hits.size()];
-    if (shards == 1 || hits.size() < limit) {
+    if (shards == 1 || hits.size() < shardLimit) {
       // With fewer hits than the limit, it is unknown how many the other shards add.
       Arrays.fill(weights, 1);
       return;

@@ -32,12 +32,12 @@ record RecallSample(
     if (hits.isEmpty()) {
       return;
     }
-    var exact = new ExactHits(hits, search.limit(), shards);
+    var exact = new ExactHits(hits, search.limit(), search.mergedLimit(), shards);
     double recall = exact.recallOf(run(probe, search.params(), deadline));
     series.observe(recall);
     if (tunes) {
       series.learn(
-          search.limit(),
+          search.mergedLimit(),
           BeamCurve.measure(
               search.limit(),
               beam -> exact.recallOf(run(probe, search.params().withHnswEf(beam), deadline))));

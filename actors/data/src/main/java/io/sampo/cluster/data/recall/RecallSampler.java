@@ -120,7 +120,7 @@ public final class RecallSampler {
         || params.exact()
         || params.indexedOnly()
         || filter == FilterKind.BY_ID
-        || search.limit() > RecallSeries.MAX_LIMIT
+        || search.mergedLimit() > RecallSeries.MAX_LIMIT
         || !entry.config().params().vectors().byName().containsKey(search.using())) {
       return search;
     }
@@ -132,7 +132,7 @@ public final class RecallSampler {
       return search;
     }
     double target = entry.config().settings().recall();
-    int beam = own.beam(target, search.limit());
+    int beam = own.beam(target, search.mergedLimit());
     boolean hasBeam = params.hnswEf() != null;
     var tuned = hasBeam || beam == 0 ? search : search.withParams(params.withHnswEf(beam));
     if (own.use(now) && budget.tryAcquire(now)) {

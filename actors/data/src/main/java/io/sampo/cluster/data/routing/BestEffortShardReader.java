@@ -7,6 +7,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ReadRound;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
@@ -53,7 +54,11 @@ record BestEffortShardReader(
     if (missing.contains(shard)) {
       return empty(request, deadline);
     }
-    var response = view.read(request, deadline);
+    // In a message with others, a slow shard would make them all go missing.
+    var response =
+        view.isRemote()
+            ? ReadRound.exclude(() -> view.read(request, deadline))
+            : view.read(request, deadline);
     long left = deadline.atNanos() - scheduler.nanoTime();
     if (view.isRemote() && left > 0) {
       var limit = Duration.ofNanos(left - left / RESERVE_DIVISOR);

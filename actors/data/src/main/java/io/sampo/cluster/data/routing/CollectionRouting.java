@@ -123,6 +123,11 @@ public final class CollectionRouting {
     return ring(key).owner(id);
   }
 
+  /** Returns the part of its shard key's points that a shard is expected to own. */
+  public double fraction(ShardReadTarget target) {
+    return ring(target.key()).ring().fraction(target.shard());
+  }
+
   private ShardKeyHashRing ring(@Nullable ShardKey key) {
     return position(entry, key)
         .map(reading::get)

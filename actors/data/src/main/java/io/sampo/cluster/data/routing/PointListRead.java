@@ -87,15 +87,18 @@ record PointListRead(
                   most,
                   (ids, limit) ->
                       new ShardReadRequest.Sample(seed, among(ids, filter), limit, false));
-          case ShardReadRequest.Search(var search, var payload, var vectors) ->
-              ofHits(
-                  request,
-                  search.limit(),
-                  (ids, limit) ->
-                      new ShardReadRequest.Search(
-                          (ids == null ? search : search.among(hasId(ids))).withLimit(limit),
-                          payload,
-                          vectors));
+          case ShardReadRequest.Search(var given, var payload, var vectors) -> {
+            // Replicas could not be compared if the other shards of their peers pruned their hits.
+            var search = given.share() == null ? given : given.withShare(given.share().alone());
+            yield ofHits(
+                new ShardReadRequest.Search(search, payload, vectors),
+                search.limit(),
+                (ids, limit) ->
+                    new ShardReadRequest.Search(
+                        (ids == null ? search : search.among(hasId(ids))).withLimit(limit),
+                        payload,
+                        vectors));
+          }
           case ShardReadRequest.ByExamples(var search) ->
               ofHits(request, search.limit(), (ids, limit) -> variant(search, ids, limit));
           case ShardReadRequest.SearchText(var search) ->

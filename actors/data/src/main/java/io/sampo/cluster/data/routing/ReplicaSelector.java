@@ -6,6 +6,7 @@ import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ReadRound;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
@@ -205,7 +206,9 @@ final class ReplicaSelector {
       var probed = nextProbe(this, kind);
       var response = measure(request, kind, deadline);
       if (probed != null) {
-        var _ = probed.measure(request, kind, deadline.chargedTo(null).within(ProfileStep.NONE));
+        // No client's read may wait for a probe, or depend on its hits.
+        var unobserved = deadline.chargedTo(null).within(ProfileStep.NONE);
+        var _ = ReadRound.exclude(() -> probed.measure(request, kind, unobserved));
       }
       return response;
     }

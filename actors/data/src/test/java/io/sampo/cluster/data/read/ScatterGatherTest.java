@@ -55,7 +55,7 @@ class ScatterGatherTest {
   }
 
   /** Returns a placeholder router that the test never routes through. */
-  private static ShardRouter router() {
+  static ShardRouter router() {
     var catalog = new Catalog(CatalogState.EMPTY, SystemScheduler.INSTANCE);
 
     var peers = ClusterMembershipView.alone(SELF);

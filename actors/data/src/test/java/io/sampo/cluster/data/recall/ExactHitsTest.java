@@ -20,7 +20,7 @@ class ExactHitsTest {
 
   @Test
   void acceptsEachTieOnceInPlaceOfAnExactHit() {
-    var exact = new ExactHits(List.of(hit(1, 9), hit(2, 8), hit(3, 5), hit(4, 5)), 4, 1);
+    var exact = new ExactHits(List.of(hit(1, 9), hit(2, 8), hit(3, 5), hit(4, 5)), 4, 4, 1);
 
     assertThat(exact.recallOf(List.of(hit(1, 9), hit(2, 8), hit(7, 5), hit(8, 5)))).isEqualTo(1);
     assertThat(exact.recallOf(List.of(hit(1, 9), hit(7, 5), hit(8, 4), hit(9, 3)))).isEqualTo(0.5);
@@ -42,7 +42,7 @@ class ExactHitsTest {
     }
     var hits = IntStream.range(0, limit).mapToObj(rank -> hit(rank, -rank)).toList();
 
-    assertThat(new ExactHits(hits, limit, shards).recallOf(hits.subList(0, 3)))
+    assertThat(new ExactHits(hits, limit, limit, shards).recallOf(hits.subList(0, 3)))
         .isCloseTo(merged / rounds, Offset.offset(0.005));
   }
 }

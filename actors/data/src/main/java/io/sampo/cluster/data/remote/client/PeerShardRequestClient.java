@@ -65,12 +65,16 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   private final PeerNetwork network;
   private final ClusterStateHolder metadata;
   private final RemoteCallMetricsRecorder calls;
+  private final ReadBundler bundler;
 
   public PeerShardRequestClient(
       PeerNetwork network, ClusterStateHolder metadata, RemoteCallMetricsRecorder calls) {
     this.network = network;
     this.metadata = metadata;
     this.calls = calls;
+    bundler =
+        new ReadBundler(
+            (at, sent, wait) -> network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait));
   }
 
   @Override
@@ -177,11 +181,14 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
           if (request instanceof ReplicationRequest.Withdraw) {
             return network.askFromMemory(at, PeerRpcService.SHARD, sent, wait);
           }
+          if (!(request instanceof ReadRequest<?> read)
+              || (network.isSelf(at) && !operation.equals(WARM_UP))) {
+            return network.ask(at, PeerRpcService.SHARD, sent, wait);
+          }
           // A read does not wait for a suspected peer, because it can be retried.
-          return request instanceof ReadRequest<?>
-                  && (!network.isSelf(at) || operation.equals(WARM_UP))
-              ? network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait)
-              : network.ask(at, PeerRpcService.SHARD, sent, wait);
+          return network.protocolOf(at) >= PeerProtocolVersions.RELEASE_0_5
+              ? bundler.ask(at, sent, limits.maxResponseBytes(read), wait)
+              : network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait);
         });
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
+import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.scheduling.ReadTicket;
@@ -36,6 +37,20 @@ record RemoteReadLimits(
   static RemoteReadLimits unlimited(ProfileStep step) {
     return new RemoteReadLimits(
         NONE.maxContentBytes, NONE.maxItems, NONE.memory, step, NONE.tenant);
+  }
+
+  /** Returns about the largest size of the response, or {@code Long.MAX_VALUE} if it has none. */
+  long maxResponseBytes(ReadRequest<?> request) {
+    if (request instanceof ReadRequest.Metered(var inner)) {
+      return maxResponseBytes(inner);
+    }
+    long contentBytes =
+        request instanceof ReadRequest.Find || request instanceof ReadRequest.Complete
+            ? maxContentBytes
+            : 0;
+    return request instanceof ReadRequest.ForHits && contentBytes != Deadline.ALL_CONTENT
+        ? contentBytes + maxItems * MessageHeapEstimator.ENCODED_ITEM_BYTES
+        : Long.MAX_VALUE;
   }
 
   /** Returns the limit on payload and vector bytes in the response, or {@code null} if none. */

@@ -9,7 +9,7 @@ public final class MessageHeapEstimator {
    * The estimated encoded size of a hit or facet value, excluding variable-length data such as
    * payloads and vectors.
    */
-  private static final long ENCODED_ITEM_BYTES = 48;
+  public static final long ENCODED_ITEM_BYTES = 48;
 
   /** The approximate minimum encoded size of a hit or a facet value. */
   private static final long MIN_ENCODED_ITEM_BYTES = 16;

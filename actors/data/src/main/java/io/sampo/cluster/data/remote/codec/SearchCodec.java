@@ -12,12 +12,15 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -133,10 +136,16 @@ public final class SearchCodec {
         case VectorSelector.All() -> out.put(ALL);
         case VectorSelector.Named _ -> part(out.put(OTHER), vectors, VectorSelector.class);
       }
-      // This field comes last, so that older peers, which do not know it, never read it.
-      if (request.maxContentBytes() != null) {
-        out.putLong(request.maxContentBytes());
-      }
+    }
+    // The optional fields come last, so that older peers, which do not know them, never read them.
+    var share = search.share();
+    if (share != null || (finds && request.maxContentBytes() != null)) {
+      out.putLong(Objects.requireNonNullElse(request.maxContentBytes(), Deadline.ALL_CONTENT));
+    }
+    if (share != null) {
+      out.putLong(Double.doubleToRawLongBits(share.fraction()))
+          .putInt(share.mergedLimit())
+          .putLong(share.merge());
     }
     return out.toArray();
   }
@@ -152,24 +161,30 @@ public final class SearchCodec {
     var params = params(in);
     @Nullable Float threshold = in.get() == NONE ? null : Float.intBitsToFloat(in.getInt());
     var search = new ShardVectorSearchRequest(using, query, filter, params, threshold, in.getInt());
-    ShardRequest<?> ask = new ReadRequest.Search(search);
-    if (in.get() == ALL) {
-      var payload =
-          switch (in.get()) {
-            case NONE -> PayloadSelector.NONE;
-            case ALL -> PayloadSelector.ALL;
-            default -> part(in, PayloadSelector.class);
-          };
-      var vectors =
-          switch (in.get()) {
-            case NONE -> VectorSelector.NONE;
-            case ALL -> VectorSelector.ALL;
-            default -> part(in, VectorSelector.class);
-          };
-      ask = new ReadRequest.Find(search, payload, vectors);
+    boolean finds = in.get() == ALL;
+    var payload =
+        switch (finds ? in.get() : NONE) {
+          case NONE -> PayloadSelector.NONE;
+          case ALL -> PayloadSelector.ALL;
+          default -> part(in, PayloadSelector.class);
+        };
+    var vectors =
+        switch (finds ? in.get() : NONE) {
+          case NONE -> VectorSelector.NONE;
+          case ALL -> VectorSelector.ALL;
+          default -> part(in, VectorSelector.class);
+        };
+    long contentBytes = in.hasRemaining() ? in.getLong() : Deadline.ALL_CONTENT;
+    if (in.hasRemaining()) {
+      search = search.withShare(new ShardShare(in.getDouble(), in.getInt(), in.getLong()));
     }
     return new RequestEnvelope(
-        collection, shard, operation, limitMillis, ask, in.hasRemaining() ? in.getLong() : null);
+        collection,
+        shard,
+        operation,
+        limitMillis,
+        finds ? new ReadRequest.Find(search, payload, vectors) : new ReadRequest.Search(search),
+        contentBytes == Deadline.ALL_CONTENT ? null : contentBytes);
   }
 
   private static void params(GrowableBuffer out, SearchParams params) {

@@ -23,6 +23,8 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.shard.ShardShare;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -45,6 +47,11 @@ public final class ShardCodec {
     @Nullable Long maxSparseDims();
   }
 
+  interface SearchMixin {
+    @JsonInclude(Include.NON_NULL)
+    @Nullable ShardShare share();
+  }
+
   private ShardCodec() {}
 
   private static ObjectMapper mapper() {
@@ -55,6 +62,7 @@ public final class ShardCodec {
             .addModule(new CompactCborModule())
             .addMixIn(ScoredPoint.class, HitMixin.class)
             .addMixIn(SearchParams.class, SearchParamsMixin.class)
+            .addMixIn(ShardVectorSearchRequest.class, SearchMixin.class)
             .build();
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));

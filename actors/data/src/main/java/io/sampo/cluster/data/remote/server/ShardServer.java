@@ -2,6 +2,7 @@ package io.sampo.cluster.data.remote.server;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.feed.FeedPeer;
+import io.sampo.cluster.data.remote.codec.BundleCodec;
 import io.sampo.cluster.data.remote.codec.FeedRequest;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ProfileCodec;
@@ -33,6 +34,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.ProfileRecorder;
+import io.sampo.storage.shard.ReadRound;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.points.FilteredPointSender;
 import java.util.concurrent.CompletableFuture;
@@ -124,6 +126,15 @@ public final class ShardServer {
   }
 
   private CompletionStage<byte[]> respond(byte[] message) {
+    if (!BundleCodec.matches(message)) {
+      return respondToOne(message);
+    }
+    var requests = BundleCodec.read(message);
+    var responses = ReadRound.collect(() -> requests.stream().map(this::respondToOne).toList());
+    return Futures.results(responses).thenApply(BundleCodec::write);
+  }
+
+  private CompletionStage<byte[]> respondToOne(byte[] message) {
     var level = ProfileCodec.readLevel(message);
     if (level == null) {
       return respond(message, ProfileStep.NONE);

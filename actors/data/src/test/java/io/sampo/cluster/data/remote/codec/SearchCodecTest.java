@@ -16,7 +16,10 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +45,14 @@ class SearchCodecTest {
           Condition.Field.match("a.b[]", new Condition.Match.AnyInt(Set.of(1L, -5L))),
           new Condition.HasId(Set.of(NUMBER, NAME)));
 
+  private static final ShardShare SHARE = new ShardShare(0.1, 30, -7);
+
   static Stream<ShardRequest<?>> searches() {
     var usual = new ShardVectorSearchRequest("", DENSE, Filter.ALL, SearchParams.DEFAULT, null, 10);
     return Stream.of(
         new ReadRequest.Search(usual),
+        new ReadRequest.Search(usual.withShare(SHARE)),
+        new ReadRequest.Find(usual.withShare(SHARE), PayloadSelector.ALL, VectorSelector.NONE),
         new ReadRequest.Search(
             new ShardVectorSearchRequest(
                 "ü", SPARSE, FILTER, params(null, true, false), -0.5f, Integer.MAX_VALUE)),
@@ -90,6 +97,22 @@ class SearchCodecTest {
     assertThat(ShardCodec.read(bytes, RequestEnvelope.class))
         .usingRecursiveComparison()
         .isEqualTo(request);
+  }
+
+  /** A peer of 0.4.0 reads an optional byte limit after the search, and nothing after that. */
+  @Test
+  void aShareFollowsAllThatOlderPeersRead() {
+    var search = new ShardVectorSearchRequest("", DENSE, Filter.ALL, SearchParams.DEFAULT, null, 5);
+    var older = new RequestEnvelope(new UUID(1, 2), 3, "Query", 4, new ReadRequest.Search(search));
+    var newer =
+        new RequestEnvelope(
+            new UUID(1, 2), 3, "Query", 4, new ReadRequest.Search(search.withShare(SHARE)));
+    var known = requireNonNull(SearchCodec.write(older));
+
+    var bytes = requireNonNull(SearchCodec.write(newer));
+
+    assertThat(bytes).startsWith(known);
+    assertThat(ByteBuffer.wrap(bytes).getLong(known.length)).isEqualTo(Deadline.ALL_CONTENT);
   }
 
   private static ShardResponse.Hits hits() {
