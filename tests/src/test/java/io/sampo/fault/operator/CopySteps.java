@@ -15,8 +15,43 @@ final class CopySteps {
 
   private CopySteps() {}
 
-  /** Adds a listener, reshards while it may be down, restores from its snapshot, and drains it. */
+  /**
+   * Adds a listener to a new or an existing collection, mostly reshards while it may be down,
+   * restores from its snapshot, and drains it.
+   */
   static void listen(Scene scene) {
+    var deployment = scene.deployment();
+    boolean isExisting = scene.dice().oneIn(2);
+    int shards = scene.dice().oneIn(3) ? 1 : 3;
+    if (isExisting) {
+      createWithKey(scene, "\"shards_number\": 1");
+    }
+    var listener = addListener(scene);
+    long id = listener.id().orElseThrow();
+    if (isExisting) {
+      replicateTo(scene, id);
+    } else {
+      createWithKey(scene, "\"shards_number\": 1");
+    }
+    awaitListenerReplicas(scene, id, 1);
+    boolean isDown = scene.dice().oneIn(2);
+    if (isDown) {
+      scene.stop(listener);
+    }
+    fill(scene, 0);
+    if (shards > 1) {
+      reshard(scene, shards);
+    }
+    if (isDown) {
+      scene.start(listener);
+    }
+    awaitListenerReplicas(scene, id, shards);
+    restoreFrom(scene, List.of(listener));
+    deployment.call("DELETE", PATH, "");
+    MemberSteps.drain(scene, listener);
+  }
+
+  private static Machine addListener(Scene scene) {
     var deployment = scene.deployment();
     var normal = scene.anyMachine();
     var listener = deployment.add();
@@ -33,29 +68,29 @@ final class CopySteps {
                     .call(normal, "GET", "/cluster/overview", "")
                     .findValuesAsText("listener")
                     .contains("true"));
-    createWithKey(scene, "\"shards_number\": 1");
-    boolean isDown = scene.dice().oneIn(2);
-    if (isDown) {
-      scene.stop(listener);
-    }
-    fill(scene, 0);
-    reshard(scene, 3);
-    if (isDown) {
-      scene.start(listener);
-    }
-    long id = listener.id().orElseThrow();
+    return listener;
+  }
+
+  private static void replicateTo(Scene scene, long peer) {
+    var deployment = scene.deployment();
+    var source = Layout.of(deployment.call("GET", Layout.path(NAME), "")).replicas().getFirst();
+    deployment.call(
+        "POST",
+        Layout.path(NAME),
+        "{\"replicate_shard\": {\"shard_id\": %d, \"from_peer_id\": %d, \"to_peer_id\": %d}}"
+            .formatted(source.shard(), source.peer(), peer));
+  }
+
+  private static void awaitListenerReplicas(Scene scene, long peer, int shards) {
     awaitLayout(
         scene,
         Kind.LOST,
-        "the listener lacks shards",
+        "the listener lacks some of %d shards".formatted(shards),
         layout ->
             layout.replicas().stream()
-                    .filter(replica -> replica.peer() == id && replica.state().equals("Listener"))
+                    .filter(replica -> replica.peer() == peer && replica.state().equals("Listener"))
                     .count()
-                == 3);
-    restoreFrom(scene, List.of(listener));
-    deployment.call("DELETE", PATH, "");
-    MemberSteps.drain(scene, listener);
+                == shards);
   }
 
   /** Places a shard key on one peer, and reshards and balances it. */
