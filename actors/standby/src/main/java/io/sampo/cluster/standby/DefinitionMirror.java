@@ -6,10 +6,8 @@ import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.catalog.StandbyConfigs;
 import io.sampo.cluster.standby.remote.Definition;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardKey;
-import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
@@ -24,11 +22,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Gives a followed collection its source's definition. While a peer runs 0.3.0, a change of the
- * schema is written to the replicas before it is committed, so that after a crash the catalog still
- * shows what is left to do. Methods block.
- */
+/** Gives a followed collection its source's definition. Methods block. */
 record DefinitionMirror(Site site, UUID collection, long term) {
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(4);
 
@@ -47,7 +41,6 @@ record DefinitionMirror(Site site, UUID collection, long term) {
   void apply(Definition source) {
     var entry = site.entry(collection);
     var commands = new ArrayList<CatalogCommand>();
-    changeVectors(NewVector.of(entry.config().params()), NewVector.of(source.config().params()));
     if (!StandbyConfigs.mirrored(source.config(), entry.config()).equals(entry.config())) {
       commands.add(new CatalogCommand.MirrorConfig(collection, source.config()));
     }
@@ -80,18 +73,6 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     createKeys(source);
   }
 
-  private void changeVectors(Map<String, NewVector> own, Map<String, NewVector> wanted) {
-    own.keySet().stream()
-        .filter(name -> !wanted.containsKey(name))
-        .forEach(name -> write(new UpdateOperation.DeleteVectorName(name)));
-    wanted.forEach((name, vector) -> {
-      if (!isSame(vector, own.get(name))) {
-        write(new UpdateOperation.DeleteVectorName(name));
-        write(new UpdateOperation.CreateVectorName(name, vector));
-      }
-    });
-  }
-
   /**
    * Returns true if a vector can keep its values. Any two sparse vectors count as the same, because
    * their settings can be changed in place.
@@ -101,17 +82,15 @@ record DefinitionMirror(Site site, UUID collection, long term) {
         || (one instanceof NewVector.Sparse && other instanceof NewVector.Sparse);
   }
 
-  private void changeIndexes(
+  private static void changeIndexes(
       CollectionEntry entry, Map<String, FieldSchema> wanted, List<CatalogCommand> commands) {
     for (var field : entry.indexes().keySet()) {
       if (!wanted.containsKey(field)) {
-        write(new UpdateOperation.DeleteFieldIndex(JsonPath.of(field)));
         commands.add(new CatalogCommand.DropIndex(entry.name(), JsonPath.of(field)));
       }
     }
     wanted.forEach((field, schema) -> {
       if (!schema.equals(entry.indexes().get(field))) {
-        write(new UpdateOperation.CreateFieldIndex(JsonPath.of(field), schema));
         commands.add(new CatalogCommand.CreateIndex(entry.name(), JsonPath.of(field), schema));
       }
     });
@@ -133,12 +112,6 @@ record DefinitionMirror(Site site, UUID collection, long term) {
                     null,
                     command -> site.inTerm(collection, term, List.of(command))));
       }
-    }
-  }
-
-  private void write(UpdateOperation change) {
-    if (!site.metadata().allPeersSupport(PeerProtocolVersions.RELEASE_0_4)) {
-      site.writer().inTerm(term).changeSchema(collection, change);
     }
   }
 

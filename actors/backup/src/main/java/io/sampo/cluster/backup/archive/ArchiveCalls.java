@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.wire.PeerCall;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
@@ -136,8 +135,7 @@ public final class ArchiveCalls {
   record Inspect(UUID collection) {}
 
   static final PeerCall<Inspect, Boolean> INSPECT =
-      PeerTasks.call("inspect", Inspect.class, Boolean.class)
-          .since(PeerProtocolVersions.RELEASE_0_4);
+      PeerTasks.call("inspect", Inspect.class, Boolean.class);
 
   /**
    * Has the peer archive all acknowledged writes now. The response is false if it is not the
@@ -174,5 +172,5 @@ public final class ArchiveCalls {
   record Vacuum(UUID collection, ShardId shard) {}
 
   static final PeerCall<Vacuum, Boolean> VACUUM =
-      PeerTasks.call("vacuum", Vacuum.class, Boolean.class).since(PeerProtocolVersions.RELEASE_0_4);
+      PeerTasks.call("vacuum", Vacuum.class, Boolean.class);
 }

@@ -10,7 +10,6 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.write.StampedWriter;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
@@ -99,11 +98,6 @@ public record ArchiveContext(
 
   boolean isForeign(Chain chain) {
     return archives().isForeign(chain);
-  }
-
-  /** Returns false while a peer may run release 0.3.0. */
-  boolean isUpgraded() {
-    return commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
   }
 
   /** Commits a command. Blocks. */

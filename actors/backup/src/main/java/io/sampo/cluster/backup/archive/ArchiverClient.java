@@ -4,7 +4,6 @@ import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.schema.CollectionDiff;
 import java.time.Duration;
@@ -80,7 +79,7 @@ public record ArchiverClient(
    */
   private CompletionStage<Boolean> announceBefore(
       String name, boolean isMetadata, Supplier<CompletionStage<Boolean>> send) {
-    var entry = archived(name).filter(_ -> isUpgraded()).orElse(null);
+    var entry = archived(name).orElse(null);
     if (entry == null) {
       return send.get();
     }
@@ -103,15 +102,11 @@ public record ArchiverClient(
     var inspected =
         archivers
             .archiverOf(collection)
-            .filter(peer -> peer.equals(peers.self()) || (peers.canAsk(peer) && isUpgraded()))
+            .filter(peer -> peer.equals(peers.self()) || peers.canAsk(peer))
             .map(
                 peer -> peers.ask(peer, ArchiveCalls.INSPECT, new ArchiveCalls.Inspect(collection)))
             .orElseGet(() -> CompletableFuture.completedFuture(false));
     return peers.scheduler().within(INSPECTION_TIMEOUT, inspected).exceptionally(_ -> false);
-  }
-
-  private boolean isUpgraded() {
-    return commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_4);
   }
 
   private Optional<CollectionEntry> archived(String name) {

@@ -117,8 +117,7 @@ final class ChainOpener {
   private Optional<OpenChain> resume(Chain last, ArchiveSession session, Duration retention) {
     long now = context.nowMillis();
     var taken = last.retainedFor(retention).writtenBy(context.self(), session, now);
-    var writer =
-        ChainWriter.resume(context, definitions, last, session.term(), context::isUpgraded);
+    var writer = ChainWriter.resume(context, definitions, last, session.term());
     // A chain without a base may have been interrupted before its first chunk, which is no damage.
     if (writer.isEmpty() && !last.bases().isEmpty()) {
       report(LOST_CHUNK);
@@ -178,8 +177,7 @@ final class ChainOpener {
             now,
             incident,
             nextTimeline(session, now));
-    var writer =
-        ChainWriter.start(context, definitions, chain, session.term(), context::isUpgraded);
+    var writer = ChainWriter.start(context, definitions, chain, session.term());
     incident = null;
     return new OpenChain(context, writer, chain, isClosed);
   }

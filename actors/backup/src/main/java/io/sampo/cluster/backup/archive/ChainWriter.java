@@ -130,22 +130,17 @@ final class ChainWriter {
   private volatile @Nullable String obstacle;
   private volatile @Nullable Checkpoint checkpoint;
 
-  /** Returns true if chunks may name their parent, which a peer of 0.3.0 could not read. */
-  private final BooleanSupplier linksChunks;
-
   private ChainWriter(
       ArchiveContext context,
       DefinitionLog definitionLog,
       Chain chain,
       long term,
-      BooleanSupplier linksChunks,
       FeedCursor cursor,
       ChunkName last) {
     this.context = context;
     this.definitionLog = definitionLog;
     this.chain = chain;
     this.term = term;
-    this.linksChunks = linksChunks;
     this.definitionDates = new DefinitionDates(cursor);
     this.cursor = cursor;
     this.last = last;
@@ -155,11 +150,7 @@ final class ChainWriter {
 
   /** Stores a new chain, which begins after the operations that the collection has now. */
   static ChainWriter start(
-      ArchiveContext context,
-      DefinitionLog definitionLog,
-      Chain chain,
-      long term,
-      BooleanSupplier linksChunks) {
+      ArchiveContext context, DefinitionLog definitionLog, Chain chain, long term) {
     definitionLog.restart();
     var head = context.feed().head(chain.collection(), null);
     context.repository().write(chain);
@@ -174,7 +165,7 @@ final class ChainWriter {
                   first,
                   sum -> first.name(0, term, chain.startedMillis(), sum, null),
                   buffer);
-      return new ChainWriter(context, definitionLog, chain, term, linksChunks, head, stored.name());
+      return new ChainWriter(context, definitionLog, chain, term, head, stored.name());
     }
   }
 
@@ -183,11 +174,7 @@ final class ChainWriter {
    * chunk is missing or damaged.
    */
   static Optional<ChainWriter> resume(
-      ArchiveContext context,
-      DefinitionLog definitionLog,
-      Chain chain,
-      long term,
-      BooleanSupplier linksChunks) {
+      ArchiveContext context, DefinitionLog definitionLog, Chain chain, long term) {
     var chunks = context.repository().chunks().recent(chain);
     if (chunks.isEmpty()) {
       return Optional.empty();
@@ -195,8 +182,7 @@ final class ChainWriter {
     var last = Collections.max(chunks, StoredChunk.BY_WRITER);
     try {
       var cursor = FeedCursor.decode(context.repository().chunks().readHeader(last).cursor());
-      var writer =
-          new ChainWriter(context, definitionLog, chain, term, linksChunks, cursor, last.name());
+      var writer = new ChainWriter(context, definitionLog, chain, term, cursor, last.name());
       writer.bytes =
           chunks.stream()
               .filter(one -> one.name().number() > chain.recentChunk())
@@ -342,7 +328,7 @@ final class ChainWriter {
   private long add(Chunk next, long complete, ChunkBuffer buffer) {
     assert complete >= last.completeMillis() : "a chunk is less complete than its parent";
     long number = last.number() + 1;
-    var parent = linksChunks.getAsBoolean() ? Integer.valueOf(last.id()) : null;
+    int parent = last.id();
     var stored =
         context
             .repository()

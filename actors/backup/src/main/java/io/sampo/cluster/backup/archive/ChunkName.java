@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param parts a letter for each kind of content
  * @param checksum the checksum of the content, which also tells chunks with the same number apart
  * @param parent the {@link #id} of the chunk that it continues; absent in the first one, and in
- *     those that release 0.3.0 has written or may have to read
+ *     those that release 0.3.0 has written, or 0.4.0 beside it
  */
 record ChunkName(
     long number,

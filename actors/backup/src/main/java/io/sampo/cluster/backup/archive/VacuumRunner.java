@@ -84,9 +84,7 @@ final class VacuumRunner {
   }
 
   private boolean mayVacuum(CollectionEntry entry) {
-    return entry.config().optimizers().hasThreads()
-        && BaseCheck.isSettled(entry)
-        && context.isUpgraded();
+    return entry.config().optimizers().hasThreads() && BaseCheck.isSettled(entry);
   }
 
   private List<ShardId> shardsToVacuum(Chain.Base base) {

@@ -40,7 +40,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -54,9 +53,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Creates a backup in this peer's store. Peers that share the store upload their own files. Those
  * of other peers are downloaded, so that a backup is always complete in one place. Methods block.
- *
- * @param allPeersKnowFileIds false while a peer of 0.3.0 may have to store, restore or sweep the
- *     files
  */
 record BackupCreator(
     Catalog catalog,
@@ -64,8 +60,7 @@ record BackupCreator(
     BackupRepository repository,
     BackupSweeper sweeper,
     PeerTasks peers,
-    InstantSource clock,
-    BooleanSupplier allPeersKnowFileIds) {
+    InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
 
   /** With backoff, the attempts to pin the shards take about six seconds in total. */
@@ -74,7 +69,7 @@ record BackupCreator(
   private static final Backoff PIN_BACKOFF = Backoff.ofMillis(100, 3_200);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(5);
 
-  private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards, Keys keys) {}
+  private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards) {}
 
   /** A run of a schedule, with its {@link StoredBackup.Origin#sequence}. */
   record ScheduledRun(StoredBackupSchedule schedule, long sequence) {}
@@ -82,10 +77,10 @@ record BackupCreator(
   /** A pinned shard with its manifest, and the files that this lists. */
   private record ListedShard(
       PinnedShard pinned, byte[] manifest, List<ShardSnapshotFileEntry> files) {
-    static ListedShard of(PinnedShard pinned, Keys keys) {
+    static ListedShard of(PinnedShard pinned) {
       var bytes = pinned.files().manifest();
       var manifest = ReadableShards.requireRestorable(pinned.entry(), pinned.shard(), bytes);
-      return new ListedShard(pinned, bytes, ShardSnapshotFileEntry.of(manifest, keys));
+      return new ListedShard(pinned, bytes, ShardSnapshotFileEntry.of(manifest, Keys.BY_ID));
     }
   }
 
@@ -222,9 +217,7 @@ record BackupCreator(
       }
       entries.forEach(this::requireNotRestoredSince);
       entries.forEach(this::requireSameVectors);
-      var keys = allPeersKnowFileIds.getAsBoolean() ? Keys.BY_ID : Keys.BY_CHECKSUMS;
-      return new Pinned(
-          entries, shards.stream().map(shard -> ListedShard.of(shard, keys)).toList(), keys);
+      return new Pinned(entries, shards.stream().map(ListedShard::of).toList());
     } catch (RuntimeException e) {
       shards.forEach(PinnedShard::close);
       throw e;
@@ -324,10 +317,7 @@ record BackupCreator(
     }
     var descriptor =
         new BackupDescriptor(
-            pinned.keys() == Keys.BY_ID
-                ? BackupDescriptor.FILE_IDS_FORMAT
-                : SnapshotHeader.formatOf(
-                    collections.stream().map(CollectionBackup::content).toList()),
+            BackupDescriptor.FILE_IDS_FORMAT,
             BackupDescriptor.SHARED_POOL,
             bytes(pinned.shards().stream().flatMap(BackupCreator::files)),
             0,

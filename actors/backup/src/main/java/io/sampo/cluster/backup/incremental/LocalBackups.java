@@ -8,7 +8,6 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
@@ -89,13 +88,7 @@ public final class LocalBackups {
     staging = new BackupStaging(repository, peers, repository.temporary(), repository.memory());
     creator =
         new BackupCreator(
-            dependencies.catalog(),
-            pinner,
-            repository,
-            sweeper,
-            peers,
-            dependencies.clock(),
-            () -> dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_4));
+            dependencies.catalog(), pinner, repository, sweeper, peers, dependencies.clock());
     bases = new BaseIndex(repository);
   }
 

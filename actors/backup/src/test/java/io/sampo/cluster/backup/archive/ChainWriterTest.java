@@ -39,6 +39,8 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.VectorVersions;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,7 +77,6 @@ class ChainWriterTest {
   private long errorMillis;
 
   private int writers;
-  private boolean links = true;
 
   /** A peer that archives, with its own view of the operations. */
   private final class Peer implements OperationFeed {
@@ -113,8 +114,8 @@ class ChainWriterTest {
       writer =
           repository()
               .find(COLLECTION, COLLECTION)
-              .flatMap(chain -> ChainWriter.resume(node, definitions, chain, term, () -> links))
-              .orElseGet(() -> ChainWriter.start(node, definitions, newChain(), term, () -> links));
+              .flatMap(chain -> ChainWriter.resume(node, definitions, chain, term))
+              .orElseGet(() -> ChainWriter.start(node, definitions, newChain(), term));
     }
 
     Chunk.Section log(ShardLog log, long millis, UpdateOperation update) {
@@ -509,21 +510,35 @@ class ChainWriterTest {
   }
 
   @Test
-  void continuesTheChunksOfAnEarlierRelease() {
-    links = false;
+  void continuesTheChunksOfAnEarlierRelease() throws IOException {
     var old = new Peer(1, PLAIN);
     var first = old.log(LOG, 1500, WRITE);
     old.round(2000, true);
-    assertThat(old.writer.lastChunk().file())
-        .matches("0000000001_1_2000_1000_od_[0-9a-f]{8}\\.chunk");
+    var unlinked = removeParent(old.writer.lastChunk());
+    assertThat(unlinked.file()).matches("0000000001_1_2000_1000_od_[0-9a-f]{8}\\.chunk");
 
-    links = true;
     var upgraded = new Peer(2, PLAIN);
     var second = upgraded.log(LOG, 2500, WRITE);
     upgraded.round(3000, true);
 
-    assertThat(upgraded.writer.lastChunk().parent()).isEqualTo(old.writer.lastChunk().id());
+    assertThat(upgraded.writer.lastChunk().parent()).isEqualTo(unlinked.id());
     assertThat(replayed(plan(0, PLAIN, 3000))).containsExactly(stampOf(first), stampOf(second));
+  }
+
+  /** Gives a stored chunk the name that release 0.3.0 would have given it. */
+  private ChunkName removeParent(ChunkName name) throws IOException {
+    var unlinked =
+        new ChunkName(
+            name.number(),
+            name.term(),
+            name.completeMillis(),
+            name.oldestMillis(),
+            name.parts(),
+            name.checksum(),
+            null);
+    var chunks = folder.resolve("backups/archives/%s/%s/0".formatted(COLLECTION, COLLECTION));
+    Files.move(chunks.resolve(name.file()), chunks.resolve(unlinked.file()));
+    return unlinked;
   }
 
   @Test

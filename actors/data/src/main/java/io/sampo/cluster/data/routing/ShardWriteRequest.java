@@ -62,7 +62,8 @@ public sealed interface ShardWriteRequest {
   }
 
   /**
-   * Points with the stamps of another collection, or a change of that collection's schema.
+   * Points with the stamps of another collection. A peer of 0.4.0 may also send a change of that
+   * collection's schema.
    *
    * @param term the term of the standby's follower that sends it; 0 for a writable collection
    * @param ring the hash ring version by which the points were routed

@@ -66,13 +66,6 @@ public final class StampedWriter {
     batch.finish();
   }
 
-  /** Writes a change of the vector names or payload indexes to every shard. */
-  public void changeSchema(UUID collection, UpdateOperation change) {
-    var batch = begin(collection);
-    batch.target.entry().shardIds().forEach(shard -> batch.send(shard, change));
-    batch.finish();
-  }
-
   /** Starts a series of merges, which may be for different shard keys. */
   public Batch begin(UUID collection) {
     return new Batch(
