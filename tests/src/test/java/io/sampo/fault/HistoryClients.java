@@ -244,8 +244,8 @@ final class HistoryClients implements AutoCloseable {
   private ObservedOutcome send(PointRequest request, Peer peer, Duration limit) {
     return switch (request.send(peer.process().url(), limit)) {
       case RequestOutcome.Unsent _ -> ObservedOutcome.REJECTED;
-      case RequestOutcome.Lost(var why) -> {
-        count(why);
+      case RequestOutcome.Lost(var reason) -> {
+        count(reason);
         yield ObservedOutcome.UNKNOWN;
       }
       case RequestOutcome.Responded given when given.status() == 200 ->

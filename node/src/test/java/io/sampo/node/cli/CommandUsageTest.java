@@ -3,6 +3,7 @@ package io.sampo.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.node.cli.admin.ScriptedServer;
+import io.sampo.node.cli.session.CommandExitCode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;

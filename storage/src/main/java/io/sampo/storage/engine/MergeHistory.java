@@ -50,7 +50,7 @@ final class MergeHistory {
     var idle = new ArrayList<>(waiting(view.segments(), sources));
     for (var group : List.of(view.segments(), view.tombstones())) {
       for (var rewrite : MergePolicy.all(mergeStats(waiting(group, sources)), thresholds)) {
-        queued.add(new Queued(rewrite.why(), sizes(group, rewrite.segments())));
+        queued.add(new Queued(rewrite.reason(), sizes(group, rewrite.segments())));
         idle.removeIf(one -> rewrite.segments().contains(one.segment().number()));
       }
     }

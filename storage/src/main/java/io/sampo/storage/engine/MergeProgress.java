@@ -56,7 +56,7 @@ final class MergeProgress {
   private void become(Outcome outcome, @Nullable Instant ended, List<Stage> stages) {
     now =
         new Optimization(
-            now.segment(), now.why(), outcome, now.segments(), now.started(), ended, stages);
+            now.segment(), now.reason(), outcome, now.segments(), now.started(), ended, stages);
   }
 
   private List<Stage> ended() {

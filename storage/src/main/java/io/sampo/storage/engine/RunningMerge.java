@@ -12,7 +12,7 @@ import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.segment.write.WritableSegmentSet;
 import io.sampo.storage.shard.OptimizerReport.Work;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -92,7 +92,7 @@ final class RunningMerge {
             group == writer.points() ? view.segments() : view.tombstones(), task.segments());
     merger = writer.beginMerge(group, task, view.operation());
     owner.segmentsChanged();
-    progress = new MergeProgress(merger.merged().number(), task.why(), sizes, settings.clock());
+    progress = new MergeProgress(merger.merged().number(), task.reason(), sizes, settings.clock());
     graphs = configuredGraphs();
   }
 

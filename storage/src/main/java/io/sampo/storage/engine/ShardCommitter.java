@@ -3,7 +3,7 @@ package io.sampo.storage.engine;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.segment.write.WritableSegmentSet;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.segment.write.WritableSegmentSet;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -13,7 +13,7 @@ import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.segment.write.WritableSegmentSet;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.OptimizerReport.Outcome;
 import io.sampo.storage.shard.ShardStats.Optimizations;
@@ -404,16 +404,16 @@ final class ShardOptimizer {
     }
   }
 
-  private Outcome fail(String why) {
+  private Outcome fail(String reason) {
     writing.lock();
     try {
-      error = why;
+      error = reason;
       lacksRoom = false;
       paused = true;
     } finally {
       writing.unlock();
     }
-    return new Outcome.Failed(why);
+    return new Outcome.Failed(reason);
   }
 
   private void end(RunningMerge now, Outcome outcome) {
@@ -432,10 +432,6 @@ final class ShardOptimizer {
     } finally {
       writing.unlock();
     }
-  }
-
-  boolean isClosed() {
-    return closed;
   }
 
   /** Stops background work and waits for the running merge to end. Requires the lock. */

@@ -10,7 +10,7 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.segment.write.WritableSegmentSet;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;

@@ -11,10 +11,7 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.FieldWriteTimestamps;
 import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.PointConflictResolver;
-import io.sampo.storage.segment.PointsHiddenUntilIndexed;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
@@ -24,8 +21,11 @@ import io.sampo.storage.segment.ShardHeapOverhead;
 import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorIndexPolicy;
-import io.sampo.storage.segment.VectorSchema;
-import io.sampo.storage.segment.WritableSegmentSet;
+import io.sampo.storage.segment.field.FieldWriteTimestamps;
+import io.sampo.storage.segment.field.VectorSchema;
+import io.sampo.storage.segment.write.PointConflictResolver;
+import io.sampo.storage.segment.write.PointsHiddenUntilIndexed;
+import io.sampo.storage.segment.write.WritableSegmentSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -357,7 +357,7 @@ final class ShardWriter {
     // Compact only the payloads, unless prevent_unoptimized is hiding new rows of this segment or
     // keeping its old rows visible. Those cases need a full merge.
     boolean preservesRowNumbers =
-        task.why() == MergeTask.Reason.PAYLOADS
+        task.reason() == MergeTask.Reason.PAYLOADS
             && first.seen().deferred() == 0
             && first.seen().visibleSupersededCount() == 0;
     var output = preservesRowNumbers ? newSegment(first.layout()) : newSegment(group == tombstones);

@@ -5,8 +5,8 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.VectorShape;
-import io.sampo.storage.segment.VectorField;
-import io.sampo.storage.segment.VectorSchema;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.field.VectorSchema;
 import java.util.Collection;
 import java.util.Map;
 

@@ -96,7 +96,7 @@ public final class IndexingDelay {
    */
   public boolean delays(
       MergeTask task, List<MergeCandidateStats> segments, MergeThresholds thresholds, long scans) {
-    if (task.why() != MergeTask.Reason.INDEX) {
+    if (task.reason() != MergeTask.Reason.INDEX) {
       return false;
     }
     var since = delayStart == null ? windowStart : delayStart;

@@ -70,7 +70,7 @@ public final class MergePolicy {
     return segments.stream()
         .filter(segment -> merge.segments().contains(segment.number()))
         .mapToLong(segment ->
-            merge.why() == MergeTask.Reason.PAYLOADS
+            merge.reason() == MergeTask.Reason.PAYLOADS
                 ? segment.updates().originalBytes()
                     + segment.updates().bytes()
                     + ROW_BYTES * segment.rows()

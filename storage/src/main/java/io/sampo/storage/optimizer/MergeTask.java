@@ -3,14 +3,14 @@ package io.sampo.storage.optimizer;
 import java.util.List;
 
 /** A planned merge: the segments to replace with one holding their live rows, and the reason. */
-public record MergeTask(Reason why, List<Integer> segments) {
+public record MergeTask(Reason reason, List<Integer> segments) {
   public MergeTask {
     segments = List.copyOf(segments);
   }
 
   /** Returns true if the merge is meant to free disk space. */
   public boolean reclaims() {
-    return why == Reason.VACUUM || why == Reason.PAYLOADS;
+    return reason == Reason.VACUUM || reason == Reason.PAYLOADS;
   }
 
   public enum Reason {

@@ -2,7 +2,7 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import org.roaringbitmap.RoaringBitmap;
 
 /**

@@ -99,8 +99,8 @@ final class Bm25Search {
         "The text index on `" + field + "` does not score: set `scoring` on it to query it");
   }
 
-  private static RejectedException rejected(String why) {
-    return new RejectedException(new Rejection.BadInput("Validation failed: " + why));
+  private static RejectedException rejected(String reason) {
+    return new RejectedException(new Rejection.BadInput("Validation failed: " + reason));
   }
 
   private void checkTimeout() {

@@ -2,8 +2,8 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
-import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.scoring.SearchCostModel;
 import io.sampo.storage.vector.DenseVectors;
 
 /**

@@ -1,7 +1,7 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.segment.QuantizationPolicy;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.scoring.QuantizationPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,9 +2,9 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.QuerySimilarityFunction;
-import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.scoring.SearchCostModel;
 import java.lang.foreign.MemorySegment;
 import java.util.function.IntPredicate;
 import org.roaringbitmap.RoaringBitmap;

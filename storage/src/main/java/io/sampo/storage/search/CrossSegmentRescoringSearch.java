@@ -1,8 +1,8 @@
 package io.sampo.storage.search;
 
-import io.sampo.storage.segment.QuantizationPolicy;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.scoring.QuantizationPolicy;
 import java.util.ArrayList;
 import java.util.List;
 

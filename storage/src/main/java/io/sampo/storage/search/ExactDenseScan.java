@@ -1,9 +1,9 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.scoring.SearchCostModel;
 import io.sampo.storage.vector.DenseVectors;
 import io.sampo.storage.vector.DistanceKernels;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.util.List;

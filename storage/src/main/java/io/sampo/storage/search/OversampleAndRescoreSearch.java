@@ -2,9 +2,9 @@ package io.sampo.storage.search;
 
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorFieldStorage;
+import io.sampo.storage.segment.scoring.SearchCostModel;
 
 /** Oversamples candidates by quantized score and rescores them with the original vectors. */
 final class OversampleAndRescoreSearch implements SegmentSearchStrategy {

@@ -1,10 +1,10 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.segment.VectorBatchScorer;
+import io.sampo.storage.segment.scoring.SearchCostModel;
+import io.sampo.storage.segment.scoring.VectorBatchScorer;
 import java.util.function.Supplier;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;

@@ -3,9 +3,9 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.QuantizedScanPrefilter;
 import io.sampo.storage.segment.DenseFieldStorage;
-import io.sampo.storage.segment.SearchCostModel;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.scoring.SearchCostModel;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 

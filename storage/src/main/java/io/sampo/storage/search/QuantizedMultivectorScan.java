@@ -9,7 +9,7 @@ import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -4,8 +4,8 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.segment.VectorField;
-import io.sampo.storage.segment.VectorSchema;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.field.VectorSchema;
 
 /** Validates query vectors against a collection's schema before the request reaches its shards. */
 public final class QueryVectorValidator {

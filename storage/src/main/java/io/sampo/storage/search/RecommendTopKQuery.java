@@ -4,7 +4,7 @@ import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardRecommendRequest;
 import io.sampo.storage.shard.ShardVectorSearchRequest;

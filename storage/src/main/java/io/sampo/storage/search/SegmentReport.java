@@ -8,7 +8,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;

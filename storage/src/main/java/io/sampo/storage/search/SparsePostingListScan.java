@@ -7,7 +7,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import org.roaringbitmap.PeekableIntIterator;
 
 /**

@@ -1,7 +1,7 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.segment.SegmentView;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.segment.row.PayloadFile;
+import io.sampo.storage.segment.row.RowMetadataFile;
+
 /**
  * Counts the bytes that deleted and overwritten rows occupy in a segment's files. Reads the
  * deletion log incrementally, so each row is measured once. Thread-safe.

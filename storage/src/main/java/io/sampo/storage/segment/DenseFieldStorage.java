@@ -6,6 +6,9 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.scoring.LazyBinaryQuantizedVectors;
+import io.sampo.storage.segment.scoring.VectorBatchScorer;
 import io.sampo.storage.vector.DenseVectors;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
@@ -65,7 +68,7 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  VectorValue get(int row) {
+  public VectorValue get(int row) {
     return new VectorValue.Dense(rows.get(row));
   }
 
@@ -75,7 +78,7 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  void encode(VectorValue kept, WriteBuffer out) {
+  public void encode(VectorValue kept, WriteBuffer out) {
     rows.encoding().encode(VectorField.dense(kept), out.reserve(rows.strideBytes()));
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.graph.GraphIndex;
+import io.sampo.storage.segment.field.VectorField;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,6 +3,8 @@ package io.sampo.storage.segment;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.VectorVersions;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.field.VectorSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -13,6 +13,8 @@ import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.field.VectorSchema;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

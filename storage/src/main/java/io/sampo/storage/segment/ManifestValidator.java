@@ -2,6 +2,8 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.field.VectorSchema;
 import java.util.HashSet;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -10,6 +10,10 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.QuantizedVectorFile;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.scoring.LazyBinaryQuantizedVectors;
+import io.sampo.storage.segment.scoring.QuantizationPolicy;
+import io.sampo.storage.segment.scoring.SearchCostModel;
 import io.sampo.storage.vector.DenseVectorEncoding;
 import io.sampo.storage.vector.MaxSim;
 import io.sampo.storage.vector.MultivectorMeanPooling;
@@ -75,7 +79,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  VectorValue get(int row) {
+  public VectorValue get(int row) {
     var memory = store.get(row);
     int dimension = field().size();
     var flat = new float[(int) (memory.byteSize() / strideBytes) * dimension];
@@ -93,7 +97,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  void encode(VectorValue kept, WriteBuffer out) {
+  public void encode(VectorValue kept, WriteBuffer out) {
     var multi = VectorField.multi(kept);
     int dimension = multi.dimension();
     for (int from = 0; from < multi.flat().length; from += dimension) {

@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.PackedCodes;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.scoring.SearchCostModel;
 import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;

@@ -4,6 +4,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.row.PayloadFile;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -19,7 +20,7 @@ import java.util.function.IntConsumer;
 /// | 0 | the row |
 /// | 4 | the row's previous update, or -1 |
 /// | 8 | number of the operation |
-/// | 16, 24 | payload offset and length; top bit set if it has {@link FieldWriteTimestamps} |
+/// | 16, 24 | payload offset and length; top bit set if it has {@link io.sampo.storage.segment.field.FieldWriteTimestamps} |
 /// | 28 | length of the payload that it replaces |
 record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile keys) {
   private static final int RECORD_BYTES = 32;

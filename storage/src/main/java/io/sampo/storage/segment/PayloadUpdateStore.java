@@ -2,6 +2,8 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.row.IntColumn;
+import io.sampo.storage.segment.row.PayloadFile;
 import java.lang.invoke.VarHandle;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +14,8 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * Stores the payload updates of a segment. An update replaces a row's payload without moving the
  * row, so its vectors and graph links stay valid. Updates are numbered from 0 in write order. A
- * merge or a {@link PayloadCompaction} folds them into a new segment.
+ * merge or a {@link io.sampo.storage.segment.write.PayloadCompaction} folds them into a new
+ * segment.
  *
  * <p>One writer thread. Any thread may read through {@link #current}.
  */
@@ -168,7 +171,7 @@ public final class PayloadUpdateStore {
   }
 
   /** Frees the batch buffers. Call between operations. */
-  void releaseBuffers() {
+  public void releaseBuffers() {
     batch = null;
   }
 }

@@ -9,6 +9,8 @@ import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.segment.row.RowMetadataFile;
+import io.sampo.storage.segment.row.RowsSortedByPointId;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.Objects;

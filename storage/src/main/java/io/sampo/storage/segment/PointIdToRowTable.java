@@ -1,5 +1,7 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.segment.row.IntColumn;
+import io.sampo.storage.segment.row.RowMetadataFile;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;

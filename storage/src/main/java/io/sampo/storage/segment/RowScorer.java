@@ -1,6 +1,7 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.segment.field.VectorField;
 
 /** Scores single rows of one segment against one query vector. Not thread-safe. */
 public interface RowScorer {

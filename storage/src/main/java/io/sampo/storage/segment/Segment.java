@@ -16,6 +16,11 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.SegmentFiles.Layout;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.row.DeletedRows;
+import io.sampo.storage.segment.row.PayloadFile;
+import io.sampo.storage.segment.row.RowMetadataFile;
+import io.sampo.storage.segment.row.RowsSortedByPointId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -236,7 +241,7 @@ public final class Segment {
    * Charges the growth of the in-memory id table to the budget. The table is outside the heap, but
    * the JVM limits such memory to the heap's size too. Writer thread only.
    */
-  void reserveIdTable() {
+  public void reserveIdTable() {
     long missingBytes = ids().anonymousBytes() - idTableBytes.get();
     if (missingBytes >= ID_TABLE_STEP_BYTES) {
       idTableBytes.addAndGet(missingBytes);
@@ -249,7 +254,7 @@ public final class Segment {
   }
 
   /** Indexes an appended row by its id. Returns the id's previous row, or -1. */
-  int indexId(int row) {
+  public int indexId(int row) {
     return ((PointIdToRowTable) ids()).put(row);
   }
 
@@ -483,10 +488,13 @@ public final class Segment {
     return vectors.get(slot).get(row);
   }
 
-  /** A row's payload and its encoded {@link FieldWriteTimestamps}, which may be empty. */
+  /**
+   * A row's payload and its encoded {@link io.sampo.storage.segment.field.FieldWriteTimestamps},
+   * which may be empty.
+   */
   public record Content(Payload payload, byte[] fieldTimestamps) {
     static final byte[] NO_CELLS = {};
-    static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
+    public static final Content EMPTY = new Content(Payload.EMPTY, NO_CELLS);
   }
 
   /** Locates the payload that the row was written with. Updates may have replaced it. */

@@ -6,6 +6,8 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.row.PayloadFile;
+import io.sampo.storage.segment.row.RowMetadataFile;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -52,7 +54,7 @@ public final class SegmentAppender {
     return bytes >= BATCH_BYTES;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return pending.isEmpty();
   }
 

@@ -13,6 +13,10 @@ import io.sampo.storage.model.Stamp;
 import io.sampo.storage.payload.CborValidator;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.Manifest.VectorCount;
+import io.sampo.storage.segment.field.FieldWriteTimestamps;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.field.VectorSchema;
+import io.sampo.storage.segment.row.RowMetadataFile;
 import io.sampo.storage.vector.SparseVectorRows;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +60,10 @@ public final class SegmentChecker {
     return new SegmentChecker(segment, true);
   }
 
-  /** Like {@link #of}, but accepts the damage that {@link SparseDamageFinder} deals with. */
+  /**
+   * Like {@link #of}, but accepts the damage that {@link
+   * io.sampo.storage.segment.repair.SparseDamageFinder} deals with.
+   */
   public static SegmentChecker beforeRepair(Segment segment) {
     return new SegmentChecker(segment, false);
   }

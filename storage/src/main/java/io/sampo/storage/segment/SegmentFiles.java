@@ -6,6 +6,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -159,7 +160,7 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
     return extents.getOrDefault(name, FileLengthAndChecksums.EMPTY);
   }
 
-  static VariableLengthRows newVariableRows(SegmentIo place, VectorField field) {
+  public static VariableLengthRows newVariableRows(SegmentIo place, VectorField field) {
     return VariableLengthRows.create(
         place.disk(),
         place.file(vectors(field)),
@@ -168,7 +169,7 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   }
 
   /** Returns the data file and the offsets file of a variable-length vector field. */
-  static Map<String, AppendFile> of(VectorField field, VariableLengthRows rows) {
+  public static Map<String, AppendFile> of(VectorField field, VariableLengthRows rows) {
     return Map.of(vectors(field), rows.content(), ends(field), rows.ends());
   }
 
@@ -212,7 +213,7 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
       ShardIoUsageMeter usage,
       Reservation memory,
       LongPredicate mayCache) {
-    Path file(String name) {
+    public Path file(String name) {
       return folder.resolve(name);
     }
   }

@@ -7,6 +7,8 @@ import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.field.VectorSchema;
 import io.sampo.storage.shard.Deadline;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

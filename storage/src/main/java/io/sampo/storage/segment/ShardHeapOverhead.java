@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.segment.field.VectorField;
 import java.util.List;
 
 /** The fixed heap overhead of shards and segments, rounded up from heap histograms. */

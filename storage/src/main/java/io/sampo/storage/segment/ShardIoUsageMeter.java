@@ -88,7 +88,7 @@ public final class ShardIoUsageMeter {
       payloadsRead += bytes;
     }
 
-    void payloadsWritten(long bytes) {
+    public void payloadsWritten(long bytes) {
       payloadsWritten += bytes;
     }
 

@@ -12,6 +12,7 @@ import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.vector.SparseVectorRows;
 import io.sampo.storage.vector.VariableLengthRows;
@@ -158,7 +159,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   @Override
-  VectorValue get(int row) {
+  public VectorValue get(int row) {
     return rows.get(row);
   }
 
@@ -168,7 +169,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   @Override
-  void encode(VectorValue kept, WriteBuffer out) {
+  public void encode(VectorValue kept, WriteBuffer out) {
     var sparse = VectorField.sparse(kept);
     out.putInts(sparse.indices());
     out.putFloats(sparse.values());

@@ -4,13 +4,14 @@ import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import io.sampo.storage.segment.row.PayloadFile;
 import java.util.Arrays;
 
 /**
  * The location of one version of a row's payload.
  *
- * @param length includes the {@link FieldWriteTimestamps}, which follow if {@code
- *     hasFieldTimestamps}
+ * @param length includes the {@link io.sampo.storage.segment.field.FieldWriteTimestamps}, which
+ *     follow if {@code hasFieldTimestamps}
  * @param operation the operation that wrote it, which clients see as the point's version
  */
 public record StoredPayload(

@@ -31,7 +31,7 @@ public final class UnindexedRowVisibilityTracker {
    * Starts hiding new rows from clients if the latest batch took the segment's unindexed vectors
    * over their size limit. {@code rows} is the number of rows in that batch.
    */
-  void adding(Segment segment, int rows) {
+  public void adding(Segment segment, int rows) {
     if (bound < Integer.MAX_VALUE) {
       return;
     }
@@ -54,18 +54,18 @@ public final class UnindexedRowVisibilityTracker {
     return deferred;
   }
 
-  void countDeferred(int more) {
+  public void countDeferred(int more) {
     deferred += more;
   }
 
   /** Makes a superseded row visible to clients. */
-  void show(int row) {
+  public void show(int row) {
     former.add(row);
     formerChanged();
   }
 
   /** Hides a superseded row from clients again. */
-  void hide(int row) {
+  public void hide(int row) {
     former.remove(row);
     formerChanged();
   }
@@ -94,7 +94,7 @@ public final class UnindexedRowVisibilityTracker {
   }
 
   /** Makes all rows that were hidden until indexed visible. The limits still apply to new rows. */
-  void reveal() {
+  public void reveal() {
     bound = Integer.MAX_VALUE;
     deferred = 0;
   }

@@ -6,6 +6,7 @@ import io.sampo.storage.index.graph.GraphSettings;
 import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.vector.VectorRows;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -10,6 +10,8 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.row.RowMetadataFile;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
@@ -76,7 +78,7 @@ public abstract sealed class VectorFieldStorage
    * Returns the number of rows that have the vector, including deleted rows and rows that readers
    * cannot see yet.
    */
-  final int count() {
+  public final int count() {
     return count.get();
   }
 
@@ -116,13 +118,13 @@ public abstract sealed class VectorFieldStorage
   }
 
   /** Returns a copy of the row's vector, which must exist. */
-  abstract VectorValue get(int row);
+  public abstract VectorValue get(int row);
 
   /** Returns the mapped bytes of the row's vector. */
   public abstract MemorySegment memory(int row);
 
   /** Encodes a vector in the on-disk format. */
-  abstract void encode(VectorValue kept, WriteBuffer out);
+  public abstract void encode(VectorValue kept, WriteBuffer out);
 
   abstract VectorWriteBuffer newBatch();
 

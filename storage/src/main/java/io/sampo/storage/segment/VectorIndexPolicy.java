@@ -12,6 +12,8 @@ import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.segment.field.VectorField;
+import io.sampo.storage.segment.scoring.QuantizationPolicy;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -31,7 +31,7 @@ public record OptimizerReport(
   public record SegmentSize(int number, long points) {}
 
   /** A merge that is due but has not started. */
-  public record Queued(MergeTask.Reason why, List<SegmentSize> segments) {
+  public record Queued(MergeTask.Reason reason, List<SegmentSize> segments) {
     public Queued {
       segments = List.copyOf(segments);
     }
@@ -40,7 +40,7 @@ public record OptimizerReport(
   /** A running or finished merge of {@code segments} into the segment numbered {@code segment}. */
   public record Optimization(
       int segment,
-      MergeTask.Reason why,
+      MergeTask.Reason reason,
       Outcome outcome,
       List<SegmentSize> segments,
       Instant started,
@@ -58,7 +58,7 @@ public record OptimizerReport(
     record Done() implements Outcome {}
 
     /** The merge was cancelled and changed nothing. */
-    record Cancelled(String why) implements Outcome {}
+    record Cancelled(String reason) implements Outcome {}
 
     record Failed(String error) implements Outcome {}
   }

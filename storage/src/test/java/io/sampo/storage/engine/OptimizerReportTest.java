@@ -129,7 +129,7 @@ class OptimizerReportTest {
       assertThat(during.running())
           .singleElement()
           .satisfies(one -> {
-            assertThat(one.why()).isEqualTo(Reason.INDEX);
+            assertThat(one.reason()).isEqualTo(Reason.INDEX);
             assertThat(one.outcome()).isEqualTo(new Outcome.Running());
             assertThat(one.segments()).containsExactly(new SegmentSize(0, POINTS));
             assertThat(one.stages())
@@ -159,7 +159,7 @@ class OptimizerReportTest {
       assertThat(status(rig)).isEqualTo(Status.YELLOW);
       rig.runBackground();
       assertThat(graphs(rig)).extracting(GraphSettings::m).containsExactly(5);
-      assertThat(report(rig).completed().getFirst().why()).isEqualTo(Reason.SETTINGS);
+      assertThat(report(rig).completed().getFirst().reason()).isEqualTo(Reason.SETTINGS);
 
       rig.engine().configure(config(null, 0));
       rig.runBackground();

@@ -184,7 +184,7 @@ class MergePolicyTest {
         var parts = segments.stream().filter(s -> chosen.contains(s.number())).toList();
         assertThat(parts).as("seed %d", seed).hasSameSizeAs(chosen).noneMatch(s -> s.appendable());
         var bytes = parts.stream().mapToLong(MergeCandidateStats::liveBytes).sum();
-        if (plan.get().why() == MergeTask.Reason.MERGE) {
+        if (plan.get().reason() == MergeTask.Reason.MERGE) {
           assertThat(bytes).as("seed %d", seed).isLessThan(TWO.maxSegmentBytes());
         }
         segments.removeAll(parts);

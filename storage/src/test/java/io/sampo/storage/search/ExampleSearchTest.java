@@ -17,7 +17,7 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.RecommendQueryVectors;
 import io.sampo.storage.shard.RecommendQueryVectors.Rated;
 import io.sampo.storage.shard.ShardReadRequest;

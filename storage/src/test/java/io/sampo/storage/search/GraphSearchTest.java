@@ -181,7 +181,7 @@ class GraphSearchTest {
       var segment = view.segments().get(number);
       var plan = FilterPlan.of(Filter.ALL, segment, EngineHarness.LATE);
       var slot = (DenseFieldStorage) segment.segment().vectors(0);
-      var way =
+      var walk =
           new GraphSearch.WalkParams(
               HnswSearchBeamWidth.of(100, 10, 0.001),
               1,
@@ -196,7 +196,7 @@ class GraphSearchTest {
               number,
               plan,
               Objects.requireNonNull(slot.graph()),
-              way,
+              walk,
               new ExactDenseScan(query, segment, number, 0, slot.rows(), plan));
       try (var tally = view.usage().tally()) {
         searcher.search(0, 1, best, tally);

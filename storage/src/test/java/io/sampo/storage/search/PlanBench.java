@@ -233,21 +233,21 @@ final class PlanBench {
     var recall = new LinkedHashMap<String, Double>();
     var truth = new ArrayList<Set<Integer>>();
     for (int round = 0; round < ROUNDS; round++) {
-      for (var way : ways.entrySet()) {
-        if (isHopeless(way.getKey(), best)) {
+      for (var entry : ways.entrySet()) {
+        if (isHopeless(entry.getKey(), best)) {
           continue;
         }
         var found = new ArrayList<Set<Integer>>();
         long start = cpuNanos();
         for (int i = 0; i < QUERIES; i++) {
-          found.add(find(way.getValue(), queries[i], filter.apply(queries[i]), snapshot, view));
+          found.add(find(entry.getValue(), queries[i], filter.apply(queries[i]), snapshot, view));
         }
-        best.merge(way.getKey(), (cpuNanos() - start) / 1e6 / QUERIES, Math::min);
-        if (way.getKey().equals("rows")) {
+        best.merge(entry.getKey(), (cpuNanos() - start) / 1e6 / QUERIES, Math::min);
+        if (entry.getKey().equals("rows")) {
           truth.clear();
           truth.addAll(found);
         } else if (!truth.isEmpty()) {
-          recall.put(way.getKey(), share(found, truth));
+          recall.put(entry.getKey(), share(found, truth));
         }
       }
     }
@@ -270,9 +270,9 @@ final class PlanBench {
   }
 
   /** Returns whether a strategy was so slow that it need not be timed again. */
-  private static boolean isHopeless(String way, Map<String, Double> best) {
+  private static boolean isHopeless(String method, Map<String, Double> best) {
     double least = best.values().stream().min(Double::compare).orElse(Double.MAX_VALUE);
-    return best.getOrDefault(way, 0.0) > 10 * least;
+    return best.getOrDefault(method, 0.0) > 10 * least;
   }
 
   private static FilterPlan plan(NearestQuery query, SegmentView view) {
@@ -288,9 +288,13 @@ final class PlanBench {
   }
 
   private static Set<Integer> find(
-      SearchStrategy way, float[] vector, Filter filter, ShardSearcher snapshot, SegmentView view) {
+      SearchStrategy strategy,
+      float[] vector,
+      Filter filter,
+      ShardSearcher snapshot,
+      SegmentView view) {
     var query = query(snapshot, vector, filter);
-    var searcher = way.of(query, view);
+    var searcher = strategy.of(query, view);
     var hits = new TopHits(List.of(view), LIMIT, true, Float.NEGATIVE_INFINITY);
     try (var tally = new ShardIoUsageMeter().tally()) {
       searcher.search(0, searcher.size(), hits, tally);

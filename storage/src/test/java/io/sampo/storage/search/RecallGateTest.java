@@ -55,9 +55,9 @@ class RecallGateTest {
 
   private final List<String> failures = new ArrayList<>();
 
-  private void require(String way, double recall, double least) {
+  private void require(String method, double recall, double least) {
     if (recall < least) {
-      failures.add("%s: %.3f, below %.2f".formatted(way, recall, least));
+      failures.add("%s: %.3f, below %.2f".formatted(method, recall, least));
     }
   }
 

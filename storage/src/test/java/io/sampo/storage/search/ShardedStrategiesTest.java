@@ -15,7 +15,7 @@ import io.sampo.storage.search.StrategyShard.Selection;
 import io.sampo.storage.search.StrategyShard.Trait;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ReadRound;
 import io.sampo.storage.shard.ShardShare;

@@ -25,7 +25,7 @@ import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.vector.VectorRows;
 import java.nio.file.Path;
 import java.util.ArrayList;

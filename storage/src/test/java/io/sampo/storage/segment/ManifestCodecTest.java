@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.segment.field.VectorSchema;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

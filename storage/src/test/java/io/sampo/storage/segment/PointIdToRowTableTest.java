@@ -9,6 +9,8 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
+import io.sampo.storage.segment.row.RowMetadataFile;
+import io.sampo.storage.segment.row.RowsSortedByPointId;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.VectorShape;
-import io.sampo.storage.segment.VectorField;
+import io.sampo.storage.segment.field.VectorField;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -26,7 +26,7 @@ import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.remote.client.PeerReshardingClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
-import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;

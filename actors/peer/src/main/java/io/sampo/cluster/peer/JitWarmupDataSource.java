@@ -4,7 +4,7 @@ import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;

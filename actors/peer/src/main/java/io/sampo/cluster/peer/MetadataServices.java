@@ -8,7 +8,7 @@ import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.feed.FeedPeer;
-import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;

@@ -14,7 +14,7 @@ import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.placement.operator.StandaloneClusterApi;
 import io.sampo.cluster.raft.RaftGroup;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.replication;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.shard.hosting.ModelledDisk;
 import io.sampo.shard.model.ReplicaId;

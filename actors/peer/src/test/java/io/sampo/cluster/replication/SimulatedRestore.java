@@ -6,7 +6,7 @@ import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.incarnation.RestoreIncarnation;
 import io.sampo.cluster.data.routing.ShardRouter;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.shard.hosting.ModelledPoints;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Filter;
@@ -37,9 +37,8 @@ import java.util.stream.Stream;
 
 /**
  * Clients change some points, and an operator then restores those from a backup, in the steps of
- * {@link io.sampo.cluster.data.collection.RestoredPointWriter}. RestoreStays: no write from before
- * the restore changes them afterwards, unless it was still spreading among reachable in-sync
- * replicas.
+ * {@link io.sampo.cluster.data.points.RestoredPointWriter}. RestoreStays: no write from before the
+ * restore changes them afterwards, unless it was still spreading among reachable in-sync replicas.
  */
 final class SimulatedRestore {
   private static final long SECOND = 1_000_000_000;

@@ -6,7 +6,7 @@ import io.sampo.cluster.api.points.ReadOptions.Consistency;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.data.routing.ReadQuorum;
+import io.sampo.cluster.data.routing.read.ReadQuorum;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.Payload;

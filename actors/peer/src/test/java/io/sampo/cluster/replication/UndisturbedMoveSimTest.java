@@ -4,7 +4,7 @@ import static io.sampo.cluster.replication.ReplicationSimulation.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;

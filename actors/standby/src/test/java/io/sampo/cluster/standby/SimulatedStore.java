@@ -5,7 +5,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.segment.PointConflictResolver;
+import io.sampo.storage.segment.write.PointConflictResolver;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

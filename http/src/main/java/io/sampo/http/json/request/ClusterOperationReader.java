@@ -168,10 +168,10 @@ public final class ClusterOperationReader {
                   keepsSource,
                   one.optional("method", ClusterOperationReader::method));
             });
-    var to = change.way().toShard();
+    var to = change.route().toShard();
     return to != null && change.method() == TransferMethod.RESHARDING_STREAM_RECORDS
         ? new ClusterOperationRequest.Reshard(
-            new ReshardingControlRequest.MigratePoints(change.way().shard(), to))
+            new ReshardingControlRequest.MigratePoints(change.route().shard(), to))
         : new ClusterOperationRequest.Change(change);
   }
 

@@ -91,7 +91,7 @@ public final class OptimizerStatusJsonWriter {
               JsonObjectWriter.object(
                   out,
                   one -> {
-                    one.field("optimizer", optimizer(queued.what().why()));
+                    one.field("optimizer", optimizer(queued.what().reason()));
                     segments("segments", queued.shard(), queued.what().segments(), out);
                   });
             }
@@ -142,7 +142,7 @@ public final class OptimizerStatusJsonWriter {
           members -> {
             members
                 .field("uuid", id(items.shard(), one.segment()))
-                .field("optimizer", optimizer(one.why()));
+                .field("optimizer", optimizer(one.reason()));
             status(one.outcome(), members);
             segments("segments", items.shard(), one.segments(), out);
             members.object(
@@ -171,7 +171,7 @@ public final class OptimizerStatusJsonWriter {
           out,
           members -> {
             members
-                .field("name", optimizer(one.why()))
+                .field("name", optimizer(one.reason()))
                 .field(
                     "uuid", SegmentTelemetryWriter.id(collection, shard, one.segment()).toString());
             out.writeArrayFieldStart("segment_ids");
@@ -198,8 +198,8 @@ public final class OptimizerStatusJsonWriter {
     switch (outcome) {
       case Outcome.Running _ -> members.field("status", "optimizing");
       case Outcome.Done _ -> members.field("status", "done");
-      case Outcome.Cancelled(var why) ->
-          members.object("status", status -> status.field("cancelled", why));
+      case Outcome.Cancelled(var reason) ->
+          members.object("status", status -> status.field("cancelled", reason));
       case Outcome.Failed(var error) ->
           members.object("status", status -> status.field("error", error));
     }
@@ -250,8 +250,8 @@ public final class OptimizerStatusJsonWriter {
     };
   }
 
-  private static String optimizer(MergeTask.Reason why) {
-    return switch (why) {
+  private static String optimizer(MergeTask.Reason reason) {
+    return switch (reason) {
       case VACUUM, PAYLOADS -> "vacuum";
       case INDEX -> "indexing";
       case SETTINGS -> "config mismatch";

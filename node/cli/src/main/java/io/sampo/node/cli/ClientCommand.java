@@ -1,6 +1,11 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.options.ConnectionOptions;
+import io.sampo.node.cli.session.CommandContext;
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.session.Session;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;

@@ -3,6 +3,8 @@ package io.sampo.node.cli;
 import io.sampo.node.cli.admin.ClosedReplicas;
 import io.sampo.node.cli.admin.ClusterReport;
 import io.sampo.node.cli.admin.StandbyReport;
+import io.sampo.node.cli.terminal.Table;
+import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

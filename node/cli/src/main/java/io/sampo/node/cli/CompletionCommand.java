@@ -1,5 +1,8 @@
 package io.sampo.node.cli;
 
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.terminal.Terminal;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

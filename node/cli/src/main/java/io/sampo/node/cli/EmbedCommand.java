@@ -1,12 +1,19 @@
 package io.sampo.node.cli;
 
-import static io.sampo.node.cli.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
 
 import io.sampo.node.cli.admin.TextSource;
 import io.sampo.node.cli.embed.Backfill;
 import io.sampo.node.cli.embed.EmbedOptions;
 import io.sampo.node.cli.embed.EmbedReport;
+import io.sampo.node.cli.options.DistanceNames;
+import io.sampo.node.cli.options.FilterOption;
+import io.sampo.node.cli.options.NonEmptyNameConverter;
 import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.session.LongOperationRunner;
+import io.sampo.node.cli.session.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,15 @@ package io.sampo.node.cli;
 
 import io.sampo.node.cli.export.ExportFile;
 import io.sampo.node.cli.export.Exporter;
+import io.sampo.node.cli.options.FilterOption;
+import io.sampo.node.cli.options.NonEmptyNameConverter;
 import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.session.Confirmation;
+import io.sampo.node.cli.session.LongOperationRunner;
+import io.sampo.node.cli.session.Session;
+import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,8 @@ package io.sampo.node.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.admin.PayloadKey;
+import io.sampo.node.cli.terminal.Table;
+import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,10 @@
 package io.sampo.node.cli;
 
-import static io.sampo.node.cli.TerminalTextFormatter.count;
-import static io.sampo.node.cli.TerminalTextFormatter.number;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.number;
 
 import io.sampo.node.cli.importer.ImportReport;
+import io.sampo.node.cli.terminal.Table;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,10 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.VolumeReport;
+import io.sampo.node.cli.session.CommandContext;
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.terminal.Table;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

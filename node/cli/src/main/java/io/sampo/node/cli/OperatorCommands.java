@@ -1,5 +1,10 @@
 package io.sampo.node.cli;
 
+import io.sampo.node.cli.options.DurationConverter;
+import io.sampo.node.cli.session.CommandContext;
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.terminal.Terminal;
 import io.sampo.runtime.Ticker;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -2,6 +2,10 @@ package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.StandbyClient;
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.session.Confirmation;
+import io.sampo.node.cli.session.Session;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 /**
- * The operator commands: their options, output and exit codes. Must not depend on the server
- * process, and is not loaded when a server starts. Start with {@link OperatorCommands} and {@link
- * ClientCommand}.
+ * The operator commands. What they share is in the packages {@code options}, {@code session} and
+ * {@code terminal}. Must not depend on the server process, and is not loaded when a server starts.
+ * Start with {@link OperatorCommands} and {@link ClientCommand}.
  */
 @NullMarked
 package io.sampo.node.cli;

@@ -42,7 +42,7 @@ public sealed interface ReplicaChangeRequest {
    * @param keepsSource true to replicate; false to drop the source once the target is in sync
    * @param method the transfer method; {@code null} selects one automatically
    */
-  record Transfer(TransferRoute way, boolean keepsSource, @Nullable TransferMethod method)
+  record Transfer(TransferRoute route, boolean keepsSource, @Nullable TransferMethod method)
       implements ReplicaChangeRequest {}
 
   /** Copies the points that match a filter from one shard key to another. */
@@ -59,10 +59,10 @@ public sealed interface ReplicaChangeRequest {
   }
 
   /** Aborts a transfer. The target replica becomes Dead, or is removed in the case of a move. */
-  record Abort(TransferRoute way) implements ReplicaChangeRequest {}
+  record Abort(TransferRoute route) implements ReplicaChangeRequest {}
 
   /** Restarts a transfer with a different method. */
-  record Restart(TransferRoute way, TransferMethod method) implements ReplicaChangeRequest {}
+  record Restart(TransferRoute route, TransferMethod method) implements ReplicaChangeRequest {}
 
   /** Drops a replica and its data. The last Active replica cannot be dropped. */
   record Drop(ShardId shard, PeerId peer) implements ReplicaChangeRequest {}

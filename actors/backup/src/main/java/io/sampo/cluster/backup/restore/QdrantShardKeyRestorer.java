@@ -2,7 +2,7 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.control.ring.HashRing;
-import io.sampo.cluster.data.collection.RestoredPointWriter;
+import io.sampo.cluster.data.points.RestoredPointWriter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.qdrant.QdrantShard;

@@ -55,7 +55,7 @@ final class ReplicaChangeCommandFactory {
 
   private static CatalogCommand start(
       CollectionEntry entry, ReplicaChangeRequest.Transfer transfer, List<PeerId> known) {
-    var route = transfer.way();
+    var route = transfer.route();
     exists(entry, route.shard());
     for (var peer : List.of(route.to(), route.from())) {
       if (!known.contains(peer)) {

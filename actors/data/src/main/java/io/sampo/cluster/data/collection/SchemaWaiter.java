@@ -2,8 +2,8 @@ package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.routing.RemoteShardClient;
-import io.sampo.cluster.data.routing.SchemaProgress;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.SchemaProgress;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;

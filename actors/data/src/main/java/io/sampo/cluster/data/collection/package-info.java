@@ -1,6 +1,6 @@
 /**
- * Implements the collections API, with shard keys and forks, and the points API without admission.
- * It knows neither REST nor gRPC. Start with {@link CatalogBackedCollectionsApi}.
+ * Implements the collections API, with shard keys and forks. It knows neither REST nor gRPC. Start
+ * with {@link CatalogBackedCollectionsApi}.
  */
 @NullMarked
 package io.sampo.cluster.data.collection;

@@ -4,7 +4,7 @@ import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.resharding.MigratedPointVersionAdjuster;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
-import io.sampo.cluster.data.routing.ShardKeyHashRing;
+import io.sampo.cluster.data.routing.key.ShardKeyHashRing;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointId;

@@ -3,7 +3,7 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.control.catalog.MigratedShard;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
-import io.sampo.cluster.data.routing.ShardKeyHashRing;
+import io.sampo.cluster.data.routing.key.ShardKeyHashRing;
 import io.sampo.shard.core.UpdatedPointIdExtractor;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.SequenceNumberSet;

@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard.Renewal;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.PeerId;

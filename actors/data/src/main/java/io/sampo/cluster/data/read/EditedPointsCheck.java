@@ -2,7 +2,7 @@ package io.sampo.cluster.data.read;
 
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.UpdateSelections;
+import io.sampo.cluster.data.routing.write.UpdateSelections;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;

@@ -8,6 +8,8 @@ import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
+import io.sampo.cluster.data.routing.key.ShardKeyHashRing;
+import io.sampo.cluster.data.routing.key.ShardKeyResolver;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.Filter;

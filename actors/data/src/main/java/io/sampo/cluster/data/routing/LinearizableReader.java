@@ -1,5 +1,8 @@
 package io.sampo.cluster.data.routing;
 
+import io.sampo.cluster.data.routing.replica.NoResponseException;
+import io.sampo.cluster.data.routing.replica.ReplicaNotServingException;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.WriteOptions;

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.StandbyRules;
+import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.hash.SipHash;
 import io.sampo.storage.model.RejectedException;

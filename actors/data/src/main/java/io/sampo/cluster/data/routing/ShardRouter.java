@@ -1,6 +1,19 @@
 package io.sampo.cluster.data.routing;
 
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.data.routing.read.BestEffortShardReader;
+import io.sampo.cluster.data.routing.read.FailoverShardReader;
+import io.sampo.cluster.data.routing.read.InitializingReplicaReader;
+import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
+import io.sampo.cluster.data.routing.read.QuorumShardReader;
+import io.sampo.cluster.data.routing.read.ReadQuorum;
+import io.sampo.cluster.data.routing.read.ReplicaSelector;
+import io.sampo.cluster.data.routing.replica.Handover;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
+import io.sampo.cluster.data.routing.write.LeaderWriteRouter;
+import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
+import io.sampo.cluster.data.routing.write.WriteDependencies;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;

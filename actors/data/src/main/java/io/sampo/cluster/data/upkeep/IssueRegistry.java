@@ -189,10 +189,12 @@ public final class IssueRegistry {
       var replica = replicas.apply(entry.replica(shard));
       replica
           .flatMap(ReplicaHandle::damage)
-          .ifPresent(why -> found.add(new UnopenableShard(entry.name(), shard.value(), why, now)));
+          .ifPresent(
+              reason -> found.add(new UnopenableShard(entry.name(), shard.value(), reason, now)));
       replica.map(local -> local.stats().failedIndexes()).ifPresent(indexes::putAll);
     }
-    indexes.forEach((field, why) -> found.add(new FailedIndex(entry.name(), field, why, now)));
+    indexes.forEach(
+        (field, reason) -> found.add(new FailedIndex(entry.name(), field, reason, now)));
     return found;
   }
 

@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.cluster.data.routing.Handover;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.Handover;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReceiptCodec;

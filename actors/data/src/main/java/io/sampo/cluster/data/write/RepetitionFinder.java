@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.write;
 
 import io.sampo.cluster.api.points.UpdateOptions;
-import io.sampo.cluster.data.routing.RemoteShardClient;
 import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;

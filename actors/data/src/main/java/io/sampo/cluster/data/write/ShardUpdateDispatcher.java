@@ -2,12 +2,12 @@ package io.sampo.cluster.data.write;
 
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.data.routing.CollectionRouting;
-import io.sampo.cluster.data.routing.PointsMovedException;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.ShardKeyHashRing;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
-import io.sampo.cluster.data.routing.UpdateResultMerger;
-import io.sampo.cluster.data.routing.UpdateSelections;
+import io.sampo.cluster.data.routing.key.ShardKeyHashRing;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
+import io.sampo.cluster.data.routing.write.PointsMovedException;
+import io.sampo.cluster.data.routing.write.UpdateResultMerger;
+import io.sampo.cluster.data.routing.write.UpdateSelections;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.RequestId;

@@ -2,9 +2,9 @@ package io.sampo.cluster.data.write;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.routing.CollectionRouting;
-import io.sampo.cluster.data.routing.PointsMovedException;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
+import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.RejectedException;

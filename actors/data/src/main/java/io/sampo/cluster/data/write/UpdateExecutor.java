@@ -7,7 +7,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.read.EditedPointsCheck;
 import io.sampo.cluster.data.read.RequestVectorValidator;
 import io.sampo.cluster.data.routing.RoutingTable;
-import io.sampo.cluster.data.routing.UpdateSelections;
+import io.sampo.cluster.data.routing.write.UpdateSelections;
 import io.sampo.cluster.data.strict.PointCountAndBytes;
 import io.sampo.shard.wal.WriteBackpressure;
 import io.sampo.storage.model.UpdateRequest;

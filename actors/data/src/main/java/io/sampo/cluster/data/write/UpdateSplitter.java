@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.cluster.data.routing.ShardKeyHashRing;
+import io.sampo.cluster.data.routing.key.ShardKeyHashRing;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;

@@ -3,9 +3,9 @@ package io.sampo.cluster.data.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogFixtures;
-import io.sampo.cluster.data.routing.ReadRetryPolicy;
-import io.sampo.cluster.data.routing.RemoteShardClient;
-import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.read.ReadRetryPolicy;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;

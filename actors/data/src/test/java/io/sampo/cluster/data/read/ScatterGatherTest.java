@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.data.routing.RemoteShardClient;
-import io.sampo.cluster.data.routing.ReshardingWriteFence;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.StubReplication;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
+import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.Filter;

@@ -12,6 +12,8 @@ import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
+import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
-import io.sampo.cluster.data.routing.ShardKeyHashRing;
+import io.sampo.cluster.data.routing.key.ShardKeyHashRing;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;

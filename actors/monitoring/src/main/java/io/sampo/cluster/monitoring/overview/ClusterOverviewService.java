@@ -15,7 +15,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
-import io.sampo.cluster.data.routing.PeerReadLatencyReport;
+import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
 import io.sampo.cluster.monitoring.diagnostics.SingleFlight;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;

@@ -2,7 +2,7 @@ package io.sampo.cluster.monitoring.overview;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.monitoring.UnusedData;
-import io.sampo.cluster.data.routing.PeerReadLatencyReport;
+import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.util.Collection;

@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.TransferEntry;
-import io.sampo.cluster.data.routing.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;

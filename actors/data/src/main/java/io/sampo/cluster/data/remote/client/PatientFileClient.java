@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
-import io.sampo.cluster.data.routing.SilentPeerException;
+import io.sampo.cluster.data.routing.replica.SilentPeerException;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;

@@ -12,12 +12,12 @@ import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TenantCodec;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.data.routing.Handover;
-import io.sampo.cluster.data.routing.NoResponseException;
-import io.sampo.cluster.data.routing.RemoteShardClient;
-import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
-import io.sampo.cluster.data.routing.SilentPeerException;
+import io.sampo.cluster.data.routing.replica.Handover;
+import io.sampo.cluster.data.routing.replica.NoResponseException;
+import io.sampo.cluster.data.routing.replica.RemoteShardClient;
+import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.SilentPeerException;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
@@ -241,8 +241,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         .thenApply(reply -> {
           var read =
               ShardCodec.read(ProfileCodec.readResponse(reply, step::attach), ShardResponse.class);
-          if (read instanceof ShardResponse.Rejected(var why)) {
-            throw new RejectedException(why);
+          if (read instanceof ShardResponse.Rejected(var rejection)) {
+            throw new RejectedException(rejection);
           }
           return read;
         });
@@ -282,13 +282,13 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         .apply(at.get().member())
         .handle((response, failure) -> {
           if (failure != null) {
-            var why = Futures.cause(failure);
+            var cause = Futures.cause(failure);
             var error =
                 new Rejection.Internal(
-                    why instanceof TimeoutException
+                    cause instanceof TimeoutException
                         ? "peer " + peer + " did not answer in time"
-                        : "peer " + peer + " cannot answer: " + why.getMessage());
-            var lost = why instanceof PeerRequestException e ? e : null;
+                        : "peer " + peer + " cannot answer: " + cause.getMessage());
+            var lost = cause instanceof PeerRequestException e ? e : null;
             throw lost != null && lost.isSilent()
                 ? new SilentPeerException(error)
                 : new NoResponseException(error, lost == null || lost.mayHaveArrived());

@@ -7,7 +7,7 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.codec.ReceiptCodec;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetHit;

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.routing.Handover;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.Handover;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteOptions;
@@ -105,8 +105,8 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
   }
 
   /**
-   * Requests the peer's {@link io.sampo.cluster.data.routing.SchemaProgress} for the replica's
-   * whole collection, once its catalog has {@code index}.
+   * Requests the peer's {@link io.sampo.cluster.data.routing.replica.SchemaProgress} for the
+   * replica's whole collection, once its catalog has {@code index}.
    */
   record GetSchemaProgress(long index) implements ReplicationRequest<Long> {
     @Override

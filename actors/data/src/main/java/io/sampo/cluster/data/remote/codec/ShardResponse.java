@@ -2,7 +2,7 @@ package io.sampo.cluster.data.remote.codec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.FacetHit;

@@ -1,6 +1,6 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.FacetValue;

@@ -2,8 +2,8 @@ package io.sampo.cluster.data.remote.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.cluster.data.routing.Handover;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.Handover;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteOptions.Ordering;

@@ -5,7 +5,7 @@ import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
-import io.sampo.cluster.data.routing.SchemaProgress;
+import io.sampo.cluster.data.routing.replica.SchemaProgress;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaId;

@@ -15,7 +15,7 @@ import io.sampo.cluster.data.remote.codec.ShardResponse;
 import io.sampo.cluster.data.remote.codec.TenantCodec;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.remote.codec.WriteCodec;
-import io.sampo.cluster.data.routing.PointsMovedException;
+import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
 import io.sampo.cluster.data.write.InternalWriteService;

@@ -2,7 +2,7 @@ package io.sampo.cluster.data.remote.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sampo.cluster.data.routing.SilentPeerException;
+import io.sampo.cluster.data.routing.replica.SilentPeerException;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ImageSource.Chunk;

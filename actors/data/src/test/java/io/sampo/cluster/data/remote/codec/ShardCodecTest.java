@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.data.remote.server.ManagementRequestClassifier;
-import io.sampo.cluster.data.routing.Handover;
-import io.sampo.cluster.data.routing.ReplicaStatusAndCounts;
-import io.sampo.cluster.data.routing.ShardWriteRequest;
+import io.sampo.cluster.data.routing.replica.Handover;
+import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
+import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteOptions;

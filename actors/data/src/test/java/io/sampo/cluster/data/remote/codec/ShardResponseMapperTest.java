@@ -3,7 +3,7 @@ package io.sampo.cluster.data.remote.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.routing.PointsMovedException;
+import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.StepResult;

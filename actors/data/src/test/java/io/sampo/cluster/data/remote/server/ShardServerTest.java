@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
-import io.sampo.cluster.data.routing.PointsMovedException;
+import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.storage.model.RejectedException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -1,0 +1,17 @@
+package io.sampo.cluster.data.routing.replica;
+
+import io.sampo.storage.model.PeerId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The terms of a forwarded write. The receiver must start it by the deadline or drop it, because
+ * the sender then retries elsewhere or reports a failure.
+ *
+ * @param giver the forwarding peer, whose clock defines the deadline
+ * @param endMillis the deadline in epoch milliseconds
+ * @param epoch the shard's epoch on the sender, which has chosen the receiver as the leader; {@code
+ *     null} only in a message of a release before 0.4.0, which is rejected
+ * @param previous the leader of an earlier attempt that may have started, or {@code null}
+ */
+public record Handover(
+    PeerId giver, long endMillis, @Nullable Long epoch, @Nullable PeerId previous) {}

@@ -1,0 +1,8 @@
+/**
+ * What reads and writes can ask of another peer's replica, and how such a request fails. It does
+ * not choose replicas, and does not know the wire format. Start with {@link RemoteShardClient}.
+ */
+@NullMarked
+package io.sampo.cluster.data.routing.replica;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,9 @@
+/**
+ * What every command has while it runs: its server and terminal, confirmations, long operations,
+ * and its failure and exit code. Must not depend on any command or option. Start with {@link
+ * Session}.
+ */
+@NullMarked
+package io.sampo.node.cli.session;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,254 @@
+package io.sampo.storage.segment.row;
+
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.memory.MappedFilePrefetcher;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Stamp;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+
+/// A segment's row metadata: one fixed-size, little-endian record per row. One writer thread, any
+/// number of readers.
+///
+/// | offset | content |
+/// |---|---|
+/// | 0, 8 | high and low half of the id (the high half of a numeric id is 0) |
+/// | 16 | number of the operation that wrote the row |
+/// | 24, 32, 40 | the point's existence stamp: hybrid logical time, tick, peer |
+/// | 48, 56 | payload offset and length (0 if empty); top bit = {@link io.sampo.storage.segment.field.FieldWriteTimestamps} |
+/// | 60 | the stamp's clock |
+/// | 64.. | 64-bit flag words: bit 0 = the id is a UUID, bit 1 + s = the row has vector slot s |
+public final class RowMetadataFile {
+  private static final int SHIFT = 14;
+  private static final int ROWS_PER_CHUNK = 1 << SHIFT;
+  private static final int MASK = ROWS_PER_CHUNK - 1;
+  private static final int FLAGS = 64;
+  private static final int HAS_FIELD_STAMPS = Integer.MIN_VALUE;
+  private static final ValueLayout.OfLong LONG =
+      ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+  private static final ValueLayout.OfInt INT =
+      ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private final AppendFile file;
+  private final int flagWords;
+  private final int strideBytes;
+
+  private RowMetadataFile(AppendFile file, int slots) {
+    this.file = file;
+    this.flagWords = flagWords(slots);
+    this.strideBytes = strideBytes(slots);
+  }
+
+  public static RowMetadataFile create(Disk disk, Path path, int slots) {
+    return new RowMetadataFile(AppendFile.create(disk, path, chunkBytes(slots)), slots);
+  }
+
+  public static RowMetadataFile open(
+      Disk disk, Path path, int slots, FileLengthAndChecksums extent, boolean growing) {
+    var chunk = chunkBytes(slots);
+    return new RowMetadataFile(
+        growing
+            ? AppendFile.open(disk, path, chunk, extent)
+            : AppendFile.openSealed(disk, path, chunk, extent),
+        slots);
+  }
+
+  private static int flagWords(int slots) {
+    return (1 + slots + 63) / 64;
+  }
+
+  /** Returns the bytes per row record in a segment with {@code slots} vector fields. */
+  public static int strideBytes(int slots) {
+    return FLAGS + flagWords(slots) * Long.BYTES;
+  }
+
+  private static long chunkBytes(int slots) {
+    return (long) ROWS_PER_CHUNK * strideBytes(slots);
+  }
+
+  public AppendFile file() {
+    return file;
+  }
+
+  /** Verifies the checksum of the block that holds a row. */
+  public void verify(int row) {
+    file.verify((long) row * strideBytes, strideBytes);
+  }
+
+  /** Starts reading a row's record from a sealed file, without waiting for it. */
+  public void prefetch(int row) {
+    MappedFilePrefetcher.prefetch(file.whole(), (long) row * strideBytes, strideBytes);
+  }
+
+  public void readAhead(int row) {
+    MappedFilePrefetcher.readAhead(file.whole(), (long) row * strideBytes, strideBytes);
+  }
+
+  /** Returns the number of rows. Writer thread only. */
+  public int rows() {
+    return Math.toIntExact(file.lengthBytes() / strideBytes);
+  }
+
+  /**
+   * Appends one row record to a write batch.
+   *
+   * @param payloadLength includes the per-field write timestamps, present if {@code
+   *     hasFieldTimestamps}
+   * @param flags bit set that marks a UUID id and the vectors that the row has
+   */
+  public void put(
+      WriteBuffer batch,
+      PointId id,
+      long operation,
+      Stamp stamp,
+      long payloadOffset,
+      int payloadLength,
+      boolean hasFieldTimestamps,
+      long[] flags) {
+    switch (id) {
+      case PointId.Num(var value) -> {
+        batch.putLong(0);
+        batch.putLong(value);
+        flags[0] &= ~1L;
+      }
+      case PointId.Uuid(var high, var low) -> {
+        batch.putLong(high);
+        batch.putLong(low);
+        flags[0] |= 1L;
+      }
+    }
+    batch.putLong(operation);
+    batch.putLong(stamp.hlt());
+    batch.putLong(stamp.tick());
+    batch.putLong(stamp.peer().value());
+    batch.putLong(payloadOffset);
+    batch.putInt(hasFieldTimestamps ? payloadLength | HAS_FIELD_STAMPS : payloadLength);
+    batch.putInt(stamp.clock());
+    for (int word = 0; word < flagWords; word++) {
+      batch.putLong(flags[word]);
+    }
+  }
+
+  public long[] newFlags() {
+    return new long[flagWords];
+  }
+
+  /** Returns a copy of a row's flag words. */
+  public long[] flags(int row) {
+    var flags = newFlags();
+    MemorySegment.copy(chunk(row), LONG, at(row) + FLAGS, flags, 0, flagWords);
+    return flags;
+  }
+
+  public static void setVector(long[] flags, int slot) {
+    flags[(slot + 1) >>> 6] |= 1L << (slot + 1);
+  }
+
+  public static void clearVector(long[] flags, int slot) {
+    flags[(slot + 1) >>> 6] &= ~(1L << (slot + 1));
+  }
+
+  private MemorySegment chunk(int row) {
+    return file.chunk(row >>> SHIFT);
+  }
+
+  private long at(int row) {
+    return (long) (row & MASK) * strideBytes;
+  }
+
+  public long high(int row) {
+    return chunk(row).get(LONG, at(row));
+  }
+
+  public long low(int row) {
+    return chunk(row).get(LONG, at(row) + 8);
+  }
+
+  public boolean isUuid(int row) {
+    return (chunk(row).get(LONG, at(row) + FLAGS) & 1) != 0;
+  }
+
+  public PointId id(int row) {
+    return isUuid(row) ? new PointId.Uuid(high(row), low(row)) : new PointId.Num(low(row));
+  }
+
+  public long operation(int row) {
+    return chunk(row).get(LONG, at(row) + 16);
+  }
+
+  public Stamp stamp(int row) {
+    var chunk = chunk(row);
+    var at = at(row);
+    return new Stamp(
+        new PeerId(chunk.get(LONG, at + 40)),
+        chunk.get(INT, at + 60),
+        chunk.get(LONG, at + 32),
+        chunk.get(LONG, at + 24));
+  }
+
+  public long payloadOffset(int row) {
+    return chunk(row).get(LONG, at(row) + 48);
+  }
+
+  public int payloadLength(int row) {
+    return chunk(row).get(INT, at(row) + 56) & ~HAS_FIELD_STAMPS;
+  }
+
+  /**
+   * Returns true if {@link io.sampo.storage.segment.field.FieldWriteTimestamps} follow the row's
+   * payload.
+   */
+  public boolean hasFieldTimestamps(int row) {
+    return chunk(row).get(INT, at(row) + 56) < 0;
+  }
+
+  /** Returns the hybrid logical clock time of the row's last upsert or delete. */
+  public long hlt(int row) {
+    return chunk(row).get(LONG, at(row) + 24);
+  }
+
+  public boolean hasVector(int row, int slot) {
+    var word = chunk(row).get(LONG, at(row) + FLAGS + (long) ((slot + 1) >>> 6) * Long.BYTES);
+    return (word >>> (slot + 1) & 1) != 0;
+  }
+
+  public boolean hasId(int row, long high, long low, boolean uuid) {
+    return low(row) == low && high(row) == high && isUuid(row) == uuid;
+  }
+
+  /** Compares the ids of two rows, consistently with {@link PointId#compareTo}. */
+  public int compareIds(int row, RowMetadataFile other, int otherRow) {
+    return compareIds(
+        isUuid(row),
+        high(row),
+        low(row),
+        other.isUuid(otherRow),
+        other.high(otherRow),
+        other.low(otherRow));
+  }
+
+  /** Compares a row's id with {@code id}. */
+  public int compareId(int row, PointId id) {
+    return switch (id) {
+      case PointId.Num(var value) -> compareIds(isUuid(row), high(row), low(row), false, 0, value);
+      case PointId.Uuid(var high, var low) ->
+          compareIds(isUuid(row), high(row), low(row), true, high, low);
+    };
+  }
+
+  private static int compareIds(
+      boolean uuid, long high, long low, boolean otherUuid, long otherHigh, long otherLow) {
+    if (uuid != otherUuid) {
+      return uuid ? 1 : -1;
+    }
+    return high != otherHigh
+        ? Long.compareUnsigned(high, otherHigh)
+        : Long.compareUnsigned(low, otherLow);
+  }
+}
