@@ -8,6 +8,7 @@ import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -57,6 +58,13 @@ class QuorumFaultTest {
                   + " at: 3 seconds");
       assertThat(LocalCluster.lists(survivor, "before")).isTrue();
     }
+    var index =
+        survivor.send(
+            "PUT",
+            "/collections/before/index?timeout=11",
+            Optional.of("{\"field_name\": \"n\", \"field_schema\": \"integer\"}"),
+            READY_LIMIT);
+    assertThat(index.toString()).containsAnyOf("within 11s", "set at: 11 seconds");
     assertThat(survivor.view()).isPresent();
     assertThat(survivor.isReady()).isTrue();
 

@@ -468,8 +468,12 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
    */
   private CompletionStage<UpdateResult> changeSchema(
       String collection, CatalogCommand command, WriteOptions options) {
+    // A short timeout limits only the wait for the replicas, and may be zero.
+    var timeout = options.timeout();
+    boolean isLong =
+        timeout != null && timeout.compareTo(MetadataCommandClient.DEFAULT_TIMEOUT) > 0;
     return propagation
-        .after(dependencies.commands().execute(command, null), options.timeout())
+        .after(dependencies.commands().execute(command, isLong ? timeout : null), timeout)
         .thenCompose(_ -> about(collection, entry -> dependencies.schemas().await(entry, options)));
   }
 }
