@@ -30,7 +30,7 @@ class StepCoverageTest {
           "they only read",
           "POST /collections/\\{}/cluster",
           "each of its operations has a step",
-          "sampo (backup|restore|fork|import|load|embed|search|export|changes|completion)",
+          "sampo (backup|restore|fork|import|load|embed|search|export|changes|token|completion)",
           "they change no peer and no placement",
           "sampo inspect",
           "`lose_majority` runs it to choose a survivor",
