@@ -38,6 +38,14 @@ class OperatorFaultTest {
     assertIsWell(RoundPlan.drawn(1).withPeers(4).withSteps(List.of(Step.values())));
   }
 
+  @Test
+  @Tag("long")
+  @Timeout(1200)
+  void fourPeersThatHaveAllMovedFindEachOtherThroughOne() throws IOException {
+    // With this seed, the peers first name each other in two separate pairs.
+    assertIsWell(RoundPlan.drawn(70).withPeers(4).withSteps(List.of(Step.RENAME)));
+  }
+
   private void assertIsWell(RoundPlan plan) throws IOException {
     Clusters.requireLoopbackNetwork();
     var report = OperatorRound.run(plan, folder.resolve("round"));

@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param asker the entry of its registry for the asker's peer id
  * @param askerRun the process that it hears as that member
  * @param askerRemoved true if the asker's member has left both its registry and its Raft group
+ * @param moves lets peers that have all moved find each other through one of them, which may lack
+ *     the log entries to be elected itself; empty unless the asker is a member
  */
 public record PeerStanding(
     UUID run,
@@ -29,7 +31,10 @@ public record PeerStanding(
     List<Long> voters,
     PeerRegistry.@Nullable Peer asker,
     @Nullable UUID askerRun,
-    boolean askerRemoved) {
+    boolean askerRemoved,
+    List<Move> moves) {
+  /** A member that is heard at another address than the registered one. */
+  public record Move(long member, String host, int port) {}
 
   /** Stands for the ids that a peer of release 0.4.0 does not tell. */
   static final UUID UNKNOWN = new UUID(0, 0);

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.control.start.PeerStanding.Move;
 import io.sampo.cluster.control.start.PeerStanding.Phase;
 import io.sampo.cluster.control.start.StartEvidence.Answer;
 import io.sampo.cluster.raft.MemberId;
@@ -21,6 +22,7 @@ import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
@@ -106,7 +108,20 @@ public final class PeerSurvey {
         voters.isEmpty() ? members(peers) : voters,
         listed.orElse(null),
         listed.flatMap(peer -> network.liveRunOf(peer.member())).orElse(null),
-        peers.wasRemoved(asker) && !askerMayVote);
+        peers.wasRemoved(asker) && !askerMayVote,
+        listed.isPresent() ? findMoves(peers) : List.of());
+  }
+
+  private List<Move> findMoves(PeerRegistry peers) {
+    var moves = new ArrayList<Move>();
+    for (var peer : peers.known().values()) {
+      network
+          .liveRunOf(peer.member())
+          .flatMap(_ -> network.addressOf(peer.member()))
+          .filter(address -> !address.equals(PeerAddress.of(peer.uri())))
+          .ifPresent(address -> moves.add(new Move(peer.member(), address.host(), address.port())));
+    }
+    return moves;
   }
 
   private static List<Long> members(PeerRegistry peers) {
@@ -115,7 +130,8 @@ public final class PeerSurvey {
 
   /**
    * Returns the evidence with the answers from these URIs. The stage never fails. A member that
-   * answers from another address than its registered one is tried there from then on.
+   * answers from another address than its registered one is tried there from then on, and so are
+   * the members that it hears at a new address.
    *
    * @param isEnough ends the wait for further answers
    */
@@ -146,6 +162,11 @@ public final class PeerSurvey {
             && standing.member() != self.member().value();
     if (isOtherMember) {
       network.suggestAddress(standing.member(), PeerAddress.of(uri));
+      for (var move : standing.moves()) {
+        if (!network.isSelf(move.member())) {
+          network.suggestAddress(move.member(), new PeerAddress(move.host(), move.port()));
+        }
+      }
     }
   }
 
@@ -186,6 +207,7 @@ public final class PeerSurvey {
         members(peers),
         report.knowsAsker() ? peers.of(self.member().peer()).orElse(null) : null,
         null,
-        showsRemoval && !report.askerMayVote());
+        showsRemoval && !report.askerMayVote(),
+        List.of());
   }
 }

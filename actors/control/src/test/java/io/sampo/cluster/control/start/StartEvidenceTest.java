@@ -51,7 +51,7 @@ class StartEvidenceTest {
     return new Answer(
         uri(peer),
         new PeerStanding(
-            run, peer, lineage, 0, phase, hasLeader, VOTERS, entry(1), askerRun, false));
+            run, peer, lineage, 0, phase, hasLeader, VOTERS, entry(1), askerRun, false, List.of()));
   }
 
   private static Answer answer(long peer, Phase phase) {
