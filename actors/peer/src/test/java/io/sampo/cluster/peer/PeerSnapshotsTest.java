@@ -75,9 +75,13 @@ class PeerSnapshotsTest {
 
   @Test
   void aListenersLastCopyOutlastsARestoreThatPrefersExistingPoints() throws IOException {
-    peer(1).create(1, 2, null);
+    peer(1).create(1, 1, null);
+    if (entry(1).isOn(peer(1).id().value())) {
+      var route = new ReplicaChangeRequest.TransferRoute(FIRST, null, peer(1).id(), peer(2).id());
+      change(new ReplicaChangeRequest.Transfer(route, false, TransferMethod.SNAPSHOT));
+      Polling.await(() -> !entry(1).isOn(peer(1).id().value()));
+    }
     addListener();
-    change(new ReplicaChangeRequest.Drop(FIRST, peer(1).id()));
     upsert(0, 50, null);
     var old = snapshot(3);
     upsert(50, 100, null);
@@ -167,7 +171,7 @@ class PeerSnapshotsTest {
     peer(1).awaitVoters();
     for (var shard : entry(1).shardIds()) {
       if (entry(1).stateAt(peer(3).id(), shard).isEmpty()) {
-        var route = new ReplicaChangeRequest.TransferRoute(shard, null, peer(1).id(), peer(3).id());
+        var route = new ReplicaChangeRequest.TransferRoute(shard, null, peer(2).id(), peer(3).id());
         change(new ReplicaChangeRequest.Transfer(route, true, TransferMethod.SNAPSHOT));
       }
     }
