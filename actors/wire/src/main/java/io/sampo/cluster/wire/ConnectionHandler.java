@@ -75,6 +75,11 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
 
     /** Reports the first response after a doubt. */
     void onResponse();
+
+    /**
+     * Reports that the connection is about to close, because no keep-alive request was answered.
+     */
+    void onSilenced();
   }
 
   private final Listener listener;
@@ -389,6 +394,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     if (event instanceof IdleStateEvent) {
       if (++silences == MAX_READ_TIMEOUTS) {
         LOG.debug("Closing the connection with {}: no response to keep-alive requests", peer);
+        var told = observer;
+        if (told != null && wasOpened()) {
+          told.onSilenced();
+        }
         close();
       } else {
         ping();

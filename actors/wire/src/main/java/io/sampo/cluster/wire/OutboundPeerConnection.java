@@ -250,6 +250,14 @@ final class OutboundPeerConnection {
     public void onResponse() {
       route.onReached();
     }
+
+    /** Behind a proxy the port stays open, and the next attempt would take as long to fail. */
+    @Override
+    public void onSilenced() {
+      var error = new ConnectError(ConnectError.Kind.CLOSED, address + ": no response");
+      long sinceNanos = dependencies.nanoTime().getAsLong() - PeerSocketManager.SILENCE.toNanos();
+      route.onFailure(attempt(address, error, sinceNanos));
+    }
   }
 
   private synchronized boolean isInUse(long nowNanos) {

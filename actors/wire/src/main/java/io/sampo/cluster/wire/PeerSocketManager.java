@@ -25,6 +25,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,8 +43,11 @@ final class PeerSocketManager implements AutoCloseable {
   /** Number of Netty event loops; two, so that small messages need not wait for bulk traffic. */
   private static final int THREADS = 2;
 
-  /** The read idle time after which a keep-alive request is sent. */
-  private static final int SILENCE_SECONDS = 4;
+  /**
+   * The read idle time after which a keep-alive request is sent. Three of these end an attempt to
+   * connect, which must take less time than a {@link ConnectFailure} stays recent.
+   */
+  static final Duration SILENCE = Duration.ofSeconds(3);
 
   /**
    * Netty's low and high write buffer watermarks, which limit the bytes buffered while the socket
@@ -214,7 +218,7 @@ final class PeerSocketManager implements AutoCloseable {
         channel
             .pipeline()
             .addLast(
-                new IdleStateHandler(SILENCE_SECONDS, 0, 0),
+                new IdleStateHandler(SILENCE.toSeconds(), 0, 0, TimeUnit.SECONDS),
                 new FrameDecoder(handler::maxFrameBytes, places),
                 handler);
       }
