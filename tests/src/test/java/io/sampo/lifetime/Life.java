@@ -119,7 +119,7 @@ final class Life {
     ensure(client.attempt(request), happened);
   }
 
-  private void ensure(Response first, BooleanSupplier happened) {
+  void ensure(Response first, BooleanSupplier happened) {
     var response = first;
     while (response.unknown()) {
       if (happened.getAsBoolean()) {

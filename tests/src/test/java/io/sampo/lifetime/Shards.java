@@ -401,9 +401,13 @@ final class Shards {
     body.put("to_peer_id", target).put("method", dice.pick(List.of("snapshot", "stream_records")));
     boolean copies = free.isEmpty() || dice.oneIn(3);
     life.recover();
-    life.ensure(
-        command(copies ? Command.REPLICATE_SHARD : Command.MOVE_SHARD, body),
-        () -> hasReplica(source.shard(), target));
+    var response =
+        life.client.attempt(command(copies ? Command.REPLICATE_SHARD : Command.MOVE_SHARD, body));
+    // After the drop, the shard needs the listener for its factor, so recovery copies it too.
+    boolean mayRecover = free.isEmpty() && life.servers.listenerId().isPresent();
+    if (!(mayRecover && response.status() == 400 && hasReplica(source.shard(), target))) {
+      life.ensure(response, () -> hasReplica(source.shard(), target));
+    }
   }
 
   private boolean hasReplica(int shard, long peer) {
