@@ -39,7 +39,8 @@ import java.util.stream.Collectors;
 /// 1. It checks the disk ({@link LocalHealth}).
 /// 2. It looks for a witness in the heartbeats. With neither a witness nor a leader, it sends
 ///    status requests to the silent voters, and uses their responses at a later heartbeat.
-/// 3. {@link MetadataCheck} decides from that whether this peer is behind.
+/// 3. {@link MetadataCheck} decides from that whether this peer is behind. If so, the requests that
+///    wait here for newer metadata fail.
 /// 4. If this peer leads Raft but is unfit for that or a listener, it hands over.
 /// 5. It stops this peer's requests from waiting for peers whose disks hang or have failed.
 ///
@@ -100,6 +101,9 @@ final class HealthMonitor {
             .toList();
     var disk = own.checkDisk(nowNanos);
     own.update(contact(view), disk, metadata(view, disk, others, nowNanos), nowNanos);
+    if (own.get().metadata() == PeerHealth.Metadata.BEHIND) {
+      dependencies.metadata().catalog().expireWaits();
+    }
     if (view.leads() && handOver.isDone() && !dependencies.peers().mayLead(view.self().peer())) {
       handOver = transferLeadership().toCompletableFuture();
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -113,5 +114,20 @@ public final class Catalog {
       waiting.remove(index, waiter);
     }
     return scheduler.within(limit, waiter.copy());
+  }
+
+  /**
+   * Fails the current waits for an index as if they had timed out. A peer that is behind calls this
+   * at each heartbeat: other peers' fences, transfers and backups wait for its responses, and can
+   * go on without it once it has answered.
+   */
+  public void expireWaits() {
+    for (var index : waiting.keySet()) {
+      var waiter = waiting.remove(index);
+      if (waiter != null) {
+        scheduler.execute(
+            () -> waiter.completeExceptionally(new TimeoutException("this peer is behind")));
+      }
+    }
   }
 }
