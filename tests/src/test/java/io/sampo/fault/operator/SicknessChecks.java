@@ -2,6 +2,7 @@ package io.sampo.fault.operator;
 
 import io.sampo.fault.operator.PeerFault.Effect;
 import io.sampo.fault.operator.Violation.Kind;
+import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
  */
 final class SicknessChecks {
   private static final Target REPLICATED = Target.REPLICATED;
+  private static final int REQUEST_TIMEOUT = 408;
   private static final int INTERNAL_ERROR = 500;
   private static final int INSUFFICIENT_STORAGE = 507;
 
@@ -106,6 +108,9 @@ final class SicknessChecks {
           throw new Violation(Kind.BAD_ERROR, machine + " does not reject a write with 507");
         }
       }
+      if (fault == PeerFault.DISK_HUNG) {
+        requireTimeout(machine);
+      }
     }
     // A peer that trusts no other cannot tell this from being the only one with a wrong CA file.
     boolean mustStayReady = fault != PeerFault.CERTIFICATE_UNTRUSTED;
@@ -116,6 +121,15 @@ final class SicknessChecks {
           sickness.sick.forEach(this::requireNoneDead);
         });
     requireNoInternalError();
+  }
+
+  private static void requireTimeout(Machine machine) {
+    var path = REPLICATED.path() + "/points/delete?timeout=1";
+    var response = machine.send("POST", path, "{\"points\": [%d]}".formatted(Long.MAX_VALUE));
+    if (!(response instanceof RequestOutcome.Responded given)
+        || given.status() != REQUEST_TIMEOUT) {
+      throw new Violation(Kind.BAD_ERROR, machine + " ignores a write's timeout: " + response);
+    }
   }
 
   /** Requires the cause in {@code GET /issues}, and in the output of the real command. */

@@ -73,6 +73,8 @@ class ShardRouterTest {
 
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
+  private static final PeerHealth.Report HUNG =
+      PeerHealth.Report.NORMAL.with(PeerHealth.Disk.STALLED);
   private static final ReadOptions OF_ALL =
       new ReadOptions(new Consistency.Level(Consistency.Name.ALL), null, RequestContext.INTERNAL);
 
@@ -223,7 +225,7 @@ class ShardRouterTest {
   void aPeerWhoseDiskHangsIsReadLastButIsReadIfItHasTheLastReplica() {
     catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE, 3L, ACTIVE))));
     ownZone.add(new PeerId(3));
-    peers.hear(new PeerId(3), PeerHealth.Report.NORMAL.with(PeerHealth.Disk.STALLED));
+    peers.hear(new PeerId(3), HUNG);
     assertThat(twoReads()).containsExactly(2L, 2L);
 
     catalog.publish(state(3, Map.of(0, Map.of(2L, DEAD, 3L, ACTIVE))));
@@ -573,6 +575,71 @@ class ShardRouterTest {
 
     assertThat(router.write(NOTHING, WriteOptions.WAIT)).succeedsWithin(PATIENCE);
     assertThat(handedTo).extracting(PeerId::value).containsExactly(2L, 3L, 2L, 3L, 2L);
+  }
+
+  @Test
+  void aWriteThatTimesOutOnAHungDiskNeverStarts() {
+    var write = queueWrite();
+
+    peers.hear(SELF, HUNG);
+
+    assertThat(write).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("hung disk");
+    own.disk.complete(null);
+    assertThat(own.operations).isZero();
+  }
+
+  @Test
+  void aWriteOutwaitsItsTimeoutOnASlowDisk() {
+    var write = queueWrite();
+
+    own.disk.complete(null);
+
+    assertThat(write).succeedsWithin(PATIENCE);
+    assertThat(own.operations).isOne();
+  }
+
+  /** Returns a write with a timeout of zero that waits for the disk of the only replica. */
+  private CompletionStage<UpdateResult> queueWrite() {
+    catalog.publish(state(2, Map.of(0, Map.of(1L, ACTIVE))));
+    own.leads = true;
+    own.disk = new CompletableFuture<>();
+    return router.write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, Duration.ZERO));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 4, true", "5, 6, false", ", 59, true", ", 61, false", "300, 200, true"})
+  void aWriteWaitsForAHungDiskUntilItsTimeout(
+      @Nullable Long timeoutSeconds, int hungSeconds, boolean succeeds) {
+    catalog.publish(state(2, Map.of(0, Map.of(1L, ACTIVE))));
+    own.leads = true;
+    peers.hear(SELF, HUNG);
+    var time = new SteppedScheduler();
+    var timeout = timeoutSeconds == null ? null : Duration.ofSeconds(timeoutSeconds);
+
+    var write =
+        router(time).write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, timeout));
+    time.pass(hungSeconds);
+    peers.hear(SELF);
+    time.pass(1);
+
+    assertThat(write.state()).isEqualTo(succeeds ? Future.State.SUCCESS : Future.State.FAILED);
+    assertThat(own.operations).isEqualTo(succeeds ? 1 : 0);
+  }
+
+  @Test
+  void aWriteThatHasTimedOutOnOneLeaderTriesNoOther() {
+    catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
+    var hung = new CompletableFuture<UpdateResult>();
+    leader = _ -> hung;
+    var time = new SteppedScheduler();
+
+    var write =
+        router(time).write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, SOON));
+    time.pass(5);
+    hung.completeExceptionally(new RejectedException(new Rejection.Timeout("Update", SOON)));
+
+    assertThat(write).isCompletedExceptionally();
+    assertThat(handedTo).hasSize(1);
   }
 
   private static CompletionStage<UpdateResult> failedWrite(Rejection rejection) {

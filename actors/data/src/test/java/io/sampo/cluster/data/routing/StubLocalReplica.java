@@ -9,6 +9,7 @@ import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.handle.ReplicatedWriteFutures;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteEffect;
+import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.shard.LocalShardReader;
 import java.lang.reflect.Proxy;
@@ -33,7 +34,10 @@ final class StubLocalReplica {
   /** Number of further calls for which the replica returns no view. */
   int emptyViews;
 
-  /** Number of operations received. Each is applied immediately and is not replicated. */
+  /** Writes stay queued until this completes. */
+  CompletableFuture<Void> disk = CompletableFuture.completedFuture(null);
+
+  /** Number of operations that have started. None is replicated. */
   long operations;
 
   /**
@@ -66,15 +70,14 @@ final class StubLocalReplica {
                       case "damage" -> Optional.empty();
                       case "leads" -> leads;
                       case "demotions" -> 1;
-                      case "submit" -> submit();
+                      case "submit" -> submit((WriteTerms) arguments[2]);
                       case "whileOpen" -> ((Supplier<?>) arguments[0]).get();
                       default -> throw new UnsupportedOperationException(method.getName());
                     });
   }
 
-  private ReplicatedWriteFutures submit() {
-    operations++;
-    var done = CompletableFuture.completedFuture(operations);
+  private ReplicatedWriteFutures submit(WriteTerms terms) {
+    var done = disk.thenApply(_ -> terms.mayBegin().getAsBoolean() ? ++operations : operations);
     return new ReplicatedWriteFutures(
         new WriteCompletionFutures(done, done),
         CompletableFuture.completedFuture(List.of()),

@@ -69,7 +69,7 @@ import org.jspecify.annotations.Nullable;
 /// ## Invariants
 ///
 /// - No attempt can start after a later one has, or after this class has reported a failure. That
-///   is why Expiring waits out the deadline.
+///   is why Expiring waits out the deadline, and a local attempt that has timed out is cancelled.
 /// - A write is forwarded at most once, and never to this peer, so it cannot travel in a circle.
 /// - A queue is never empty: its last candidate is neither deferred nor skipped.
 /// - Only the local replica is awaited, and only a remote one is marked Dead for its silence.
@@ -338,10 +338,10 @@ public final class LeaderWriteRouter {
               "the disk of peer %s is full".formatted(dependencies.sets().self())));
     }
     var condition = new StartCondition();
-    return localWrite
-        .run(local, condition, seenEpoch, previous)
+    return new HungDiskTimeout(id, dependencies, timeout(), startNanos)
+        .run(() -> localWrite.run(local, condition, seenEpoch, previous))
         .whenComplete((_, failure) -> {
-          if (failure != null && condition.started) {
+          if (failure != null && !condition.cancel()) {
             rememberAttempt(dependencies.sets().self());
             mayHaveRun = true;
           }
@@ -410,7 +410,7 @@ public final class LeaderWriteRouter {
   /** Retries or fails a forwarded write after the remote peer returned an error or timed out. */
   private CompletionStage<UpdateResult> onRemoteError(
       WriteLeaderCandidateQueue tried, Handover terms, Duration startTimeout, Throwable error) {
-    var failure = Failure.ofRemote(error);
+    var failure = hasTimedOut(error) ? Failure.PERMANENT : Failure.ofRemote(error);
     // If the last candidate is down, one that was only slow may still take the write.
     var leaders = failure == Failure.REMOTE_FAILED && !tried.hasNext() ? tried.restore() : tried;
     // The leader takes a deadline for expired until a heartbeat shows it that the clock was set
@@ -447,9 +447,19 @@ public final class LeaderWriteRouter {
         : perform(action, leaders, error);
   }
 
+  /** Returns true if a leader has used up the timeout, which the next one would begin anew. */
+  private boolean hasTimedOut(Throwable error) {
+    return error instanceof RejectedException rejected
+        && rejected.rejection() instanceof Rejection.Timeout
+        && hasWaited(timeout());
+  }
+
   private boolean mayExtend(Duration startTimeout) {
-    return startTimeout.compareTo(FORWARD_TIMEOUT) < 0
-        && !hasWaited(Objects.requireNonNullElse(options.timeout(), FORWARD_TIMEOUT));
+    return startTimeout.compareTo(FORWARD_TIMEOUT) < 0 && !hasWaited(timeout());
+  }
+
+  private Duration timeout() {
+    return Objects.requireNonNullElse(options.timeout(), FORWARD_TIMEOUT);
   }
 
   private Action decide(Failure failure, WriteLeaderCandidateQueue leaders) {
@@ -519,14 +529,24 @@ public final class LeaderWriteRouter {
    * fixes the write's timestamp.
    */
   private final class StartCondition implements BooleanSupplier {
-    private volatile boolean started;
+    private boolean started;
+    private boolean cancelled;
 
     @Override
     public boolean getAsBoolean() {
-      if (!started && handover.filter(LeaderWriteRouter.this::hasExpired).isEmpty()) {
-        started = true;
-      }
-      return started && dependencies.fence().admits(id, write);
+      return start() && dependencies.fence().admits(id, write);
+    }
+
+    private synchronized boolean start() {
+      started =
+          started || (!cancelled && handover.filter(LeaderWriteRouter.this::hasExpired).isEmpty());
+      return started;
+    }
+
+    /** Keeps the write from starting. Returns false if it has started already. */
+    synchronized boolean cancel() {
+      cancelled = true;
+      return !started;
     }
   }
 
