@@ -3,6 +3,7 @@ package io.sampo.storage.search;
 import io.sampo.storage.filter.FilterPlan;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
+import io.sampo.storage.index.graph.InlineCopy;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
@@ -34,6 +35,9 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private static final int MAX_INLINE_LIMIT = 20;
 
   private static final double MIN_INLINE_ACCEPTED = 0.9;
+
+  /** With this part of a small shard's default beam, a copy finds as much as its graph. */
+  private static final double SMALL_INLINE_EF = 0.85;
 
   private final NearestQuery query;
   private final SegmentView view;
@@ -133,8 +137,8 @@ public final class GraphSearch implements SegmentSearchStrategy {
     int wanted = params.wanted();
     var scope = scope(new FilterMatchingRows(view, plan, tally));
     var found = new Found(Math.min(wanted, graph.linked()));
-    boolean isReliable =
-        params.scoringMode().walk(query, fastestForm(), params.ef(), scope, wanted, found);
+    var form = fastestForm();
+    boolean isReliable = params.scoringMode().walk(query, form, ef(), scope, wanted, found);
     tally.vectorsCompared(params.scoringMode().comparedBytes(query, graph, expectedWidth()));
     if (!isReliable || found.count < Math.min(wanted, view.live())) {
       isScanned = true;
@@ -153,10 +157,23 @@ public final class GraphSearch implements SegmentSearchStrategy {
         || params.accepted() < MIN_INLINE_ACCEPTED) {
       return graph;
     }
-    graph.inlineCopy().countSearch();
+    if (graph.linked() / query.search().fraction() >= InlineCopy.MIN_SEARCHED_ROWS) {
+      graph.inlineCopy().countSearch();
+    }
     var copy = graph.inlineCopy().index();
     isInline = copy != null && graph.cold().cached(view.segment().cache()).hasInlineCopy();
     return copy != null && isInline ? copy : graph;
+  }
+
+  /** Returns the beam for the form of the graph that was chosen. */
+  private int ef() {
+    return isInline
+            && graph.linked() < InlineCopy.MIN_SEARCHED_ROWS
+            && query.search().fraction() < 1
+            && params.accepted() >= 1
+            && query.search().params().hnswEf() == null
+        ? (int) Math.ceil(SMALL_INLINE_EF * params.ef())
+        : params.ef();
   }
 
   private GraphSearchFilter scope(FilterMatchingRows matching) {
@@ -233,7 +250,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   public void describe(SegmentReport report) {
     var whole = params.skips() ? "acorn_graph" : isInline ? "inline_graph" : "graph";
     var step = report.add(params.group() == null ? whole : "payload_graph", segment, plan);
-    step.set(ProfileDetail.HNSW_EF, params.ef());
+    step.set(ProfileDetail.HNSW_EF, ef());
     if (isScanned) {
       step.put(ProfileDetail.FALLBACK, true);
     }

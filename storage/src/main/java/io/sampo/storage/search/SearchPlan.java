@@ -535,9 +535,8 @@ public final class SearchPlan {
   /** Returns the default ef for this shard, before it is divided among the segments. */
   private long defaultEf(GraphIndex graph) {
     var search = query.search();
-    double fraction = search.share() == null ? 1 : search.share().fraction();
     return HnswSearchBeamWidth.defaultEf(
-        graph.settings().ef(), graph.linked(), search.limit(), fraction, shardPoints);
+        graph.settings().ef(), graph.linked(), search.limit(), search.fraction(), shardPoints);
   }
 
   /** Returns true if the request enables ACORN and the filter's selectivity suits it. */

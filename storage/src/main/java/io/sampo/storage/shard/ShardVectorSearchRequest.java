@@ -36,6 +36,11 @@ public record ShardVectorSearchRequest(
     return share == null ? limit : share.mergedLimit();
   }
 
+  /** Returns the part of the searched points that this shard is expected to have. */
+  public double fraction() {
+    return share == null ? 1 : share.fraction();
+  }
+
   public ShardVectorSearchRequest withShare(@Nullable ShardShare other) {
     return new ShardVectorSearchRequest(using, query, filter, params, scoreThreshold, limit, other);
   }

@@ -8,6 +8,7 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.VectorParams;
+import io.sampo.storage.shard.ShardShare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,6 +110,26 @@ class InlineCopyTest {
       rig.engine().limitInlineCopies(copy(rig).bytes());
       searchOften(rig);
       assertThat(copy(rig).index()).isNotNull();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "12, true"})
+  void aSmallGraphHasACopyOnlyAsOneOfManyShards(int shards, boolean hasCopy) {
+    var params = new VectorParams(128, Distance.COSINE, null, null, null, null, null, false);
+    var share = new ShardShare(1.0 / shards, RecallHarness.LIMIT, ShardShare.ALONE);
+    try (var rig = new RecallHarness(folder, VectorDistribution.ORDINARY, params, 15_000, 200)) {
+      rig.fill();
+      rig.index(null);
+      double compact = rig.recall(SearchParams.DEFAULT, 1, share);
+
+      for (int i = 0; i < 10; i++) {
+        var _ = rig.recall(PARAMS, 1, share);
+      }
+      rig.engine().limitPageCache(PLENTY);
+
+      assertThat(copy(rig).index() != null).isEqualTo(hasCopy);
+      assertThat(rig.recall(SearchParams.DEFAULT, 1, share)).isGreaterThan(compact - 0.02);
     }
   }
 

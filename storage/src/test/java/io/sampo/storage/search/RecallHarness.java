@@ -21,6 +21,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,6 +64,16 @@ public final class RecallHarness implements AutoCloseable {
   /** Opens the shard in a folder, which may already hold these points. */
   public RecallHarness(
       Path folder, VectorDistribution distribution, VectorParams params, int count) {
+    this(folder, distribution, params, count, QUERIES);
+  }
+
+  /** More queries tell apart recalls that differ by only a few hundredths. */
+  RecallHarness(
+      Path folder,
+      VectorDistribution distribution,
+      VectorParams params,
+      int count,
+      int queryCount) {
     this.params = params;
     var random = new Random(7);
     int size = params.size();
@@ -72,7 +83,7 @@ public final class RecallHarness implements AutoCloseable {
             .toList();
     queries =
         Stream.generate(() -> vectors(() -> distribution.query(random, size)))
-            .limit(QUERIES)
+            .limit(queryCount)
             .toList();
     truth =
         queries.stream()
@@ -138,6 +149,11 @@ public final class RecallHarness implements AutoCloseable {
    * step}th point.
    */
   public double recall(SearchParams search, int step) {
+    return recall(search, step, null);
+  }
+
+  /** Like {@link #recall(SearchParams, int)}, for one shard of several. */
+  double recall(SearchParams search, int step, @Nullable ShardShare share) {
     IntPredicate matches = id -> id % step == 0;
     var ids =
         IntStream.range(0, points.size())
@@ -149,7 +165,8 @@ public final class RecallHarness implements AutoCloseable {
         matches,
         query ->
             rig
-                .searching(new ShardVectorSearchRequest("", query, filter, search, null, LIMIT))
+                .searching(
+                    new ShardVectorSearchRequest("", query, filter, search, null, LIMIT, share))
                 .join()
                 .stream()
                 .map(ScoredPoint::id)
@@ -188,7 +205,7 @@ public final class RecallHarness implements AutoCloseable {
 
   private double recall(IntPredicate matches, Function<VectorValue, List<PointId>> search) {
     long hits = 0;
-    for (int i = 0; i < QUERIES; i++) {
+    for (int i = 0; i < queries.size(); i++) {
       var scores = truth[i];
       var sorted =
           IntStream.range(0, scores.length)
@@ -205,7 +222,7 @@ public final class RecallHarness implements AutoCloseable {
               .filter(id -> scores[id] >= last - PRECISION * Math.abs(last))
               .count();
     }
-    return hits / (double) (QUERIES * LIMIT);
+    return hits / (double) (queries.size() * LIMIT);
   }
 
   static int number(PointId id) {

@@ -14,13 +14,16 @@ import org.jspecify.annotations.Nullable;
  * transfer, and ends with its mapping. Thread-safe.
  */
 public final class InlineCopy {
-  /** A smaller graph stays in the processor's caches, where the compact form is as fast. */
-  private static final int MIN_ROWS = 20_000;
+  /** Fewer rows stay in the processor's caches, where the compact form is as fast. */
+  public static final int MIN_SEARCHED_ROWS = 20_000;
+
+  /** A graph of this size gains if it shares the caches with those of other shards. */
+  private static final int MIN_ROWS = 5_000;
 
   /** Writing takes as long as one search per row saves, and begins at this part of that number. */
   private static final int ROWS_PER_SEARCH = 16;
 
-  // Enough usual searches for the JIT to optimize their kernels. They add about 2% to a build.
+  // Enough usual searches for the JIT to optimize their kernels.
   private static final int REHEARSALS = 256;
   private static final int REHEARSAL_EF = 100;
   private static final int REHEARSAL_LIMIT = 10;
