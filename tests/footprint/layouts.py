@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from .catalog import select
 from .data import HITS, MAX_HITS, Dataset, rounded
 from .peers import form
-from .phases import cpu_seconds, idle
+from .phases import REST_SECONDS, cpu_seconds, idle
 from .rest import Json
 from .scenario import Options, Steps, Turn
 from .server import Server
@@ -22,13 +22,14 @@ WRITTEN_LAYOUT = "3x3"
 CLIENTS = 16
 QUERIES = 500
 RECALL_QUERIES = 300
-FIRST_WINDOW_SECONDS = 15
+LONG_WINDOW_SECONDS = 15
 WINDOW_SECONDS = 4
 MAX_WINDOWS = 16
 IDLE_COMPILER_SHARE = 0.05  # Of the servers' CPU time in a window.
 ROUNDS = 3
 ROUND_SECONDS = 3
-IDLE_AFTER_SECONDS = 30
+WRITE_ROUNDS = 9  # Flushes and merges fall into some of them.
+IDLE_SECONDS = 25  # The period of an idle JVM's collections.
 
 
 class Window(NamedTuple):
@@ -86,16 +87,17 @@ def shards(server: Server, data: Dataset, options: Options) -> Steps:
 
 def replicas(server: Server, data: Dataset, options: Options) -> Steps:
     peers = form(server)
-    names = select(options.only, CLUSTER_LAYOUTS)
-    for name in names:
-        yield from load(peers, data, options, name)
     if options.includes("searches"):
+        names = select(options.only, CLUSTER_LAYOUTS)
+        for name in names:
+            yield from load(peers, data, options, name)
         yield from searches(peers, data, options, names)
     if options.includes("writes"):
         yield from writes(peers, data, options)
     if options.includes("idle"):
-        yield Turn(options.scaled(IDLE_AFTER_SECONDS))
-        yield from idle(peers, options.scaled(10))
+        yield Turn(options.scaled(REST_SECONDS))
+        yield from idle(peers, options.scaled(IDLE_SECONDS))
+        yield Turn()  # All clusters are measured beside the same others.
 
 
 def create_layout(server: Server, data: Dataset, options: Options, name: str, layout: str) -> None:
@@ -128,7 +130,7 @@ def searches(peers: list[Server], data: Dataset, options: Options, names: list[s
             bodies = [{"query": query, "limit": limit, "with_payload": True} for query in queries]
             loads[label] = Load(peers, "POST", path, bodies)
             if len(loads) == 1:
-                yield from after_load(loads[label].warm_up(FIRST_WINDOW_SECONDS, options))
+                yield from after_load(loads[label].warm_up(LONG_WINDOW_SECONDS, options))
             else:
                 loads[label].warm_up(WINDOW_SECONDS, options)
             found = (peers[0].call("POST", path, body) for body in bodies[:RECALL_QUERIES])
@@ -152,13 +154,13 @@ def writes(peers: list[Server], data: Dataset, options: Options) -> Steps:
         for row, vector in enumerate(data.queries)
     ]
     upserts = Load(peers, "PUT", "/collections/written/points?wait=true", bodies)
-    upserts.warm_up(WINDOW_SECONDS, options)
-    yield from measure({f"{WRITTEN_LAYOUT}, upsert 1": upserts}, options)
+    upserts.warm_up(LONG_WINDOW_SECONDS, options)
+    yield from measure({f"{WRITTEN_LAYOUT}, upsert 1": upserts}, options, WRITE_ROUNDS)
 
 
-def measure(loads: dict[str, Load], options: Options) -> Steps:
+def measure(loads: dict[str, Load], options: Options, repeats: int = ROUNDS) -> Steps:
     rounds: dict[str, list[Window]] = {label: [] for label in loads}
-    for _ in range(options.repeats(ROUNDS)):
+    for _ in range(options.repeats(repeats)):
         for label, each in loads.items():
             yield Turn()
             rounds[label].append(each.run(options.scaled(ROUND_SECONDS)))
