@@ -31,18 +31,18 @@
     <pekko.version>1.7.0</pekko.version>
     <pekko-http.version>1.4.2</pekko-http.version>
     <pekko-grpc.version>1.1.1</pekko-grpc.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <qdrant-client.version>1.19.0</qdrant-client.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <protobuf.version>3.25.9</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <microraft.version>0.9</microraft.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.7</aws-sdk.version>
     <s3proxy.version>2.9.0</s3proxy.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <kamon.version>2.7.7</kamon.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.53.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
@@ -135,18 +135,18 @@
       <dependency><groupId>io.airlift</groupId><artifactId>aircompressor</artifactId><version>2.0.3</version></dependency>
       <!-- Data files of sampo load and export: Parquet and its codecs, xz, and CSV. The server loads none of them. -->
       <dependency><groupId>dev.hardwood</groupId><artifactId>hardwood-core</artifactId><version>1.1.0.Beta3</version></dependency>
-      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.12</version></dependency>
-      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-1</version></dependency>
-      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.14.1</version></dependency>
+      <dependency><groupId>org.xerial.snappy</groupId><artifactId>snappy-java</artifactId><version>1.1.10.13</version></dependency>
+      <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>1.6.0-3</version></dependency>
+      <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>1.17.1</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>brotli4j</artifactId><version>1.24.0</version></dependency>
       <dependency><groupId>com.aayushatharva.brotli4j</groupId><artifactId>native-linux-aarch64</artifactId><version>1.24.0</version></dependency>
-      <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>1.12</version></dependency>
+      <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>1.13</version></dependency>
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId><version>1.14.1</version></dependency>
       <!-- Pinned, as gRPC would select the variant for Android. -->
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
-      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.6.30</version></dependency>
+      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.8.0</version></dependency>
       <!-- Stemmers and ASCII folding for text indexes. -->
-      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>10.6.0</version></dependency>
+      <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>10.6.1</version></dependency>
       <!-- Dictionary-based word segmentation for scripts without spaces. -->
       <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId><version>79.1</version></dependency>
       <!-- Verifies JWTs. Its only dependency is Jackson. -->
@@ -206,7 +206,7 @@
       </dependency>
       <!-- Google Cloud Storage: the client of its JSON API, without Apache's HTTP client and the older OAuth library. -->
       <dependency>
-        <groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20260524-2.0.0</version>
+        <groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20261107-2.9.2</version>
         <exclusions>
           <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>com.google.http-client</groupId><artifactId>google-http-client-apache-v2</artifactId></exclusion>
@@ -215,9 +215,9 @@
           <exclusion><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId></exclusion>
         </exclusions>
       </dependency>
-      <dependency><groupId>com.google.api-client</groupId><artifactId>google-api-client</artifactId><version>2.9.2</version></dependency>
+      <dependency><groupId>com.google.api-client</groupId><artifactId>google-api-client</artifactId><version>2.9.4</version></dependency>
       <dependency>
-        <groupId>com.google.auth</groupId><artifactId>google-auth-library-oauth2-http</artifactId><version>1.58.0</version>
+        <groupId>com.google.auth</groupId><artifactId>google-auth-library-oauth2-http</artifactId><version>1.61.0</version>
         <exclusions>
           <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
         </exclusions>
