@@ -11,6 +11,7 @@ import io.sampo.cluster.data.routing.read.ReplicaSelector;
 import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
+import io.sampo.cluster.data.routing.write.HungDiskTimeout;
 import io.sampo.cluster.data.routing.write.LeaderWriteRouter;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
 import io.sampo.cluster.data.routing.write.WriteDependencies;
@@ -106,6 +107,7 @@ public final class ShardRouter {
   private final ReplicaId id;
   private final Dependencies dependencies;
   private final ReplicaSelector selector;
+  private final HungDiskTimeout hungDisk;
 
   public ShardRouter(ReplicaId id, Dependencies dependencies) {
     this(id, dependencies, peer -> dependencies.others().view(peer, id));
@@ -116,6 +118,7 @@ public final class ShardRouter {
     this.id = id;
     this.dependencies = dependencies;
     selector = new ReplicaSelector(views, dependencies.scheduler()::nanoTime);
+    hungDisk = new HungDiskTimeout(id, dependencies.forWrites());
   }
 
   /** Returns a router with its own latencies, which reads {@code view} in place of other peers. */
@@ -378,7 +381,8 @@ public final class ShardRouter {
 
   /** Routes a write again, whose earlier attempt may have run on this shard or on another one. */
   public CompletableFuture<UpdateResult> retry(ShardWriteRequest write, WriteOptions options) {
-    return new LeaderWriteRouter(id, dependencies.forWrites(), write, options, Optional.empty())
+    return new LeaderWriteRouter(
+            id, dependencies.forWrites(), hungDisk, write, options, Optional.empty())
         .retry()
         .toCompletableFuture();
   }
@@ -386,7 +390,7 @@ public final class ShardRouter {
   /** Leads a write that has a {@code handover}, and routes any other to a leader replica. */
   public CompletableFuture<UpdateResult> write(
       ShardWriteRequest write, WriteOptions options, Optional<Handover> handover) {
-    return new LeaderWriteRouter(id, dependencies.forWrites(), write, options, handover)
+    return new LeaderWriteRouter(id, dependencies.forWrites(), hungDisk, write, options, handover)
         .run()
         .toCompletableFuture();
   }

@@ -104,6 +104,7 @@ public final class LeaderWriteRouter {
 
   private final ReplicaId id;
   private final WriteDependencies dependencies;
+  private final HungDiskTimeout hungDisk;
   private final ShardWriteRequest write;
   private final WriteOptions options;
   private final LocalWrite localWrite;
@@ -158,11 +159,13 @@ public final class LeaderWriteRouter {
   public LeaderWriteRouter(
       ReplicaId id,
       WriteDependencies dependencies,
+      HungDiskTimeout hungDisk,
       ShardWriteRequest write,
       WriteOptions options,
       Optional<Handover> handover) {
     this.id = id;
     this.dependencies = dependencies;
+    this.hungDisk = hungDisk;
     this.write = write;
     this.options = options;
     this.localWrite = new LocalWrite(id, dependencies, write, options);
@@ -338,8 +341,8 @@ public final class LeaderWriteRouter {
               "the disk of peer %s is full".formatted(dependencies.sets().self())));
     }
     var condition = new StartCondition();
-    return new HungDiskTimeout(id, dependencies, timeout(), startNanos)
-        .run(() -> localWrite.run(local, condition, seenEpoch, previous))
+    return hungDisk
+        .run(timeout(), startNanos, () -> localWrite.run(local, condition, seenEpoch, previous))
         .whenComplete((_, failure) -> {
           if (failure != null && !condition.cancel()) {
             rememberAttempt(dependencies.sets().self());
