@@ -32,6 +32,9 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
 
     /** Returns true if called from inside a running task. */
     boolean within();
+
+    /** Returns true if this member must not start an election now. */
+    boolean holdsElections();
   }
 
   MicroRaftExecutor(
@@ -59,7 +62,15 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
 
   @Override
   public void schedule(Runnable task, long delay, TimeUnit unit) {
-    thread.schedule(() -> runner.run(task), delayNanos(task, delay, unit));
+    Runnable due =
+        () -> {
+          if (task instanceof LeaderElectionTimeoutTask && runner.holdsElections()) {
+            schedule(task, delay, unit);
+          } else {
+            runner.run(task);
+          }
+        };
+    thread.schedule(due, delayNanos(task, delay, unit));
   }
 
   private long delayNanos(Runnable task, long delay, TimeUnit unit) {

@@ -17,6 +17,7 @@ import io.microraft.impl.task.ReplicateTask;
 import io.microraft.impl.util.OrderedFuture;
 import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.log.SnapshotEntry;
+import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.persistence.RestoredRaftState;
 import io.microraft.report.RaftNodeReport;
@@ -74,6 +75,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   private final ResponsiveFollowerTracker steady;
   private final FollowerProgress followers;
   private final MicroRaftElectionBugWorkarounds elections;
+  private final ElectionBackoff backoff;
   private final MembershipChanger changes;
   private final int interval;
 
@@ -143,6 +145,9 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     this.self = new MicroRaftMemberId(start.self());
     this.followers = new FollowerProgress(node, clock);
     this.elections = new MicroRaftElectionBugWorkarounds(node, followers, guards, counters);
+    this.backoff =
+        new ElectionBackoff(
+            settings.leaderTimeout(), environment.random(), state.term(), thread.nanoTime());
     this.changes = new MembershipChanger(node, self, followers, guards, counters);
   }
 
@@ -204,7 +209,20 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     } finally {
       within = false;
     }
+    backoff.observe(state.term(), state.leader() != null, thread.nanoTime());
     afterTask.accept(this);
+  }
+
+  @Override
+  public boolean holdsElections() {
+    boolean holds =
+        guards.contains(MicroRaftWorkaroundFlag.HASTY_ELECTIONS)
+            && state.leader() == null
+            && backoff.isHolding(thread.nanoTime());
+    if (holds) {
+      counters.hit(MicroRaftWorkaroundFlag.HASTY_ELECTIONS);
+    }
+    return holds;
   }
 
   @Override
@@ -281,6 +299,9 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   void handle(RaftMessage message) {
+    if (message instanceof PreVoteResponse response && response.isGranted() && holdsElections()) {
+      return; // the pre-vote is repeated at its timeout
+    }
     ingress.handle(message);
   }
 

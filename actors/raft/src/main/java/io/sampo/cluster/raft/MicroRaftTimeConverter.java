@@ -19,7 +19,7 @@ record MicroRaftTimeConverter(int heartbeats, long heartbeatNanos) {
 
   /**
    * The number of election attempts per leader timeout. Attempts can be frequent, because a vote
-   * takes only milliseconds.
+   * usually takes only milliseconds. {@link ElectionBackoff} covers slower ones.
    */
   private static final int ELECTIONS_PER_LEADER_TIMEOUT = 8;
 

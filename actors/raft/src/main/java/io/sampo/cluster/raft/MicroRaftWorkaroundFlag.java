@@ -106,6 +106,12 @@ enum MicroRaftWorkaroundFlag {
   ENDLESS_CANDIDACY,
 
   /**
+   * The election timeout is fixed, and a member that has just voted may stand itself at once. If
+   * votes take longer than that timeout, no leader lasts. Fixed by {@link ElectionBackoff}.
+   */
+  HASTY_ELECTIONS,
+
+  /**
    * The leader never lowers a match index, so a follower that restarts from an old copy of its disk
    * is not sent the entries that it lost. Fixed in {@link InboundRaftMessageFilter}.
    */

@@ -13,7 +13,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -59,6 +61,40 @@ class RaftTimingSimTest {
 
     assertThat(commit("declare dead", deadlineNanos)).isTrue();
     assertThat(commit("claim leadership", deadlineNanos)).isTrue();
+  }
+
+  @ParameterizedTest
+  @MethodSource("slowVotes")
+  void slowVotersElectALeaderThatLasts(int diskMillis, int latencyMillis, int seed) {
+    var former = Objects.requireNonNull(members.get(form(seed).view().self()));
+    for (var member : members.values()) {
+      member.delayWrites(Duration.ofMillis(diskMillis).toNanos());
+      network.slow(member.id(), Duration.ofMillis(latencyMillis).toNanos());
+    }
+
+    former.crash();
+    if (seed % 2 == 0) {
+      former.start();
+    } else {
+      members.remove(former.id());
+    }
+    scheduler.run(20 * SECOND_NANOS, () -> false);
+
+    var leader = leader().orElseThrow();
+    int term = leader.view().term();
+    assertThat(commit("op", scheduler.nowNanos() + 5 * SECOND_NANOS)).isTrue();
+    scheduler.run(20 * SECOND_NANOS, () -> false);
+    assertThat(leader.view().term()).isEqualTo(term);
+  }
+
+  static Stream<Arguments> slowVotes() {
+    return IntStream.range(0, 10)
+        .boxed()
+        .flatMap(seed ->
+            Stream.of(
+                Arguments.of(200, 0, seed),
+                Arguments.of(400, 0, seed),
+                Arguments.of(0, 300, seed)));
   }
 
   /** Retries as clients do, because a second election can follow the first. */

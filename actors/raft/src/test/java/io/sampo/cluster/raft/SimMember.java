@@ -26,6 +26,7 @@ final class SimMember {
   private @Nullable MicroRaftGroup group;
   private @Nullable RecordingStateMachine register;
   private final List<MicroRaftGroup> all = new ArrayList<>();
+  private long writeDelayNanos;
   private long failingUntilNanos;
   private int writesToPowerCut = -1;
   private int highestTerm;
@@ -65,7 +66,7 @@ final class SimMember {
   }
 
   private CrashingDisk.InjectedWriteResult fateOfWrite() {
-    thread.busy(random.nextLong(50 * MICRO, 3_000 * MICRO));
+    thread.busy(writeDelayNanos + random.nextLong(50 * MICRO, 3_000 * MICRO));
     if (writesToPowerCut >= 0 && writesToPowerCut-- == 0) {
       return CrashingDisk.InjectedWriteResult.POWER_CUT;
     }
@@ -174,6 +175,10 @@ final class SimMember {
   /** Schedules a crash during one of the next disk writes, selected by {@code number}. */
   void crashInWrite(int number) {
     writesToPowerCut = number;
+  }
+
+  void delayWrites(long nanos) {
+    writeDelayNanos = nanos;
   }
 
   void failWritesUntil(long nanos) {
