@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.fault.operator.Violation.Kind;
 import io.sampo.peers.HostsFile;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -232,6 +234,7 @@ final class Deployment implements AutoCloseable {
 
   private JsonNode call(Supplier<List<Machine>> asked, String method, String path, String body) {
     var results = new ArrayList<JsonNode>();
+    var hasFailedOtherwise = new AtomicBoolean();
     Patience.LONG.requireNo(
         Kind.STUCK,
         () -> {
@@ -242,11 +245,23 @@ final class Deployment implements AutoCloseable {
               results.add(given.result());
               return Optional.empty();
             }
+            // An earlier attempt that got no result may have created the object all the same.
+            if (!existsAlready(response)) {
+              hasFailedOtherwise.set(true);
+            } else if (hasFailedOtherwise.get() && method.equals("PUT")) {
+              results.add(BooleanNode.TRUE);
+              return Optional.empty();
+            }
             outcome = response.toString();
           }
           return Optional.of("%s %s fails: %s".formatted(method, path, outcome));
         });
     return results.getFirst();
+  }
+
+  private static boolean existsAlready(RequestOutcome response) {
+    return response instanceof RequestOutcome.Responded given
+        && given.text().contains("already exists");
   }
 
   String state() {
