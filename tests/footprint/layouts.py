@@ -155,6 +155,9 @@ def writes(peers: list[Server], data: Dataset, options: Options) -> Steps:
     ]
     upserts = Load(peers, "PUT", "/collections/written/points?wait=true", bodies)
     upserts.warm_up(LONG_WINDOW_SECONDS, options)
+    # While the others warm up, these JVMs shrink their heaps and discard compiled code.
+    yield Turn()
+    upserts.warm_up(WINDOW_SECONDS, options)
     yield from measure({f"{WRITTEN_LAYOUT}, upsert 1": upserts}, options, WRITE_ROUNDS)
 
 
