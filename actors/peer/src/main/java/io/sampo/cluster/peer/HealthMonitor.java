@@ -150,10 +150,7 @@ final class HealthMonitor {
     long highest = MetadataCheck.NO_WITNESS;
     for (var member : others) {
       var heartbeat = dependencies.liveness().heartbeat(member, nowNanos).orElse(null);
-      if (heartbeat != null
-          && heartbeat.led()
-          && heartbeat.report().disk().works()
-          && heartbeat.report().metadata() == PeerHealth.Metadata.CURRENT) {
+      if (heartbeat != null && heartbeat.isWitness(dependencies.failureTimeout())) {
         highest = Math.max(highest, heartbeat.catalogIndex());
       }
     }

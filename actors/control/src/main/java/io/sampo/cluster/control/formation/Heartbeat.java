@@ -8,6 +8,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -41,6 +42,17 @@ public record Heartbeat(
   public record Control(String address, long uid, long formation, boolean up) {}
 
   private static final int FORMAT = 1;
+
+  /**
+   * Returns true if the sender shows that a majority commits metadata. A Raft thread that waits for
+   * its disk cannot notice the loss of its leader, so it must have run within the timeout.
+   */
+  public boolean isWitness(Duration failureTimeout) {
+    return led
+        && logAgeMillis < failureTimeout.toMillis()
+        && report.disk().works()
+        && report.metadata() == PeerHealth.Metadata.CURRENT;
+  }
 
   /** Returns this heartbeat without the address at which its control cluster can be joined. */
   Heartbeat withoutAddress() {

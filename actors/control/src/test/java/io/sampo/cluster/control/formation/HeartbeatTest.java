@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.storage.model.PeerId;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,15 @@ class HeartbeatTest {
           PeerHealth.Report.NORMAL.with(PeerHealth.Mode.COLD));
   private static final Heartbeat BARE =
       new Heartbeat(MEMBER, 0, 0, false, 0, Optional.empty(), PeerHealth.Report.NORMAL);
+
+  @Test
+  void aPeerWhoseRaftThreadIsStuckIsNoWitness() {
+    var timeout = Duration.ofMillis(1500);
+    var stuck = new Heartbeat(MEMBER, 0, 1500, true, 0, Optional.empty(), PeerHealth.Report.NORMAL);
+
+    assertThat(FULL.isWitness(timeout)).isTrue();
+    assertThat(stuck.isWitness(timeout)).isFalse();
+  }
 
   @Test
   void comesBackFromItsBytes() {
