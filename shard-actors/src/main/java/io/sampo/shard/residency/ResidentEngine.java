@@ -1,5 +1,6 @@
 package io.sampo.shard.residency;
 
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.wal.WalApplyWorker;
@@ -220,7 +221,9 @@ public final class ResidentEngine {
         .toCompletableFuture()
         .exceptionallyCompose(failure ->
             CompletableFuture.failedFuture(
-                failure instanceof TimeoutException ? new RejectedException(late) : failure));
+                Futures.cause(failure) instanceof TimeoutException
+                    ? new RejectedException(late)
+                    : failure));
   }
 
   /**

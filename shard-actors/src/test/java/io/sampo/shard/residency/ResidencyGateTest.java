@@ -2,11 +2,18 @@ package io.sampo.shard.residency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.RecordingEngine;
 import io.sampo.shard.actor.ReplicaFixture;
 import io.sampo.shard.model.Residency;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ProfileStep;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ProfileRecorder;
 import io.sampo.storage.shard.ShardStats;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,6 +42,23 @@ class ResidencyGateTest {
     assertThat(gate.acquireIfOpen()).isEqualTo(SUMMARY);
     assertThat(gate.residency()).isEqualTo(Residency.CLOSED);
     assertThat(demands).hasValue(0);
+  }
+
+  @Test
+  void aProfiledReadOfAReplicaThatDoesNotOpenIsRejectedAsTimedOut() {
+    gate.close(SUMMARY, () -> true);
+    var profile = new ProfileRecorder("read", new PeerId(1), ProfileStep.Level.BASIC);
+    var deadline = Deadline.in("Count", Duration.ZERO).within(profile.root());
+
+    var read =
+        new ResidentEngine(gate, SystemScheduler.INSTANCE)
+            .whileOpen(deadline, () -> CompletableFuture.completedFuture(0));
+
+    assertThat(read)
+        .failsWithin(Duration.ofMinutes(1))
+        .withThrowableThat()
+        .withCauseInstanceOf(RejectedException.class)
+        .withMessageContaining("'Count' timed out");
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 
 /**
  * Reads points by id from one replica of a linearizable shard, and has the {@link CommitVerifier}
@@ -39,8 +40,18 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
   @Override
   public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
     var result = new CompletableFuture<A>();
-    attempt(request, deadline, dependencies.scheduler().nanoTime(), 0, result);
-    return result;
+    long startNanos = dependencies.scheduler().nanoTime();
+    attempt(request, deadline, startNanos, 0, result);
+    // The verification waits for the replicas' disks, and does not know the deadline.
+    return dependencies
+        .scheduler()
+        .within(Duration.ofNanos(Math.max(0, deadline.atNanos() - startNanos)), result)
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                Futures.cause(failure) instanceof TimeoutException
+                    ? new RejectedException(
+                        new Rejection.Timeout(deadline.operation(), deadline.allowed()))
+                    : failure));
   }
 
   private <A> void attempt(

@@ -30,6 +30,8 @@ import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
+import io.sampo.shard.replication.CommitVerifier;
+import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -41,6 +43,7 @@ import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -112,21 +115,29 @@ class ShardRouterTest {
   }
 
   private ShardRouter router(Scheduler scheduler) {
+    return new ShardRouter(SHARD, dependencies(scheduler));
+  }
+
+  private ShardRouter.Dependencies dependencies(Scheduler scheduler) {
     var replication = StubReplication.of(catalog, SELF, peers);
-    return new ShardRouter(
-        SHARD,
-        new ShardRouter.Dependencies(
-            _ -> own.handle(),
-            new StubRemoteReplicas(),
-            replication.sets(),
-            peers,
-            ownZone::contains,
-            replication.writeLeader(),
-            replication.verifier(),
-            replication.deactivation(),
-            new ReshardingWriteFence(catalog),
-            lacking::add,
-            scheduler));
+    var hungReplicas =
+        (ReplicaClient)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ReplicaClient.class},
+                (_, _, _) -> new CompletableFuture<>());
+    return new ShardRouter.Dependencies(
+        _ -> own.handle(),
+        new StubRemoteReplicas(),
+        replication.sets(),
+        peers,
+        ownZone::contains,
+        replication.writeLeader(),
+        new CommitVerifier(replication.sets(), replication.verifier().replicas(), hungReplicas),
+        replication.deactivation(),
+        new ReshardingWriteFence(catalog),
+        lacking::add,
+        scheduler);
   }
 
   /** A stub of the replicas on other peers. */
@@ -578,6 +589,19 @@ class ShardRouterTest {
   }
 
   @Test
+  void aLinearizableReadOfAHungReplicaEndsAtItsDeadline() {
+    catalog.publish(state(2, DEAD, ACTIVE, DEAD));
+    peers.hear(OTHER);
+    var reader = new LinearizableReader(SHARD, router, dependencies(SystemScheduler.INSTANCE));
+
+    var read =
+        reader.read(
+            new ShardReadRequest.Count(Filter.ALL, true), Deadline.in("Count", Duration.ZERO));
+
+    assertThat(read).failsWithin(PATIENCE).withThrowableThat().withMessageContaining("timed out");
+  }
+
+  @Test
   void aWriteThatTimesOutOnAHungDiskNeverStarts() {
     var write = queueWrite();
 
@@ -612,6 +636,7 @@ class ShardRouterTest {
       @Nullable Long timeoutSeconds, int hungSeconds, boolean succeeds) {
     catalog.publish(state(2, Map.of(0, Map.of(1L, ACTIVE))));
     own.leads = true;
+    own.disk = new CompletableFuture<>();
     peers.hear(SELF, HUNG);
     var time = new SteppedScheduler();
     var timeout = timeoutSeconds == null ? null : Duration.ofSeconds(timeoutSeconds);
@@ -619,8 +644,7 @@ class ShardRouterTest {
     var write =
         router(time).write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, timeout));
     time.pass(hungSeconds);
-    peers.hear(SELF);
-    time.pass(1);
+    own.disk.complete(null); // the disk still counts as hung for some seconds
 
     assertThat(write.state()).isEqualTo(succeeds ? Future.State.SUCCESS : Future.State.FAILED);
     assertThat(own.operations).isEqualTo(succeeds ? 1 : 0);

@@ -13,7 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 
 /**
  * Fails the writes that one local replica leads, if their timeouts pass while a disk that they need
@@ -39,21 +38,14 @@ public final class HungDiskTimeout {
   }
 
   /**
-   * Runs a write as soon as the local disk works. Until then it stays out of the replica's queue,
-   * where the attempts of a client that retries would pile up.
+   * Watches a write until it ends.
    *
    * @param startNanos when the write reached this peer
    * @return fails with {@link Rejection.Timeout} although the write may still be queued. The caller
    *     must then keep it from starting.
    */
-  <T> CompletionStage<T> run(
-      Duration timeout, long startNanos, Supplier<CompletionStage<T>> start) {
-    if (hangs(dependencies.sets().self())) {
-      return hasPassed(timeout, startNanos)
-          ? CompletableFuture.failedFuture(timedOut(timeout))
-          : dependencies.scheduler().pause(POLL).thenCompose(_ -> run(timeout, startNanos, start));
-    }
-    var result = start.get().toCompletableFuture().copy();
+  <T> CompletionStage<T> watch(CompletionStage<T> outcome, Duration timeout, long startNanos) {
+    var result = outcome.toCompletableFuture().copy();
     var write = new Write(result, timeout, startNanos);
     running.add(write);
     scheduleCheck();
@@ -69,16 +61,12 @@ public final class HungDiskTimeout {
   private void check() {
     isCheckScheduled.set(false);
     for (var write : running) {
-      if (hasPassed(write.timeout(), write.startNanos()) && waitsForHungDisk()) {
+      var waited = Duration.ofNanos(dependencies.scheduler().nanoTime() - write.startNanos());
+      if (waited.compareTo(write.timeout()) >= 0 && waitsForHungDisk()) {
         write.result().completeExceptionally(timedOut(write.timeout()));
       }
     }
     scheduleCheck();
-  }
-
-  private boolean hasPassed(Duration timeout, long startNanos) {
-    return Duration.ofNanos(dependencies.scheduler().nanoTime() - startNanos).compareTo(timeout)
-        >= 0;
   }
 
   /** Beside a healthy majority, a write goes on without another peer whose disk hangs. */

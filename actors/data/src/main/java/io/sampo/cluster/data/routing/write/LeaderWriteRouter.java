@@ -342,7 +342,7 @@ public final class LeaderWriteRouter {
     }
     var condition = new StartCondition();
     return hungDisk
-        .run(timeout(), startNanos, () -> localWrite.run(local, condition, seenEpoch, previous))
+        .watch(localWrite.run(local, condition, seenEpoch, previous), timeout(), startNanos)
         .whenComplete((_, failure) -> {
           if (failure != null && !condition.cancel()) {
             rememberAttempt(dependencies.sets().self());
