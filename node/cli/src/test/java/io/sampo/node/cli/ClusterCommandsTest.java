@@ -180,6 +180,18 @@ class ClusterCommandsTest {
         .contains("\"cause\":\"DISK_STALLED\",\"peer_id\":3");
   }
 
+  @ParameterizedTest
+  @CsvSource({"123, false", "13, true"})
+  void statusCallsAShardUnwritableIfNoMajorityCanReplaceItsHungReplica(
+      String up, boolean isUnwritable) throws Exception {
+    cluster(up, "1:Active 3:Active");
+    fault("DISK_STALLED", "error", 3, "");
+
+    var out = run("status").out();
+
+    assertThat(out.contains("cannot be written in 1 of 1 shards")).as(out).isEqualTo(isUnwritable);
+  }
+
   @Test
   void statusDoesNotCallPeersDownThatRejectTheAskedOne() throws Exception {
     cluster("1", "1:Active 2:Active");

@@ -185,13 +185,21 @@ final class ClusterHealthRules {
                 : "Bring the replicas back. Otherwise " + otherwise));
   }
 
-  /** Reports a problem if a shard is in sync only on peers whose disks take no writes. */
+  /**
+   * Reports a problem if a shard is in sync only on peers whose disks take no writes, or on one for
+   * which its writes wait.
+   */
   static Optional<Problem> unwritableShards(
-      String name, CollectionReplicaPlacement layout, Predicate<Replica> writable) {
+      String name,
+      CollectionReplicaPlacement layout,
+      Predicate<Replica> writable,
+      Predicate<Replica> blocking) {
     long affected =
         shards(layout)
             .map(shard -> shard.stream().filter(Replica::servesReads).toList())
-            .filter(serving -> !serving.isEmpty() && serving.stream().noneMatch(writable))
+            .filter(serving -> !serving.isEmpty())
+            .filter(serving ->
+                serving.stream().noneMatch(writable) || serving.stream().anyMatch(blocking))
             .count();
     return affected == 0
         ? Optional.empty()

@@ -3,7 +3,6 @@ package io.sampo.node.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
-import io.sampo.cluster.api.upkeep.Cause;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
@@ -142,7 +141,7 @@ public final class ClusterInspector {
   private ClusterReport.Peer peer(
       long id, String uri, boolean draining, List<CollectionReport> collections) {
     var role = peerTelemetry.at("/" + id + "/details/role");
-    boolean isStalled = faults.causes(id).contains(Cause.DISK_STALLED.name());
+    boolean isStalled = faults.hangs(id);
     long replicas =
         collections.stream()
             .flatMap(collection -> collection.layout().replicas().stream())
@@ -191,7 +190,10 @@ public final class ClusterInspector {
               info.at("/config/params/replication_factor").asInt(), hosts, isPlanned(name));
       ClusterHealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
       ClusterHealthRules.unwritableShards(
-              name, layout, replica -> faults.isWritable(replica.peerId()))
+              name,
+              layout,
+              replica -> faults.isWritable(replica.peerId()),
+              replica -> faults.blocksWrites(replica.peerId(), learners))
           .ifPresent(found::add);
     }
     problems.addAll(found);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -60,6 +61,25 @@ record PeerFaults(
         .noneMatch(fault ->
             fault.path("peer_id").asLong() == peer
                 && causes.contains(fault.path("cause").asText()));
+  }
+
+  /**
+   * Returns true if writes wait for the peer: its disk hangs, and too few voters work to mark its
+   * replicas Dead.
+   */
+  boolean blocksWrites(long peer, Set<Long> learners) {
+    if (!hangs(peer)) {
+      return false;
+    }
+    var voters = cluster.peers().keySet().stream().filter(id -> !learners.contains(id)).toList();
+    return voters.stream().filter(id -> isUp(id) && !hangs(id)).count() <= voters.size() / 2;
+  }
+
+  boolean hangs(long peer) {
+    return faults()
+        .anyMatch(fault ->
+            fault.path("peer_id").asLong() == peer
+                && fault.path("cause").asText().equals(Cause.DISK_STALLED.name()));
   }
 
   /** Returns the codes of a peer's faults. */
