@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 public final class MixedBuilds {
   private static final int PEERS = 3;
   private static final String LARGE = "large";
-  private static final Duration START_LIMIT = Duration.ofSeconds(60);
+  private static final Duration START_LIMIT = HistoryRound.HANG_LIMIT;
   private static final Duration CALM = Duration.ofSeconds(5);
   private static final Duration ABSENCE = Duration.ofSeconds(2);
 
