@@ -34,7 +34,7 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
     boolean within();
 
     /** Returns true if this member must not start an election now. */
-    boolean holdsElections();
+    boolean delaysElections();
   }
 
   MicroRaftExecutor(
@@ -64,7 +64,7 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
   public void schedule(Runnable task, long delay, TimeUnit unit) {
     Runnable due =
         () -> {
-          if (task instanceof LeaderElectionTimeoutTask && runner.holdsElections()) {
+          if (task instanceof LeaderElectionTimeoutTask && runner.delaysElections()) {
             schedule(task, delay, unit);
           } else {
             runner.run(task);

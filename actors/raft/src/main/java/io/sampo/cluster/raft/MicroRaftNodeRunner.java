@@ -214,7 +214,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   @Override
-  public boolean holdsElections() {
+  public boolean delaysElections() {
     boolean holds =
         guards.contains(MicroRaftWorkaroundFlag.HASTY_ELECTIONS)
             && state.leader() == null
@@ -299,7 +299,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   void handle(RaftMessage message) {
-    if (message instanceof PreVoteResponse response && response.isGranted() && holdsElections()) {
+    if (message instanceof PreVoteResponse response && response.isGranted() && delaysElections()) {
       return; // the pre-vote is repeated at its timeout
     }
     ingress.handle(message);
