@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +29,7 @@ class RaftTimingSimTest {
   private static final RaftSettings SETTINGS = new RaftSettings(Duration.ofMillis(1500), 0);
 
   private final EventScheduler scheduler = new EventScheduler();
+  private final Set<MicroRaftWorkaroundFlag> guards = new HashSet<>(MicroRaftWorkaroundFlag.ALL);
   private final AppliedHistory history = new AppliedHistory();
   private final Map<MemberId, SimMember> members = new TreeMap<>();
   private final SimNetwork network =
@@ -85,6 +89,15 @@ class RaftTimingSimTest {
     assertThat(commit("op", scheduler.nowNanos() + 5 * SECOND_NANOS)).isTrue();
     scheduler.run(20 * SECOND_NANOS, () -> false);
     assertThat(leader.view().term()).isEqualTo(term);
+  }
+
+  @Test
+  void slowVotersElectNoLeaderWithoutTheBackoff() {
+    guards.remove(MicroRaftWorkaroundFlag.HASTY_ELECTIONS);
+    Objects.requireNonNull(members.remove(form(1).view().self())).crash();
+    members.values().forEach(member -> member.delayWrites(Duration.ofMillis(400).toNanos()));
+
+    assertThat(commit("op", scheduler.nowNanos() + 60 * SECOND_NANOS)).isFalse();
   }
 
   static Stream<Arguments> slowVotes() {
@@ -147,7 +160,7 @@ class RaftTimingSimTest {
         new SimMember(
             mode,
             SETTINGS,
-            MicroRaftWorkaroundFlag.ALL,
+            guards,
             random.nextLong(),
             scheduler,
             network,
