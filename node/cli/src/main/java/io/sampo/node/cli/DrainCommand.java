@@ -27,6 +27,8 @@ import picocli.CommandLine.Parameters;
 final class DrainCommand extends ClientCommand {
   private static final String IF_UNFINISHED =
       "A started drain continues. Run the command again to wait for it, or add --cancel.";
+  private static final String IF_STRANDED =
+      "Restart the peer. If its data is lost, run 'sampo promote-replica' where 'sampo status' offers it. Otherwise delete these collections, drain it, and restore them from a backup.";
 
   @Parameters(
       paramLabel = "PEER",
@@ -53,10 +55,14 @@ final class DrainCommand extends ClientCommand {
       warnUnused(session, "with --cancel", "--no-wait");
       return cancel(session, peer);
     }
+    var check = new PeerDrainPreflightCheck(cluster, peer);
     if (!peer.draining()) {
-      var check = new PeerDrainPreflightCheck(cluster, peer);
       requireSafe(check);
       confirmation.require(session, consequences(check));
+    } else if (!check.stranded().isEmpty()) {
+      // The running drain still ends if the peer returns, so the command waits for it.
+      session.warn(describeStranded(check));
+      session.warn(IF_STRANDED);
     }
     long id = peer.id();
     boolean removed =
@@ -140,11 +146,13 @@ final class DrainCommand extends ClientCommand {
           "Restart the peers that 'sampo status' shows as down, or drain those first.");
     }
     if (!check.stranded().isEmpty()) {
-      throw CommandFailure.failed(
-          "The peer is down and has the only copy of shards of: "
-              + TerminalTextFormatter.list(check.stranded()),
-          "Restart the peer. If its data is lost, run 'sampo promote-replica' where 'sampo status' offers it. Otherwise delete these collections, drain it, and restore them from a backup.");
+      throw CommandFailure.failed(describeStranded(check), IF_STRANDED);
     }
+  }
+
+  private static String describeStranded(PeerDrainPreflightCheck check) {
+    return "The peer is down and has the only copy of shards of: "
+        + TerminalTextFormatter.list(check.stranded());
   }
 
   private static List<String> consequences(PeerDrainPreflightCheck check) {

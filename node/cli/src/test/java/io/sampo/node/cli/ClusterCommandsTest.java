@@ -158,6 +158,26 @@ class ClusterCommandsTest {
         .contains("Peer 7 has replicas, but is not a member", "/cluster/peer/7?force=true");
   }
 
+  @ParameterizedTest
+  @CsvSource({"Resharding, false", "Dead, true"})
+  void statusCountsAShardThatAReshardingAddsOnlyIfAReplicaIsDead(String state, boolean isCounted)
+      throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.replace(
+        "GET /collections/c/cluster",
+        """
+        {'peer_id': 1, 'shard_count': 2, 'resharding_operations': [{'direction': 'up', 'shard_id': 1}],
+         'remote_shards': [
+          {'shard_id': 0, 'peer_id': 1, 'state': 'Active'}, {'shard_id': 0, 'peer_id': 2, 'state': 'Active'},
+          {'shard_id': 1, 'peer_id': 2, 'state': 'Resharding'}, {'shard_id': 1, 'peer_id': 3, 'state': '%s'}]}
+        """
+            .formatted(state));
+
+    var out = run("status").out();
+
+    assertThat(out.contains("lacks replicas for 1 of 2 shards")).as(out).isEqualTo(isCounted);
+  }
+
   private void fault(String cause, String severity, int peer, String links) {
     server.replace(
         "GET /issues",
@@ -286,6 +306,14 @@ class ClusterCommandsTest {
     run("drain 3 --cancel").assertExit(0);
 
     assertThat(server.writes()).endsWith("DELETE /cluster/peer/3/drain");
+  }
+
+  @Test
+  void aRunningDrainOfADownPeerNamesTheShardsThatItWaitsFor() throws Exception {
+    cluster("12", "3:Active");
+    server.replace("GET /cluster/plan", "{'draining': [{'peer_id': 3, 'replicas_left': 1}]}");
+
+    run("drain 3 --timeout 1s").assertExit(5, "only copy of shards of: c", "Restart the peer");
   }
 
   @Test

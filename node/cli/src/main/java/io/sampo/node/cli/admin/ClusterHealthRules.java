@@ -228,7 +228,9 @@ final class ClusterHealthRules {
     var affected =
         shards(layout)
             .filter(shard ->
-                !isBeingCreated(shard, layout) && lacksReplicas(shard, layout, reachable, wanted))
+                hasDeadReplica(shard)
+                    || (!isBeingCreated(shard, layout)
+                        && lacksReplicas(shard, layout, reachable, wanted)))
             .toList();
     if (affected.isEmpty()) {
       return Optional.empty();
@@ -250,6 +252,10 @@ final class ClusterHealthRules {
                 : "Replicas recover when their peers are up and have room. See 'sampo status --replicas'"));
   }
 
+  private static boolean hasDeadReplica(List<Replica> shard) {
+    return shard.stream().anyMatch(replica -> replica.state().equals("Dead"));
+  }
+
   private static boolean isComplete(Replica replica) {
     return replica.servesReads() || replica.state().equals("Listener");
   }
@@ -259,8 +265,7 @@ final class ClusterHealthRules {
       CollectionReplicaPlacement layout,
       Predicate<Replica> reachable,
       Replication wanted) {
-    if (shard.stream()
-        .anyMatch(replica -> !reachable.test(replica) || replica.state().equals("Dead"))) {
+    if (!shard.stream().allMatch(reachable)) {
       return true;
     }
     // A listener's replica is in addition to the factor, and serves nothing.
