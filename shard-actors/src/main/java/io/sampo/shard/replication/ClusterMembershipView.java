@@ -28,6 +28,11 @@ public interface ClusterMembershipView {
     return fitness(use, peer) != Fitness.UNFIT;
   }
 
+  /** Returns true if the peer reports that writes to its disk do not return. */
+  default boolean hasHungDisk(PeerId peer) {
+    return health(peer).disk() == PeerHealth.Disk.STALLED;
+  }
+
   /** Returns the members that {@linkplain #allows allow} a use, in the order of {@link #known}. */
   default List<PeerId> allowing(PeerUse use) {
     return known().stream().filter(peer -> allows(use, peer)).toList();

@@ -201,7 +201,12 @@ public sealed interface Rejection {
   record Gone(String what) implements Rejection {}
 
   /** No replica of the shard is available. */
-  record ShardUnavailable(String what) implements Rejection {}
+  record ShardUnavailable(String what) implements Rejection {
+    /** Returns the error of a request that needs a disk which is known to hang. */
+    public static ShardUnavailable hungDisk(PeerId peer) {
+      return new ShardUnavailable("the disk of peer " + peer + " hangs");
+    }
+  }
 
   /** The disk is full or a quota is exceeded. */
   record InsufficientStorage(String what) implements Rejection {}

@@ -127,6 +127,7 @@ public final class BackupAssembly {
                 foundation.settings(),
                 services.self(),
                 services.catalog(),
+                services.members(),
                 foundation.store(),
                 foundation.temporary(),
                 newCreator(frozen),

@@ -32,6 +32,7 @@ import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.http.LenientUrlParser;
+import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
@@ -85,6 +86,7 @@ final class SnapshotService implements SnapshotsApi {
       SnapshotSettings settings,
       PeerId self,
       Catalog catalog,
+      ClusterMembershipView members,
       SnapshotStore store,
       TemporaryFiles temporary,
       SnapshotCreator creator,
@@ -167,10 +169,14 @@ final class SnapshotService implements SnapshotsApi {
     return CompletableFuture.supplyAsync(work, dependencies.shortTasks());
   }
 
+  /** Long tasks have no timeout, so none begins on a disk that is known to hang. */
   private <T> CompletionStage<T> runLongTask(String action, SnapshotScope scope, Supplier<T> work) {
     return FailureLog.watch(
         action + scope.named().map(name -> " of collection " + name).orElse(" of the storage"),
-        CompletableFuture.supplyAsync(work, dependencies.longTasks()));
+        dependencies.members().hasHungDisk(dependencies.self())
+            ? CompletableFuture.failedFuture(
+                new RejectedException(Rejection.ShardUnavailable.hungDisk(dependencies.self())))
+            : CompletableFuture.supplyAsync(work, dependencies.longTasks()));
   }
 
   private SnapshotDirectory directory(SnapshotScope scope) {

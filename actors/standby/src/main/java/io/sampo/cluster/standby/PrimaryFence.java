@@ -41,6 +41,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
    * be repeated.
    */
   Listing raise(SourceRequest.Fence request) {
+    site.checkDisks();
     var versions = new ReplicaVersions(site);
     if (site.link().isEmpty()) {
       request.copies().keySet().forEach(id -> versions.checkSettled(site.entry(id)));

@@ -87,6 +87,18 @@ public record Site(
     return new StandbyRole(link.id(), source, state, state().index());
   }
 
+  /**
+   * Rejects a change of roles while hung disks keep this cluster from committing it. Its commit
+   * would time out, and then take effect whenever the disks return.
+   */
+  void checkDisks() {
+    var hung = membership.voters().stream().filter(membership::hasHungDisk).findFirst();
+    if (hung.isPresent() && !membership.hasHealthyMajority()) {
+      throw StandbyErrors.rejected(
+          "The disk of peer %s hangs, so its cluster cannot change its role".formatted(hung.get()));
+    }
+  }
+
   /** Commits the commands as one change, unless the link differs from {@code expected}. */
   void commit(@Nullable StandbyLink expected, CatalogCommand... commands) {
     StandbyWaits.await(

@@ -203,6 +203,7 @@ public final class StandbyService implements StandbyApi {
   @Override
   public CompletionStage<Boolean> switchOver() {
     return run(() -> {
+      site.checkDisks();
       checkReady(checkNotSwitching(requireLink(site.link())), currentStatus());
       var id = site.ids().get();
       change(now ->
@@ -267,6 +268,7 @@ public final class StandbyService implements StandbyApi {
   @Override
   public CompletionStage<Boolean> promote() {
     return run(() -> {
+      site.checkDisks();
       change(now -> {
         requireLink(now);
         return new ExportCursors(site).markFollowed();

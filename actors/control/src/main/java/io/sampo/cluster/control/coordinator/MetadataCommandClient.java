@@ -200,7 +200,7 @@ public final class MetadataCommandClient {
 
     private Rejection timedOut() {
       return firstSentAt != null
-          ? commitFailed("Whether it was done is unknown; it is not begun any more")
+          ? commitFailed("The outcome is unknown: the change may still take effect")
           : new Rejection.Internal(
               "Failed to propose operation: leader is not established within "
                   + allowed.toSeconds()

@@ -130,7 +130,7 @@ class MetadataCommandClientTest {
 
     assertRejected(
         "Service internal error: Waiting for consensus operation commit failed. Timeout set at: 10"
-            + " seconds. Whether it was done is unknown; it is not begun any more");
+            + " seconds. The outcome is unknown: the change may still take effect");
     assertThat(asked).isNotEmpty();
   }
 

@@ -91,11 +91,14 @@ public final class ShardRouter {
       if (peers.isRemoved()) {
         return Optional.of(REMOVED);
       }
-      return peers.allows(PeerUse.APPLY, sets.self())
-          ? Optional.empty()
-          : Optional.of(
-              // It names the peer, because another one may pass it on to its client.
-              new Rejection.ShardUnavailable(
+      if (peers.allows(PeerUse.APPLY, sets.self())) {
+        return Optional.empty();
+      }
+      // The error names this peer, because another one may pass it on to its client.
+      return Optional.of(
+          peers.hasHungDisk(sets.self())
+              ? Rejection.ShardUnavailable.hungDisk(sets.self())
+              : new Rejection.ShardUnavailable(
                   "peer %s is behind the cluster's metadata; 'sampo status' shows why"
                       .formatted(sets.self())));
     }

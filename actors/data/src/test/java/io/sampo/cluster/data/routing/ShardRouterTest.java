@@ -17,6 +17,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.membership.StubPeers;
 import io.sampo.cluster.data.routing.read.QuorumShardReader;
 import io.sampo.cluster.data.routing.replica.Handover;
+import io.sampo.cluster.data.routing.replica.NoResponseException;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.routing.replica.ReplicaNotServingException;
 import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
@@ -249,6 +250,34 @@ class ShardRouterTest {
 
     assertThatThrownBy(() -> router.retryingView(ReadOptions.DEFAULT))
         .hasMessageContaining("behind the cluster's metadata");
+  }
+
+  @Test
+  void aPeerThatIsBehindBecauseOfItsDiskNamesTheDisk() {
+    peers.hear(SELF, HUNG.with(PeerHealth.Metadata.BEHIND));
+
+    assertThatThrownBy(() -> router.retryingView(ReadOptions.DEFAULT))
+        .hasMessageContaining("the disk of peer 1 hangs");
+  }
+
+  @Test
+  void aWriteWhoseOnlyLeaderHasAHungDiskIsUnavailable() {
+    catalog.publish(state(2, Map.of(0, Map.of(2L, ACTIVE))));
+    peers.hear(new PeerId(2), HUNG);
+    var lost = new NoResponseException(new Rejection.Internal("peer 2 cannot answer"), false);
+    leader = _ -> CompletableFuture.failedFuture(lost);
+
+    var write = router.write(NOTHING, new WriteOptions(true, WriteOptions.Ordering.WEAK, SOON));
+
+    assertThat(write)
+        .failsWithin(PATIENCE)
+        .withThrowableThat()
+        .havingCause()
+        .isInstanceOfSatisfying(
+            RejectedException.class,
+            error ->
+                assertThat(error.rejection())
+                    .isEqualTo(new Rejection.ShardUnavailable("the disk of peer 2 hangs")));
   }
 
   @Test

@@ -1,10 +1,8 @@
 package io.sampo.cluster.data.routing.write;
 
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
-import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -72,14 +70,11 @@ public final class HungDiskTimeout {
   /** Beside a healthy majority, a write goes on without another peer whose disk hangs. */
   private boolean waitsForHungDisk() {
     var set = dependencies.sets().of(id);
-    return hangs(set.self())
+    var peers = dependencies.peers();
+    return peers.hasHungDisk(set.self())
         || ReplicaRoutingAndConsistencyRules.targets(set).stream()
             .filter(peer -> ReplicaRoutingAndConsistencyRules.isAwaited(set, peer))
-            .anyMatch(peer -> hangs(peer) && dependencies.peers().allows(PeerUse.REPLICATE, peer));
-  }
-
-  private boolean hangs(PeerId peer) {
-    return dependencies.peers().health(peer).disk() == PeerHealth.Disk.STALLED;
+            .anyMatch(peer -> peers.hasHungDisk(peer) && peers.allows(PeerUse.REPLICATE, peer));
   }
 
   private static RejectedException timedOut(Duration timeout) {

@@ -510,7 +510,10 @@ public final class LeaderWriteRouter {
         }
         yield reject(strongFailure(leaders.first(), cause));
       }
-      case FAIL -> CompletableFuture.failedFuture(error);
+      case FAIL ->
+          error instanceof NoResponseException && dependencies.peers().hasHungDisk(leaders.first())
+              ? reject(Rejection.ShardUnavailable.hungDisk(leaders.first()))
+              : CompletableFuture.failedFuture(error);
     };
   }
 
