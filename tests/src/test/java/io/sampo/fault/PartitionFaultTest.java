@@ -50,6 +50,32 @@ class PartitionFaultTest {
     assertThat(ledger.settle(found)).isEmpty();
   }
 
+  /** After their restarts, no actor system remembers the removal, and so none reports it. */
+  @Test
+  @Tag("long")
+  @Timeout(400)
+  void aCoordinatorThatMissedItsRemovalJoinsTheControlClusterAgain() {
+    var cluster = clusters.cuttable(3);
+    cluster.start();
+    var isolated = cluster.coordinatorsHost();
+    var others = cluster.peers().stream().filter(peer -> peer != isolated).toList();
+
+    cluster.network().isolate(isolated.number());
+    created(cluster, others.getFirst().number(), "in-the-majority");
+    for (var peer : others) {
+      peer.kill();
+      peer.start(MAJORITY_LIMIT);
+      created(cluster, peer.number(), cluster.newName());
+    }
+    cluster.network().closeConnections();
+    cluster.network().heal();
+
+    cluster.awaitTrue(
+        "a new actor system", MAJORITY_LIMIT, () -> isolated.logs("Restarting the control plane"));
+    cluster.awaitTrue("one control cluster", MAJORITY_LIMIT, cluster::areInControlCluster);
+    cluster.awaitHealth();
+  }
+
   @Test
   @Tag("long")
   void aLeaderThatCannotSendIsReplaced() {

@@ -226,6 +226,11 @@ public final class PartitionProxy implements AutoCloseable {
     }
   }
 
+  /** Ends all connections, and so loses the traffic that is held back. */
+  public void closeConnections() {
+    connections.forEach(ProxiedConnection::close);
+  }
+
   /** Removes all cuts and delays, and delivers the traffic that was held back. */
   public void heal() {
     change(() -> {

@@ -10,6 +10,7 @@ import io.sampo.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -103,6 +104,9 @@ public final class ControlPlane<T> implements AutoCloseable {
     Stage stage = Stage.OUTSIDE;
     volatile long stageNanos;
 
+    /** Since when the Raft leader's actor system has been no reachable member, if it is none. */
+    volatile @Nullable Long apartSinceNanos;
+
     Incarnation(Hosted<T> hosted) {
       this.hosted = hosted;
       this.cluster = Cluster.get(hosted.system());
@@ -110,6 +114,22 @@ public final class ControlPlane<T> implements AutoCloseable {
 
     boolean isUp() {
       return cluster.selfMember().status().equals(MemberStatus.up());
+    }
+
+    /** Notes whether the Raft leader's actor system is a reachable member in this one's view. */
+    void followLeader(Optional<Long> uid, long nanos) {
+      var state = cluster.state();
+      boolean isApart =
+          uid.isPresent()
+              && isUp()
+              && StreamSupport.stream(state.getMembers().spliterator(), false)
+                  .filter(member -> member.uniqueAddress().longUid() == uid.get())
+                  .allMatch(state.getUnreachable()::contains);
+      apartSinceNanos = isApart ? Objects.requireNonNullElse(apartSinceNanos, nanos) : null;
+    }
+
+    Duration apart(long nanos) {
+      return Duration.ofNanos(nanos - Objects.requireNonNullElse(apartSinceNanos, nanos));
     }
 
     Stage check() {
@@ -269,6 +289,7 @@ public final class ControlPlane<T> implements AutoCloseable {
       now.stage = stage;
       now.stageNanos = nanos;
     }
+    now.followLeader(seen(now, stage, nanos).leadersSystem(), nanos);
     var seen = seen(now, stage, nanos);
     boolean eligible = dependencies.eligible().getAsBoolean();
     var action =
@@ -303,6 +324,7 @@ public final class ControlPlane<T> implements AutoCloseable {
         now == null ? 0 : now.formation,
         Optional.ofNullable(now == null ? null : now.joinedAt),
         Duration.ofNanos(now == null ? 0 : nanos - now.stageNanos),
+        now == null ? Duration.ZERO : now.apart(nanos),
         failedJoins.get(),
         heartbeats);
   }

@@ -12,7 +12,11 @@ import java.util.Optional;
  * Decides when this peer forms, joins or leaves the control cluster, which is the Pekko cluster
  * that hosts the coordinator. Each time the cluster is formed, the Raft log records a new
  * generation number. Only the latest generation is valid. Peers join only through the Raft leader,
- * and only the leader starts a new generation. This class has no side effects.
+ * and only the leader starts a new generation.
+ *
+ * <p>Pekko need not tell a member that it was removed, so a generation can fall apart into clusters
+ * that each run the singletons. The valid one is the Raft leader's, and a member that stays apart
+ * from the leader joins again. This class has no side effects.
  */
 final class PekkoClusterJoinStateMachine {
   private PekkoClusterJoinStateMachine() {}
@@ -22,6 +26,9 @@ final class PekkoClusterJoinStateMachine {
    * with each failed join, so that a peer short of CPU can finish one.
    */
   private static final Backoff JOIN_TIMEOUTS = Backoff.ofMillis(8_000, 64_000);
+
+  /** How long a member may be apart from the leader. Gossip about a new member takes less. */
+  private static final Duration MAX_APART = Duration.ofSeconds(10);
 
   /** This peer's membership state in the Pekko cluster that hosts the coordinator. */
   enum Stage {
@@ -44,6 +51,8 @@ final class PekkoClusterJoinStateMachine {
    * @param joined the generation that this actor system has joined; 0 if none
    * @param joinedAt its seed member; empty if it formed the cluster
    * @param inStage the time spent in the current stage
+   * @param apart for how long the {@link #leadersSystem} has been no reachable member in this
+   *     peer's view
    * @param failedJoins the joins that have failed since this peer was last a member
    * @param heartbeats the latest heartbeats of the live members
    */
@@ -54,6 +63,7 @@ final class PekkoClusterJoinStateMachine {
       long joined,
       Optional<MemberId> joinedAt,
       Duration inStage,
+      Duration apart,
       int failedJoins,
       Map<MemberId, Heartbeat> heartbeats) {
     Observation {
@@ -69,6 +79,15 @@ final class PekkoClusterJoinStateMachine {
       return heartbeat != null
           && formation > 0
           && heartbeat.control().filter(c -> c.up() && c.formation() == formation).isPresent();
+    }
+
+    /** Returns the uid of the leader's actor system, if another peer leads and says it is Up. */
+    Optional<Long> leadersSystem() {
+      return raft.leader()
+          .filter(leader -> !leader.equals(raft.self()) && isIn(leader))
+          .map(heartbeats::get)
+          .flatMap(Heartbeat::control)
+          .map(Heartbeat.Control::uid);
     }
   }
 
@@ -130,7 +149,7 @@ final class PekkoClusterJoinStateMachine {
   static Action decide(Observation seen) {
     return switch (seen.stage()) {
       case GONE -> new Action.Recycle("removed from generation " + seen.joined());
-      case UP -> seen.isOutdated() ? outdated(seen) : new Action.Wait("a member");
+      case UP -> whileUp(seen);
       case JOINING -> whileJoining(seen);
       case OUTSIDE -> whileOutside(seen);
     };
@@ -138,6 +157,15 @@ final class PekkoClusterJoinStateMachine {
 
   private static Action outdated(Observation seen) {
     return new Action.Recycle("generation " + seen.formation() + " supersedes " + seen.joined());
+  }
+
+  private static Action whileUp(Observation seen) {
+    if (seen.isOutdated()) {
+      return outdated(seen);
+    }
+    return seen.apart().compareTo(MAX_APART) > 0
+        ? new Action.Recycle("the Raft leader is no reachable member of this peer's cluster")
+        : new Action.Wait("a member");
   }
 
   private static Action whileJoining(Observation seen) {

@@ -29,6 +29,7 @@ class PekkoClusterJoinStateMachineTest {
 
   private final Map<MemberId, Heartbeat> heartbeats = new TreeMap<>();
   private int failedJoins;
+  private Duration apart = Duration.ZERO;
 
   private void isIn(MemberId member, long formation, boolean up) {
     heartbeats.put(
@@ -63,6 +64,7 @@ class PekkoClusterJoinStateMachineTest {
             joined,
             joinedAt,
             Duration.ofSeconds(seconds),
+            apart,
             failedJoins,
             heartbeats));
   }
@@ -165,6 +167,16 @@ class PekkoClusterJoinStateMachineTest {
   }
 
   @Test
+  void aMemberThatStaysApartFromTheLeaderStartsAnew() {
+    isIn(B, 7, true);
+    apart = Duration.ofSeconds(9);
+    assertThat(decide(B_LEADS, 7, Stage.UP, 7, 60)).isInstanceOf(Action.Wait.class);
+
+    apart = Duration.ofSeconds(11);
+    assertThat(decide(B_LEADS, 7, Stage.UP, 7, 60)).isInstanceOf(Action.Recycle.class);
+  }
+
+  @Test
   void aMemberOfTheLatestFormationStays() {
     assertThat(decide(A_LEADS, 7, Stage.UP, 7, 0)).isInstanceOf(Action.Wait.class);
     assertThat(decide(NOBODY_LEADS, 7, Stage.UP, 7, 9000)).isInstanceOf(Action.Wait.class);
@@ -213,7 +225,8 @@ class PekkoClusterJoinStateMachineTest {
   }
 
   private Observation seen(RaftMemberStatus raft, Stage stage, long joined) {
-    return new Observation(raft, 7, stage, joined, Optional.empty(), Duration.ZERO, 0, heartbeats);
+    return new Observation(
+        raft, 7, stage, joined, Optional.empty(), Duration.ZERO, apart, 0, heartbeats);
   }
 
   private Optional<MemberId> entrance(RaftMemberStatus raft) {
