@@ -7,13 +7,19 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
-/** A cluster singleton that runs balancing rounds periodically, one at a time. */
+/** A cluster singleton that runs balancing rounds periodically, normally one at a time. */
 public final class BalancerActor {
   /**
    * The pause between balancing rounds. It is short because every repair step waits for the next
    * round, and a round without work is cheap.
    */
   private static final Duration PERIOD = Duration.ofMillis(250);
+
+  /**
+   * How long a round may delay the next one. Its requests to other peers end much sooner, but those
+   * to this peer have no timeout.
+   */
+  private static final Duration MAX_ROUND = Duration.ofSeconds(30);
 
   /** The actor's messages to itself. */
   public enum Command {
@@ -36,7 +42,10 @@ public final class BalancerActor {
       timers.startSingleTimer(Command.LOOK, PERIOD);
       return Behaviors.receive((context, command) -> {
         switch (command) {
-          case LOOK -> context.pipeToSelf(act.get(), (_, _) -> Command.DONE);
+          case LOOK -> {
+            timers.startSingleTimer(Command.LOOK, MAX_ROUND);
+            context.pipeToSelf(act.get(), (_, _) -> Command.DONE);
+          }
           case DONE -> timers.startSingleTimer(Command.LOOK, PERIOD);
         }
         return Behaviors.same();
