@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A key-value store on LevelDB: native where possible, otherwise pure Java. Only the Java library
- * reads the other's files, so a native store is converted on a machine without the native library,
- * and a Java store stays one.
+ * reads the other's files, so a native store can be converted, and a Java store stays one.
  *
  * <p>The native library writes through memory maps, and so crashes the process on a full or
- * read-only disk. A write to a read-only disk, or one that would use the free space reserve,
- * therefore fails beforehand. A disk that fails during a write still ends the process, with the
- * effect of a kill. Only data that changes seldom belongs here.
+ * read-only disk. No check before a write is enough on a nearly full disk, because other processes
+ * write too, so the store is converted well before that. A write to a read-only disk, or one that
+ * would use the free space reserve, fails beforehand. A disk that fails during a native write still
+ * ends the process, with the effect of a kill. Only data that changes seldom belongs here.
  *
  * <p>A synced LevelDB write covers only earlier writes in the same log file. Each write therefore
  * repeats all changes since the last synced one.
@@ -50,6 +50,9 @@ public final class LevelDbStore implements KeyValueStore {
    */
   private static final int OPEN_RESERVE_DIVISOR = 4;
 
+  /** The native library needs this many times the reserve, which makes 256 MiB on most disks. */
+  static final int NATIVE_RESERVE_FACTOR = 128;
+
   /**
    * Bytes of unsynced changes that force an fsync. Every write to this store rewrites all unsynced
    * changes, so their size must stay small.
@@ -62,8 +65,6 @@ public final class LevelDbStore implements KeyValueStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(LevelDbStore.class);
 
-  private final Path folder;
-  private final DB db;
   private final LongSupplier usableBytes;
   private final long reserveBytes;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
@@ -71,7 +72,11 @@ public final class LevelDbStore implements KeyValueStore {
   /** The latest change of each key since the last synced write. */
   private final Map<ByteBuffer, KeyValueBatch.Change> unsynced = new LinkedHashMap<>();
 
+  // These three change only under the write lock.
+  private Path folder;
+  private DB db;
   private boolean closed;
+
   private @Nullable StorageException failed;
 
   LevelDbStore(Path folder, DB db, LongSupplier usableBytes, long reserveBytes) {
@@ -112,10 +117,11 @@ public final class LevelDbStore implements KeyValueStore {
     if (free < reserveBytes / OPEN_RESERVE_DIVISOR) {
       throw new StorageException(new StorageFailure.DiskFull(folder, free));
     }
-    if (!nativeWorks && disk.exists(folder.resolve(NATIVE)) && !disk.exists(folder.resolve(JAVA))) {
+    boolean isJava = disk.exists(folder.resolve(JAVA));
+    boolean withNative = nativeWorks && !isJava && hasRoomForNative(free, reserveBytes);
+    if (!withNative && !isJava && disk.exists(folder.resolve(NATIVE))) {
       convert(folder);
     }
-    var withNative = nativeWorks && !disk.exists(folder.resolve(JAVA));
     disk.delete(folder.resolve(CONVERTING));
     if (!withNative) {
       disk.delete(folder.resolve(NATIVE));
@@ -134,14 +140,29 @@ public final class LevelDbStore implements KeyValueStore {
     }
   }
 
-  /** Converts a native store to pure Java, on a copy so that the original survives a crash. */
+  private static boolean hasRoomForNative(long freeBytes, long reserveBytes) {
+    return freeBytes >= NATIVE_RESERVE_FACTOR * reserveBytes;
+  }
+
+  /**
+   * Converts a closed native store to pure Java, on a copy so that the original survives a crash.
+   * Its tables are hard links where they can be, because space may be short.
+   */
   private static void convert(Path folder) {
     var disk = LocalDisk.INSTANCE;
     var copy = folder.resolve(CONVERTING);
     disk.delete(copy);
     disk.createFolder(copy);
     for (var name : disk.list(folder.resolve(NATIVE))) {
-      disk.replace(copy.resolve(name), disk.read(folder.resolve(NATIVE).resolve(name)));
+      var file = folder.resolve(NATIVE).resolve(name);
+      if (name.endsWith(".sst")) {
+        ImmutableFileOperations.link(file, copy.resolve(name));
+        try (var table = disk.open(copy.resolve(name))) {
+          table.force(); // it may be a copy
+        }
+      } else {
+        disk.replace(copy.resolve(name), disk.read(file));
+      }
     }
     var _ = LevelDb.cutTornBatches(copy);
     try (var store = new LevelDbStore(copy, openDb(copy, false), () -> 0, 0)) {
@@ -149,7 +170,23 @@ public final class LevelDbStore implements KeyValueStore {
     }
     disk.forceFolder(copy);
     ImmutableFileOperations.publish(copy, folder.resolve(JAVA));
-    LOG.info("Converted {} for the pure-Java LevelDB: this machine lacks the native one", folder);
+    LOG.info("Converted {} for the pure-Java LevelDB", folder);
+  }
+
+  /** Goes on with the Java library. A failure leaves the store closed. */
+  private void leaveNative() {
+    guard.writeLock().lock();
+    try {
+      if (!closed && failed == null) {
+        close();
+        var converted = open(folder.resolveSibling(""), false, usableBytes, reserveBytes);
+        folder = converted.folder;
+        db = converted.db;
+        closed = false;
+      }
+    } finally {
+      guard.writeLock().unlock();
+    }
   }
 
   private static DB openDb(Path data, boolean withNative) {
@@ -217,6 +254,11 @@ public final class LevelDbStore implements KeyValueStore {
 
   @Override
   public void write(KeyValueBatch changes, boolean sync) {
+    long free = measure();
+    // Below the reserve, the write is rejected and the store stays readable.
+    if (folder.endsWith(NATIVE) && free >= reserveBytes && !hasRoomForNative(free, reserveBytes)) {
+      leaveNative();
+    }
     var _ =
         guarded(() -> {
           var before = failed;
@@ -226,7 +268,9 @@ public final class LevelDbStore implements KeyValueStore {
           try {
             changes.list().forEach(it -> unsynced.put(ByteBuffer.wrap(it.key()), it));
             long bytes = unsyncedBytes();
-            checkRoom(bytes);
+            if (free - bytes < reserveBytes) {
+              throw new StorageException(new StorageFailure.DiskFull(folder, free));
+            }
             writeUnsynced(sync || bytes > MAX_UNSYNCED_BYTES);
             return null;
           } catch (IOException | DBException e) {
@@ -245,10 +289,11 @@ public final class LevelDbStore implements KeyValueStore {
     return bytes;
   }
 
-  private void checkRoom(long bytes) {
-    var free = usableBytes.getAsLong();
-    if (free - bytes < reserveBytes) {
-      throw new StorageException(new StorageFailure.DiskFull(folder, free));
+  private long measure() {
+    try {
+      return usableBytes.getAsLong();
+    } catch (StorageException e) {
+      throw latched(e);
     }
   }
 

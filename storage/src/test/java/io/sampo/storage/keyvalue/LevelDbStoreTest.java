@@ -200,6 +200,35 @@ class LevelDbStoreTest {
     assertThat(moved.toFile().list()).containsExactly("java");
   }
 
+  /** The first values fill tables, and the last one is only in the log. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNearlyFullDiskIsNotWrittenByTheNativeLibrary(boolean isOpen) {
+    var large = new byte[LevelDb.WRITE_BUFFER_BYTES];
+    var store = open(true);
+    for (var key : List.of("a", "b", "c")) {
+      store.write(new KeyValueBatch().put(bytes(key), large), true);
+    }
+    store.write(new KeyValueBatch().put(bytes("k1"), bytes("1")), false);
+    assertThat(temp.resolve("store/native")).exists();
+
+    usable.set(LevelDbStore.NATIVE_RESERVE_FACTOR * RESERVE - 1);
+    if (!isOpen) {
+      store.close();
+      store = open(true);
+    }
+    store.write(new KeyValueBatch().put(bytes("k2"), bytes("2")), true);
+
+    assertThat(temp.resolve("store/native")).doesNotExist();
+    assertThat(scanned(store, "k")).containsExactly("k1=1", "k2=2");
+    store.close();
+    usable.set(1L << 40);
+    try (var reopened = open(true)) {
+      assertThat(scanned(reopened, "k")).containsExactly("k1=1", "k2=2");
+      assertThat(reopened.get(bytes("a"))).isEqualTo(large);
+    }
+  }
+
   @Test
   void opensInAFolderWhosePathTheNativeLibraryCannotEncode() {
     try (var store = LevelDbStore.open(temp.resolve("\uD83D\uDCDA"))) {
