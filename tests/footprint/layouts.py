@@ -64,12 +64,13 @@ class Load:
         served = run_together(self._clients, seconds)
         return Window(served, cpu_seconds(self._peers) - cpu, self._compiler_seconds() - compilers)
 
-    def warm_up(self, window_seconds: float, options: Options) -> list[Window]:
-        """Runs until the compilers were idle for a window, or the windows are used up."""
+    def warm_up(self, window_seconds: float, options: Options, requests: int = 0) -> list[Window]:
+        """Sends at least that many requests, and goes on until the compilers idle for a window."""
         windows: list[Window] = []
         for _ in range(options.repeats(MAX_WINDOWS)):
             windows.append(self.run(options.scaled(window_seconds)))
-            if windows[-1].compiler_share < IDLE_COMPILER_SHARE:
+            requests -= windows[-1].served.requests
+            if requests <= 0 and windows[-1].compiler_share < IDLE_COMPILER_SHARE:
                 break
         return windows
 
@@ -125,14 +126,19 @@ def searches(peers: list[Server], data: Dataset, options: Options, names: list[s
     queries = [rounded(query) for query in data.queries[:QUERIES]]
     loads: dict[str, Load] = {}
     for name in names:
+        # Servers adapt a shard to its searches, so each replica first gets one per point.
+        shard_number, factor = (NODE_LAYOUTS | CLUSTER_LAYOUTS)[name]
+        first_requests = len(data.vectors) * factor // shard_number
         for limit in (HITS, MAX_HITS):
+            requests = first_requests if limit == HITS else 0
             label, path = f"{name}, top {limit}", f"/collections/{name}/points/query"
             bodies = [{"query": query, "limit": limit, "with_payload": True} for query in queries]
             loads[label] = Load(peers, "POST", path, bodies)
             if len(loads) == 1:
-                yield from after_load(loads[label].warm_up(LONG_WINDOW_SECONDS, options))
+                yield from after_load(loads[label].warm_up(LONG_WINDOW_SECONDS, options, requests))
             else:
-                loads[label].warm_up(WINDOW_SECONDS, options)
+                loads[label].warm_up(WINDOW_SECONDS, options, requests)
+            await_index(peers[0], name, green_seconds=0)
             found = (peers[0].call("POST", path, body) for body in bodies[:RECALL_QUERIES])
             ids = [[point["id"] for point in result["points"]] for result in found]
             yield f"{label}: recall", data.recall(ids, limit)

@@ -19,8 +19,8 @@ import java.util.stream.Stream;
  *       only a sealed segment can have index files.
  *   <li>The {@link ShardSpiller} builds the indexes that were denied memory as files.
  *   <li>The {@link BackgroundIndexFileMaintainer} writes the missing files of sealed segments.
- *   <li>Under the lock, it retries failed indexes and merges, and has new files listed in the
- *       manifest.
+ *   <li>Under the lock, it retries failed indexes and merges, starts a due consolidation, and has
+ *       new files listed in the manifest.
  * </ol>
  *
  * <p>The spiller also runs by itself when the node is short of memory, and ends with step 4.
@@ -87,6 +87,7 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
     return writer.indexes().isRetryDue()
         || spiller.isRecoveryDue()
         || optimizer.isRetryDue()
+        || optimizer.isConsolidationDue()
         || BackgroundIndexFileMaintainer.isDue(state.view())
         || committer.hasUnlistedFiles();
   }
@@ -137,6 +138,8 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
         cache.update(); // a segment may have been sealed, or have new index files
         if (optimizer.isRetryDue()) {
           optimizer.resume();
+        } else if (optimizer.isConsolidationDue()) {
+          optimizer.wake();
         }
         committer.flushIfFilesUnlisted();
       }

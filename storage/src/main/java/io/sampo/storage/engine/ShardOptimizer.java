@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
 /// Decides when a shard's segments are merged and indexed, one merge at a time. {@link MergePolicy}
 /// says which merge is *due*, and a {@link RunningMerge} carries it out.
 ///
-/// 1. After every change, {@link #wake} looks for a due merge. Unless {@link IndexingDelay} lets it
-///    wait, a task is *scheduled* on the background executor.
+/// 1. After every change, and when the {@link SegmentConsolidator} has counted enough searches,
+///    {@link #wake} looks for a due merge. Unless {@link IndexingDelay} lets it wait, a task is
+///    *scheduled* on the background executor.
 /// 2. The task plans again, since the segments may have changed, and *runs* what fits on the disk.
 /// 3. Its end wakes the optimizer again. A failure *pauses* merging until {@link #resume}, which is
 ///    due after a delay if memory or disk space was lacking.
@@ -54,6 +55,7 @@ final class ShardOptimizer {
   private final MergeHistory history = new MergeHistory();
   private final RetryDelay retryDelay;
   private final MergeSpaceCheck space;
+  private final SegmentConsolidator consolidator;
 
   // The following fields are written under the shard's lock; volatile ones are read without it.
   private volatile MergeThresholds thresholds;
@@ -102,6 +104,7 @@ final class ShardOptimizer {
     this.owner = owner;
     idle = writing.newCondition();
     space = new MergeSpaceCheck(settings.disk().budget(writer.folder()), writer.folder());
+    consolidator = new SegmentConsolidator(settings.cache());
     retryDelay = new RetryDelay(settings.clock());
   }
 
@@ -221,6 +224,11 @@ final class ShardOptimizer {
     return lacksRoom && running == null && retryDelay.hasElapsed();
   }
 
+  /** Returns true if searches have made a merge due, which no event signals. Thread-safe. */
+  boolean isConsolidationDue() {
+    return !due && running == null && consolidator.findPaid(owner.view(), thresholds).isPresent();
+  }
+
   /** Schedules a merge if one is due. Requires the lock. */
   void wake() {
     observeWrites();
@@ -309,7 +317,9 @@ final class ShardOptimizer {
   private Optional<DueMerge> next() {
     var view = owner.view();
     return next(writer.points(), view.segments())
-        .or(() -> next(writer.tombstones(), view.tombstones()));
+        .or(() -> next(writer.tombstones(), view.tombstones()))
+        .or(() ->
+            consolidator.plan(view, thresholds).map(merge -> new DueMerge(writer.points(), merge)));
   }
 
   private Optional<DueMerge> next(WritableSegmentSet group, List<SegmentView> views) {

@@ -101,9 +101,13 @@ public final class CachedFiles {
     newSearches.increment();
   }
 
-  /** Returns true if there were searches since the last long pause. */
+  /** Returns the number of searches since the last long pause. */
+  public long searches() {
+    return searches + newSearches.sum();
+  }
+
   public boolean isSearched() {
-    return searches + newSearches.sum() > 0;
+    return searches() > 0;
   }
 
   /** Returns true if some parts lack the kernel's read-ahead, so that scans need their own. */

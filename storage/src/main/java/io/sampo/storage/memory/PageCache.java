@@ -122,6 +122,11 @@ public final class PageCache {
     }
   }
 
+  /** Returns true if optional files of this size fit on the disk, like new copies. May block. */
+  public boolean hasDiskRoom(long bytes) {
+    return inlineRoom.bytes(0, true) >= bytes;
+  }
+
   /** Starts a review if one is due. */
   public void poll() {
     if (nanoTime.getAsLong() - requestedNanos >= intervalNanos) {

@@ -37,6 +37,15 @@ public final class MergePolicy {
   /** Bytes of metadata written per row when a segment's payloads are compacted. */
   private static final long ROW_BYTES = 72;
 
+  /** Scanning this many rows costs about as much as searching a further graph. */
+  private static final int SCANNED_ROWS_PER_GRAPH = 3_000;
+
+  /** Merging a row, with its links and its inline copy, costs as much as scanning this many. */
+  private static final long SCANS_PER_MERGED_ROW = 1_500;
+
+  /** In a larger shard, a consolidation would keep the disk and a core busy for minutes. */
+  private static final long MAX_CONSOLIDATED_BYTES = 512L << 20;
+
   private MergePolicy() {}
 
   /** Returns the most useful merge, if one is due. */
@@ -89,6 +98,32 @@ public final class MergePolicy {
         .filter(segment -> segment.rewrittenBytes() <= roomBytes)
         .max(Comparator.comparingLong(MergeCandidateStats::deadBytes))
         .map(segment -> new MergeTask(MergeTask.Reason.VACUUM, List.of(segment.number())));
+  }
+
+  /**
+   * Plans a merge of all segments, once searching the smaller ones has cost as much as that merge.
+   * Whether or not the searches go on, the shard then spends at most twice what it had to.
+   *
+   * @param searches the number of searches since the shard's last write
+   */
+  public static Optional<MergeTask> consolidate(
+      List<MergeCandidateStats> segments, MergeThresholds thresholds, long searches) {
+    var sources = bySize(segments, segment -> segment.rows() > 0);
+    long bytes = sources.stream().mapToLong(MergeCandidateStats::liveBytes).sum();
+    long rows = sources.stream().mapToLong(MergeCandidateStats::liveRows).sum();
+    long savedRows =
+        sources.reversed().stream()
+            .skip(1)
+            .mapToLong(segment -> Math.min(segment.liveRows(), SCANNED_ROWS_PER_GRAPH))
+            .sum();
+    boolean isDue =
+        thresholds.enabled()
+            && thresholds.indexingBytes() > 0
+            && thresholds.allows(bytes, rows)
+            && bytes <= MAX_CONSOLIDATED_BYTES
+            && searches * savedRows > SCANS_PER_MERGED_ROW * rows;
+    var numbers = sources.stream().map(MergeCandidateStats::number).toList();
+    return isDue ? Optional.of(new MergeTask(MergeTask.Reason.MERGE, numbers)) : Optional.empty();
   }
 
   private static Optional<MergeTask> vacuum(

@@ -22,7 +22,7 @@ public record MergeTask(Reason reason, List<Integer> segments) {
     INDEX,
     /** A graph was built with outdated settings. */
     SETTINGS,
-    /** There are too many segments. */
+    /** There are too many segments, by the settings or for the searches of a busy shard. */
     MERGE
   }
 }

@@ -11,6 +11,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MergePolicyTest {
   private static final long MB = 1 << 20;
@@ -44,6 +46,43 @@ class MergePolicyTest {
         .isEqualTo(8);
     assertThat(MergeThresholds.of(OptimizersConfig.UNSET, 64, 0, Long.MAX_VALUE).maxSegmentBytes())
         .isEqualTo(16 * 256_000L * 1024);
+  }
+
+  private static List<Integer> consolidate(
+      MergeThresholds thresholds, long searches, MergeCandidateStats... segments) {
+    return MergePolicy.consolidate(Arrays.asList(segments), thresholds, searches)
+        .map(MergeTask::segments)
+        .orElse(List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3000, 5000", "5000, 6000", "500, 22500", "1, 10501500"})
+  void consolidatesOnceSearchesHavePaidForIt(int restRows, long paidSearches) {
+    var main = sealed(1, 7_000, 0, 11 * MB);
+    var rest = sealed(2, restRows, 0, 1_600L * restRows);
+    var empty = appendable(3, 0, 0, 0);
+
+    assertThat(consolidate(TWO, paidSearches, main, rest, empty)).isEmpty();
+    assertThat(consolidate(TWO, paidSearches + 1, main, rest, empty)).containsExactly(2, 1);
+    assertThat(consolidate(TWO, Integer.MAX_VALUE, main, empty)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, 1, 1000, 500, true",
+    "false, 1, 1000, 500, false",
+    "true, 0, 1000, 500, false",
+    "true, 1, 400, 500, false",
+    "true, 1, 1000, 600, false"
+  })
+  void consolidatesOnlyWithinTheSettingsAndItsOwnLimit(
+      boolean enabled, long indexingBytes, long maxMegabytes, long megabytes, boolean isDue) {
+    var thresholds =
+        new MergeThresholds(enabled, 0.2, 1000, 2, maxMegabytes * MB, 1 << 20, indexingBytes);
+    var main = sealed(1, 100_000, 0, megabytes * MB);
+
+    assertThat(consolidate(thresholds, Integer.MAX_VALUE, main, appendable(2, 3_000, 0, MB)))
+        .hasSize(isDue ? 2 : 0);
   }
 
   @Test
