@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -70,6 +71,11 @@ public interface ClusterMembershipView {
    * Completes when all peers that allow {@link PeerUse#APPLY} have the metadata up to the index.
    */
   CompletionStage<Void> awaitCatalog(long index, Duration limit);
+
+  /** Like {@link #awaitCatalog}, without waiting for some peers. By default it waits for none. */
+  default CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /** Returns the current time on this peer's clock. */
   Instant now();

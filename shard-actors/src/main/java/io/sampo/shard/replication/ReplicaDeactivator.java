@@ -9,10 +9,12 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,13 +24,18 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A peer whose disk hangs can apply neither the write nor that change, and would go on serving
  * reads. Its replica is therefore withdrawn first, so that every committed Dead state implies that
- * the replica serves no reads, or that its peer could not be reached.
+ * the replica serves no reads, or that its peer could not be reached. Other peers may still reach
+ * it, so a write is not confirmed until they have {@linkplain #propagated applied} that state.
  */
 public final class ReplicaDeactivator {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaDeactivator.class);
   private static final String NO_MAJORITY = "no majority of the peers is there";
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration WITHDRAW_TIMEOUT = Duration.ofSeconds(4);
+
+  /** A peer that applies nothing for this long is behind, and serves no reads. */
+  private static final Duration PROPAGATION_TIMEOUT = Duration.ofSeconds(8);
+
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Backoff BACKOFF = Backoff.ofMillis(1_000, 10_000);
 
@@ -43,6 +50,9 @@ public final class ReplicaDeactivator {
   private final Scheduler scheduler;
   private final Map<Target, Attempts> attempts = new ConcurrentHashMap<>();
 
+  /** An entry for each written shard that has Dead replicas. */
+  private final Map<ReplicaId, Propagation> propagations = new ConcurrentHashMap<>();
+
   /** Commits a replica's change to Dead through Raft. */
   @FunctionalInterface
   public interface DeadProposer {
@@ -55,6 +65,9 @@ public final class ReplicaDeactivator {
     CompletionStage<?> execute(
         ReplicaId replica, PeerId peer, ReplicaState from, PeerId claimant, Duration limit);
   }
+
+  /** The wait until the other peers know that a shard's replicas on these peers are Dead. */
+  private record Propagation(Set<PeerId> dead, CompletionStage<Void> done) {}
 
   private record Target(ReplicaId replica, PeerId peer) {}
 
@@ -84,10 +97,12 @@ public final class ReplicaDeactivator {
     scheduler.repeat(
         PERIOD,
         scheduler,
-        () ->
-            sets.disabled()
-                .forEach((replica, failed) ->
-                    failed.forEach((peer, state) -> propose(replica, peer, state))));
+        () -> {
+          sets.disabled()
+              .forEach((replica, failed) ->
+                  failed.forEach((peer, state) -> propose(replica, peer, state)));
+          propagations.keySet().removeIf(replica -> deadPeers(replica).isEmpty());
+        });
   }
 
   /**
@@ -109,6 +124,7 @@ public final class ReplicaDeactivator {
           new IllegalStateException("it is the last replica that is used"));
     }
     if (before.isEnabled(peer)) {
+      propagations.remove(replica); // it may be for an earlier failure of the same replica
       LOG.info(
           "Marking the replica of {} on peer {} as Dead: {}", sets.describe(replica), peer, cause);
       attempts.computeIfPresent( // reset the backoff of an earlier deactivation
@@ -148,6 +164,31 @@ public final class ReplicaDeactivator {
         sets.of(replica).disabled().stream()
             .filter(peer -> isOpen(replica, peer))
             .map(peer -> committed(replica, peer)));
+  }
+
+  /**
+   * Completes when no peer that serves clients can choose a Dead replica of the shard for a read.
+   * It waits once for each set of Dead replicas, and never fails.
+   */
+  CompletionStage<Void> propagated(ReplicaId replica) {
+    if (!sets.of(replica).states().containsValue(ReplicaState.DEAD)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var dead = deadPeers(replica);
+    var known = propagations.get(replica);
+    if (known == null || !known.dead().containsAll(dead)) {
+      var applied = peers.awaitCatalogExcept(dead, sets.index(), PROPAGATION_TIMEOUT);
+      known = new Propagation(dead, applied.exceptionally(_ -> null));
+      propagations.put(replica, known);
+    }
+    return known.done();
+  }
+
+  private Set<PeerId> deadPeers(ReplicaId replica) {
+    return sets.of(replica).states().entrySet().stream()
+        .filter(entry -> entry.getValue() == ReplicaState.DEAD)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   private void failWithoutQuorum(CompletableFuture<Void> done) {

@@ -341,7 +341,7 @@ final class WriteCoordinator {
       }
       var lacking = ReplicaRoutingAndConsistencyRules.missingWrite(sets.of(id), outcomes);
       return lacking.isEmpty()
-          ? respond(verdict)
+          ? deactivation.propagated(id).thenCompose(_ -> respond(verdict))
           : reject(deactivationTimeout(lacking.getFirst(), "it became complete meanwhile"));
     }
 

@@ -14,6 +14,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -71,6 +72,39 @@ class ReplicaDeactivatorTest {
     nanos += FIRST_PAUSE.toNanos();
     claim();
     assertThat(claims).hasSize(2);
+  }
+
+  @Test
+  void writesBesideADeadReplicaWaitOnceForTheOtherPeersToApplyItsState() {
+    var waits = new ArrayList<Object>();
+    var applied = new CompletableFuture<Void>();
+    var peers =
+        (ClusterMembershipView)
+            Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ClusterMembershipView.class},
+                (_, _, arguments) -> {
+                  waits.add(arguments[0]);
+                  return applied;
+                });
+    var degraded = new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.ACTIVE);
+    var deactivator =
+        new ReplicaDeactivator(
+            new ReplicaSetTracker(degraded, SELF, true),
+            degraded,
+            (_, _, _, _, _) -> applied,
+            client,
+            peers,
+            new TestScheduler());
+
+    var writes = List.of(deactivator.propagated(SHARD), deactivator.propagated(SHARD));
+    assertThat(writes).allSatisfy(write -> assertThat(write).isNotDone());
+    applied.completeExceptionally(new TimeoutException());
+
+    assertThat(writes).allSatisfy(write -> assertThat(write).isCompleted());
+    assertThat(deactivator.propagated(SHARD)).isCompleted();
+    assertThat(waits).containsExactly(Set.of(OTHER));
+    assertThat(deactivation.propagated(SHARD)).as("without a Dead replica").isCompleted();
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -225,20 +226,27 @@ record HeartbeatMembershipView(
 
   @Override
   public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
+    return awaitCatalogExcept(Set.of(), index, limit);
+  }
+
+  @Override
+  public CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit) {
     var done = new CompletableFuture<Void>();
-    check(index, scheduler.nanoTime() + limit.toNanos(), done);
+    check(except, index, scheduler.nanoTime() + limit.toNanos(), done);
     return done;
   }
 
-  private void check(long index, long deadlineNanos, CompletableFuture<Void> done) {
+  private void check(
+      Set<PeerId> except, long index, long deadlineNanos, CompletableFuture<Void> done) {
     if (heartbeats()
+        .filter(heartbeat -> !except.contains(heartbeat.from().peer()))
         .allMatch(heartbeat ->
             heartbeat.catalogIndex() >= index || !allows(PeerUse.APPLY, heartbeat.from().peer()))) {
       done.complete(null);
     } else if (scheduler.nanoTime() > deadlineNanos) {
       done.completeExceptionally(new TimeoutException("not all peers have the metadata"));
     } else {
-      scheduler.later(CATALOG_POLL, () -> check(index, deadlineNanos, done));
+      scheduler.later(CATALOG_POLL, () -> check(except, index, deadlineNanos, done));
     }
   }
 }
