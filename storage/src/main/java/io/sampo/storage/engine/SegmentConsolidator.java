@@ -6,8 +6,11 @@ import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.optimizer.MergeThresholds;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.SegmentView;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * Plans the <em>consolidation</em> of a shard that is searched but no longer written: a merge of
@@ -40,7 +43,7 @@ final class SegmentConsolidator {
     var views = shard.segments();
     if (searches == earlierSearches
         || views.stream().anyMatch(view -> view.segment().cache().hasColdParts())
-        || views.stream().noneMatch(view -> keepsGraphs(view, thresholds))) {
+        || !keepsGraphs(views, thresholds)) {
       return Optional.empty();
     }
     return MergePolicy.consolidate(
@@ -70,14 +73,22 @@ final class SegmentConsolidator {
     return most;
   }
 
-  /** Returns true if a segment has graphs, and enough live vectors to get each of them again. */
-  private static boolean keepsGraphs(SegmentView view, MergeThresholds thresholds) {
-    var leastBytes =
-        IntStream.range(0, view.segment().layout().slots().size())
-            .mapToObj(view.segment()::vectors)
-            .filter(vectors -> vectors.graph() != null)
-            .mapToLong(vectors -> vectors.bytes() / Math.max(1, view.bound()) * view.live())
-            .min();
-    return leastBytes.isPresent() && leastBytes.getAsLong() >= thresholds.indexingBytes();
+  /** Returns true if the shard has graphs, and enough live vectors to get each of them again. */
+  private static boolean keepsGraphs(List<SegmentView> views, MergeThresholds thresholds) {
+    var liveBytes = new HashMap<Integer, Long>();
+    var indexed = new HashSet<Integer>();
+    for (var view : views) {
+      for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+        var vectors = view.segment().vectors(slot);
+        int field = vectors.field().number();
+        liveBytes.merge(
+            field, vectors.bytes() * view.live() / Math.max(1, view.bound()), Long::sum);
+        if (vectors.graph() != null) {
+          indexed.add(field);
+        }
+      }
+    }
+    liveBytes.keySet().retainAll(indexed);
+    return !indexed.isEmpty() && Collections.min(liveBytes.values()) >= thresholds.indexingBytes();
   }
 }

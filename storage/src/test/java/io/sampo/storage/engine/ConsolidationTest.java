@@ -128,13 +128,13 @@ class ConsolidationTest {
   @Test
   void aWriteStartsTheCountAgain() {
     search(SEARCHES / 2);
-    insert(1);
+    shard.apply(new UpdateOperation.DeletePoints(List.of(PointId.num(0))));
     search(SEARCHES / 2);
-    assertThat(segmentSizes()).containsExactly(128, 121);
+    assertThat(segmentSizes()).containsExactly(127, 120);
 
     search(SEARCHES / 2);
 
-    assertThat(segmentSizes()).containsExactly(249);
+    assertThat(shard.engine().info().indexedVectors()).isEqualTo(247);
   }
 
   @Test
