@@ -342,9 +342,13 @@ final class Node {
         failure != null
             ? failure.failure().describe()
             : String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
+    var advice =
+        failure != null && failure.isDiskFull()
+            ? "Free a few megabytes on the volume of %s, and start again"
+            : "Restore %s from a copy, or move it away to start empty";
     return new StartFailure(
-        "%s. Nothing was changed. Restore %s from a copy, or move it away to start empty"
-            .formatted(reason.replaceAll("\\R\\s*", " "), settings.storagePath()),
+        "%s. Nothing was changed. %s"
+            .formatted(reason.replaceAll("\\R\\s*", " "), advice.formatted(settings.storagePath())),
         e);
   }
 

@@ -106,6 +106,36 @@ class DiskFullFaultTest {
   }
 
   @Test
+  void aNodeWhoseReserveWasTakenNamesTheDiskAndReturnsWithTheSpace() throws Exception {
+    try (var cluster = clusters.direct(1)) {
+      start(cluster);
+      var node = cluster.peer(0);
+      assertThat(upsert(node, 0)).isEqualTo(200);
+
+      var text = new byte[10_000];
+      int status = 200;
+      for (int i = 0; i < 100 && status == 200; i++) {
+        random.nextBytes(text);
+        var value = '"' + HexFormat.of().formatHex(text) + '"';
+        disks.getFirst().fill();
+        status = status(node, "PUT", "/cluster/metadata/keys/k?wait=true", value);
+      }
+      assertThat(status).isEqualTo(507);
+      assertThat(count(node)).isEqualTo(BATCH);
+
+      node.kill();
+      disks.getFirst().fill();
+      node.launch();
+      assertThat(node.process().awaitExit()).isNotZero();
+      assertThat(node.process().output()).contains("Free a few").doesNotContain("move it away");
+
+      disks.getFirst().empty();
+      node.start(LIMIT);
+      assertThat(count(node)).isEqualTo(BATCH);
+    }
+  }
+
+  @Test
   void aNodeThatAnotherProcessHasFilledRestartsAndFreesDeletedPoints() throws Exception {
     try (var cluster = clusters.direct(1)) {
       start(cluster);

@@ -196,7 +196,8 @@ final class SimCluster {
     if (view.leads()) {
       history.leads(view.term(), view.self());
     }
-    if (view.condition() instanceof RaftMemberStatus.Condition.Failed(var reason) && peer.runs()) {
+    if (view.condition() instanceof RaftMemberStatus.Condition.Failed(var reason, _)
+        && peer.runs()) {
       history.violated("Raft failed on %s: %s".formatted(view.self(), reason));
     }
     stepListener.accept(peer);

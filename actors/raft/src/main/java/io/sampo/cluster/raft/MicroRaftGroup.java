@@ -4,6 +4,7 @@ import io.microraft.model.message.RaftMessage;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.PendingRaftRequests.PendingRequest;
 import io.sampo.runtime.Backoff;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -212,8 +213,15 @@ public final class MicroRaftGroup implements RaftGroup {
         "%s; restarting consensus thread (attempt %d, next attempt in %d sec)"
             .formatted(cause.getMessage(), attempts, pause.toSeconds());
     LOG.error("Raft failed on peer {}: {}", published.view().self(), reason, cause);
-    publishStatus(idle(new RaftMemberStatus.Condition.Failed(reason)));
+    publishStatus(idle(new RaftMemberStatus.Condition.Failed(reason, isDiskFull(cause))));
     thread.schedule(this::begin, pause.toNanos());
+  }
+
+  /** MicroRaft wraps the errors of its store. */
+  private static boolean isDiskFull(@Nullable Throwable failure) {
+    return failure != null
+        && ((failure instanceof StorageException storage && storage.isDiskFull())
+            || isDiskFull(failure.getCause()));
   }
 
   private RaftMemberStatus idle(RaftMemberStatus.Condition condition) {

@@ -57,7 +57,11 @@ public record RaftMemberStatus(
     record Stopped() implements Condition {}
 
     /** The member's storage failed; it restarts after a backoff. */
-    record Failed(String reason) implements Condition {}
+    record Failed(String reason, boolean isDiskFull) implements Condition {
+      public Failed(String reason) {
+        this(reason, false);
+      }
+    }
   }
 
   public boolean leads() {

@@ -3,6 +3,7 @@ package io.sampo.cluster.control.coordinator;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -38,6 +39,9 @@ public final class MetadataCommandClient {
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   private static final Duration LEADER_POLL = Duration.ofMillis(25);
+
+  private static final String UNKNOWN_OUTCOME =
+      "The outcome is unknown: the change may still take effect";
 
   private final RaftGroup group;
   private final CoordinatorClient coordinator;
@@ -199,8 +203,14 @@ public final class MetadataCommandClient {
     }
 
     private Rejection timedOut() {
+      if (group.view().condition() instanceof RaftMemberStatus.Condition.Failed failed
+          && failed.isDiskFull()) {
+        return new Rejection.InsufficientStorage(
+            "the disk of peer %s has no room for its metadata%s"
+                .formatted(self, firstSentAt == null ? "" : ". " + UNKNOWN_OUTCOME));
+      }
       return firstSentAt != null
-          ? commitFailed("The outcome is unknown: the change may still take effect")
+          ? commitFailed(UNKNOWN_OUTCOME)
           : new Rejection.Internal(
               "Failed to propose operation: leader is not established within "
                   + allowed.toSeconds()

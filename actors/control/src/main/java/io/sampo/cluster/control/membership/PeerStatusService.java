@@ -209,7 +209,7 @@ public final class PeerStatusService {
     return switch (view.condition()) {
       case Condition.Working() -> new ConsensusThread.Working(at(view.tickNanos()));
       case Condition.Stopped() -> new ConsensusThread.Stopped();
-      case Condition.Failed(var reason) -> new ConsensusThread.StoppedWithError(reason);
+      case Condition.Failed(var reason, _) -> new ConsensusThread.StoppedWithError(reason);
     };
   }
 
