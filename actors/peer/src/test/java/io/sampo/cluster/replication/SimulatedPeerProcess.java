@@ -78,7 +78,7 @@ import java.util.function.Function;
  */
 final class SimulatedPeerProcess {
   private static final Duration BEAT = Duration.ofMillis(250);
-  private static final Duration SILENCE = Duration.ofMillis(1500);
+  static final Duration SILENCE = Duration.ofMillis(1500);
   private static final Duration FLUSH = Duration.ofSeconds(5);
   private static final long FILES_NANOS = 1_000_000_000;
 

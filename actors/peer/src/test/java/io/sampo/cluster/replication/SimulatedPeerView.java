@@ -46,6 +46,18 @@ final class SimulatedPeerView implements ClusterMembershipView {
         : PeerHealth.Report.NORMAL;
   }
 
+  /**
+   * Returns true if the peer rejects its clients' requests for points, because Raft has failed on
+   * it and it hears of newer metadata, as {@code MetadataCheck} has it.
+   */
+  boolean isBehind() {
+    long index = self.knows().index();
+    return self.isFull()
+        && heartbeats()
+            .anyMatch(heard ->
+                heard.isWitness(SimulatedPeerProcess.SILENCE) && heard.catalogIndex() > index);
+  }
+
   /** Returns true if requests stop waiting for the peer's disk, as {@code HealthMonitor} has it. */
   boolean givesUpOn(PeerId peer) {
     return health(peer).disk() == PeerHealth.Disk.STALLED && !allows(PeerUse.REPLICATE, peer);

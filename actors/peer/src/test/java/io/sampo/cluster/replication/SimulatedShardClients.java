@@ -109,13 +109,18 @@ final class SimulatedShardClients {
 
   private void read(SimulatedPeer entry, PeerId peer, PointId point) {
     long begunNanos = cluster.time().nowNanos();
+    boolean isRejected = entry.life().view.isBehind();
     cluster
         .network()
         .<Void>ask(
             entry,
             cluster.peer(peer),
             1,
-            other -> List.of(respond(other, point, begunNanos)),
+            other ->
+                List.of(
+                    isRejected
+                        ? CompletableFuture.completedStage(null)
+                        : respond(other, point, begunNanos)),
             READ_TIMEOUT_NANOS);
   }
 
