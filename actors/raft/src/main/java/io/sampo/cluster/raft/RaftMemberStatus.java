@@ -57,11 +57,7 @@ public record RaftMemberStatus(
     record Stopped() implements Condition {}
 
     /** The member's storage failed; it restarts after a backoff. */
-    record Failed(String reason, boolean isDiskFull) implements Condition {
-      public Failed(String reason) {
-        this(reason, false);
-      }
-    }
+    record Failed(String reason, boolean isDiskFull) implements Condition {}
   }
 
   public boolean leads() {

@@ -145,7 +145,8 @@ class PekkoClusterJoinStateMachineTest {
   void nobodyMovesWhereConsensusDoesNotRun() {
     for (var condition :
         new RaftMemberStatus.Condition[] {
-          new RaftMemberStatus.Condition.Stopped(), new RaftMemberStatus.Condition.Failed("disk")
+          new RaftMemberStatus.Condition.Stopped(),
+          new RaftMemberStatus.Condition.Failed("disk", false)
         }) {
       var broken =
           new RaftMemberStatus(

@@ -88,7 +88,7 @@ class PeerStatusServiceTest {
   void consensusRunsOrHasStoppedOrFailedWithAReason() {
     assertThat(asked.status().thread()).isEqualTo(new ConsensusThread.Working(StatusTestPeer.NOW));
 
-    asked.see(StatusTestPeer.at(asked.view(), 1, 1, new Condition.Failed("disk full")));
+    asked.see(StatusTestPeer.at(asked.view(), 1, 1, new Condition.Failed("disk full", false)));
     assertThat(asked.status().thread())
         .isEqualTo(new ConsensusThread.StoppedWithError("disk full"));
     assertThat(ask().error()).isEqualTo("disk full");

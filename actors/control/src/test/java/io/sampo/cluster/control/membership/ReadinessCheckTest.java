@@ -118,7 +118,8 @@ class ReadinessCheckTest {
     var readiness = ReadinessCheck.start(self.readiness(false));
     assertThat(within(readiness, PATIENCE)).isTrue();
 
-    self.see(StatusTestPeer.at(self.view(), 1, 1, new Condition.Failed("cannot apply entry 2")));
+    self.see(
+        StatusTestPeer.at(self.view(), 1, 1, new Condition.Failed("cannot apply entry 2", false)));
     assertThat(within(readiness, PATIENCE)).isFalse();
 
     // consensus is retrying the entry
