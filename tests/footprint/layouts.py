@@ -99,6 +99,9 @@ def replicas(server: Server, data: Dataset, options: Options) -> Steps:
         yield Turn(options.scaled(REST_SECONDS))
         yield from idle(peers, options.scaled(IDLE_SECONDS))
         yield Turn()  # All clusters are measured beside the same others.
+        # A JVM's memory shrinks while it rests, so that of all clusters is read at the same time.
+        yield "at rest: anonymous memory MB", sum(peer.anonymous_mb() for peer in peers)
+        yield Turn()
 
 
 def create_layout(server: Server, data: Dataset, options: Options, name: str, layout: str) -> None:
