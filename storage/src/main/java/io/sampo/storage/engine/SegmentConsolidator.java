@@ -43,6 +43,7 @@ final class SegmentConsolidator {
     var views = shard.segments();
     if (searches == earlierSearches
         || views.stream().anyMatch(view -> view.segment().cache().hasColdParts())
+        || views.stream().anyMatch(SegmentConsolidator::isCoarselyQuantized)
         || !keepsGraphs(views, thresholds)) {
       return Optional.empty();
     }
@@ -71,6 +72,13 @@ final class SegmentConsolidator {
       most = Math.max(most, view.segment().cache().searches());
     }
     return most;
+  }
+
+  /** Indexing would then replace the original vectors in searches, and lower their recall. */
+  private static boolean isCoarselyQuantized(SegmentView view) {
+    return view.segment().layout().slots().stream()
+        .map(view.indexing()::graph)
+        .anyMatch(graph -> graph != null && graph.bits() > 0 && graph.bits() < Byte.SIZE);
   }
 
   /** Returns true if the shard has graphs, and enough live vectors to get each of them again. */

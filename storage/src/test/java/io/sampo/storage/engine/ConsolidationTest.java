@@ -14,6 +14,7 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
+import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.SegmentView;
@@ -58,9 +59,23 @@ class ConsolidationTest {
   }
 
   private static CollectionConfig config(long kilobytes, @Nullable OptimizationThreads threads) {
+    return config(kilobytes, threads, null);
+  }
+
+  private static CollectionConfig config(
+      long kilobytes,
+      @Nullable OptimizationThreads threads,
+      @Nullable QuantizationConfig quantization) {
     var params =
         new VectorParams(
-            DIMENSION, Distance.COSINE, EngineHarness.CHEAP_GRAPH, null, null, null, null, false);
+            DIMENSION,
+            Distance.COSINE,
+            EngineHarness.CHEAP_GRAPH,
+            quantization,
+            null,
+            null,
+            null,
+            false);
     return EngineHarness.config(
         VectorsConfig.unnamed(params),
         new OptimizersConfig(null, null, null, null, null, kilobytes, null, threads, null));
@@ -157,6 +172,20 @@ class ConsolidationTest {
     search(SEARCHES);
 
     assertUnmergedAndAtRest();
+  }
+
+  @Test
+  void searchesDoNotLowerTheRecallOfAShardWithBinaryQuantization() {
+    var binary = new QuantizationConfig.Binary(null, null, null, null);
+    shard.engine().configure(config(THRESHOLD_KILOBYTES, null, binary));
+    shard.runBackground();
+    var query = vector();
+    var before = shard.search("", query, 10);
+
+    search(SEARCHES);
+
+    assertThat(shard.engine().info().indexedVectors()).isEqualTo(128);
+    assertThat(shard.search("", query, 10)).isEqualTo(before);
   }
 
   /** Under a raised threshold, the merged segment would get no graph. */
