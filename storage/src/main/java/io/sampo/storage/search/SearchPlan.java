@@ -171,8 +171,9 @@ public final class SearchPlan {
   }
 
   /**
-   * Returns a searcher for each segment that may contain hits, largest segment first. Hits from
-   * large segments raise the score threshold, which prunes the search of the smaller ones.
+   * Returns a searcher for each segment that may contain hits. Earlier hits raise the score
+   * threshold, which prunes later searches. Segments without a graph gain the most from that and
+   * come last. Otherwise the larger segment comes first.
    */
   public static List<SegmentSearchStrategy> of(List<SegmentView> views, NearestQuery given) {
     return of(views, given, PlanOption.Policy.CHEAPEST);
@@ -183,7 +184,7 @@ public final class SearchPlan {
     var query = given.withIdf(views).pruned();
     boolean isApproximate = views.stream().anyMatch(view -> hasGraph(view, query.field()));
     var plans = new ArrayList<SearchPlan>();
-    for (int i : largestFirst(views)) {
+    for (int i : searchOrder(views, query.field())) {
       var view = views.get(i);
       var slot = view.slot(query.field());
       if (slot >= 0 && view.bound() > 0 && query.search().limit() > 0) {
@@ -226,12 +227,14 @@ public final class SearchPlan {
     return FilterMatchingRows.estimate(view, filter);
   }
 
-  private static List<Integer> largestFirst(List<SegmentView> views) {
+  private static List<Integer> searchOrder(List<SegmentView> views, VectorField field) {
     var numbers = new ArrayList<Integer>(views.size());
     for (int i = 0; i < views.size(); i++) {
       numbers.add(i);
     }
-    numbers.sort(Comparator.comparingInt(i -> -views.get(i).bound()));
+    numbers.sort(
+        Comparator.comparing((Integer i) -> !hasGraph(views.get(i), field))
+            .thenComparingInt(i -> -views.get(i).bound()));
     return numbers;
   }
 

@@ -24,6 +24,7 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -71,6 +72,14 @@ class LazyBinaryQuantizedVectorsTest {
   }
 
   @Test
+  void aSegmentWithoutAGraphIsSearchedLastThoughItIsLarger(@TempDir Path folder) {
+    try (var rig = filled(folder)) {
+      assertThat(plans(rig, EngineHarness.LATE)).hasSize(2);
+      assertThat(planned(rig, EngineHarness.LATE).size()).isEqualTo(POINTS);
+    }
+  }
+
+  @Test
   void aShardWithoutGraphsIsSearchedExactly(@TempDir Path folder) {
     try (var rig =
         new EngineHarness(
@@ -109,12 +118,17 @@ class LazyBinaryQuantizedVectorsTest {
     return new VectorValue.Dense(vector);
   }
 
+  /** Returns the plan of the unindexed segment. */
   private static SegmentSearchStrategy planned(EngineHarness rig, Deadline deadline) {
+    return plans(rig, deadline).getLast();
+  }
+
+  private static List<SegmentSearchStrategy> plans(EngineHarness rig, Deadline deadline) {
     var view = rig.engine().view();
     var search =
         new ShardVectorSearchRequest(
             "", vector(new Random(2)), Filter.ALL, SearchParams.DEFAULT, null, 10);
     var query = NearestQuery.of(view.schema().require(""), search, deadline);
-    return SearchPlan.of(view.seen(), query).getFirst();
+    return SearchPlan.of(view.seen(), query);
   }
 }
