@@ -70,12 +70,12 @@ public interface ClusterMembershipView {
   /**
    * Completes when all peers that allow {@link PeerUse#APPLY} have the metadata up to the index.
    */
-  CompletionStage<Void> awaitCatalog(long index, Duration limit);
-
-  /** Like {@link #awaitCatalog}, without waiting for some peers. By default it waits for none. */
-  default CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit) {
-    return CompletableFuture.completedFuture(null);
+  default CompletionStage<Void> awaitCatalog(long index, Duration limit) {
+    return awaitCatalogExcept(Set.of(), index, limit);
   }
+
+  /** Like {@link #awaitCatalog}, without waiting for some peers. */
+  CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit);
 
   /** Returns the current time on this peer's clock. */
   Instant now();
@@ -178,7 +178,8 @@ public interface ClusterMembershipView {
       }
 
       @Override
-      public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
+      public CompletionStage<Void> awaitCatalogExcept(
+          Set<PeerId> except, long index, Duration limit) {
         return CompletableFuture.completedFuture(null);
       }
     };

@@ -225,11 +225,6 @@ record HeartbeatMembershipView(
   }
 
   @Override
-  public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
-    return awaitCatalogExcept(Set.of(), index, limit);
-  }
-
-  @Override
   public CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit) {
     var done = new CompletableFuture<Void>();
     check(except, index, scheduler.nanoTime() + limit.toNanos(), done);

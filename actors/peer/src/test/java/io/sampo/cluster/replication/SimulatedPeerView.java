@@ -10,6 +10,7 @@ import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -69,13 +70,18 @@ final class SimulatedPeerView implements ClusterMembershipView {
   }
 
   @Override
-  public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
-    if (heartbeats().allMatch(heard -> heard.catalogIndex() >= index)) {
+  public CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit) {
+    if (heartbeats()
+        .filter(heard -> !except.contains(heard.from().peer()))
+        .allMatch(heard ->
+            heard.catalogIndex() >= index || !allows(PeerUse.APPLY, heard.from().peer()))) {
       return CompletableFuture.completedFuture(null);
     }
     return limit.isNegative()
         ? CompletableFuture.failedFuture(new TimeoutException("not all peers have the metadata"))
-        : self.process().pause(POLL).thenCompose(_ -> awaitCatalog(index, limit.minus(POLL)));
+        : self.process()
+            .pause(POLL)
+            .thenCompose(_ -> awaitCatalogExcept(except, index, limit.minus(POLL)));
   }
 
   private Stream<Heartbeat> heartbeats() {

@@ -215,14 +215,14 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
 
   @Override
   public boolean delaysElections() {
-    boolean holds =
+    boolean delays =
         guards.contains(MicroRaftWorkaroundFlag.HASTY_ELECTIONS)
             && state.leader() == null
             && backoff.isHolding(thread.nanoTime());
-    if (holds) {
+    if (delays) {
       counters.hit(MicroRaftWorkaroundFlag.HASTY_ELECTIONS);
     }
-    return holds;
+    return delays;
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,7 +53,7 @@ public final class StubPeers implements ClusterMembershipView {
   }
 
   @Override
-  public CompletionStage<Void> awaitCatalog(long index, Duration limit) {
+  public CompletionStage<Void> awaitCatalogExcept(Set<PeerId> except, long index, Duration limit) {
     return CompletableFuture.completedFuture(null);
   }
 
