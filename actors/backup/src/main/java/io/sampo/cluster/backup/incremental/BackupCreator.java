@@ -174,7 +174,7 @@ record BackupCreator(
                 long added = storeNewFiles(pinned.shards(), stored.get(), pending);
                 requireStored(keys, stored.get());
                 return repository.publish(
-                    descriptor.withAddedBytes(added), peers.self(), clock.instant());
+                    descriptor.withAddedBytes(added), peers.self(), clock.instant(), pending);
               });
       LOG.info(
           "Created backup {} of {} bytes, {} of them new",

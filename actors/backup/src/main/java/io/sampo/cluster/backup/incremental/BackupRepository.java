@@ -100,10 +100,18 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
     return readIfValid(file).map(BackupDescriptor::origin).map(StoredBackup.Origin::archive);
   }
 
-  /** Stores a descriptor under an unused name, which makes the backup visible. */
-  StoredBackup publish(BackupDescriptor descriptor, PeerId creator, Instant now) {
+  /**
+   * Stores a descriptor under an unused name, which makes the backup visible.
+   *
+   * @param id a random id, which becomes part of a base's name. A copy of this cluster has the same
+   *     peer ids, and takes a base at the same time when the two part. Both could otherwise find a
+   *     name unused, and one would restore the other's points.
+   */
+  StoredBackup publish(BackupDescriptor descriptor, PeerId creator, Instant now, UUID id) {
+    var origin = descriptor.origin();
+    var unique = origin == null || origin.archive() == null ? "" : "-%08x".formatted(id.hashCode());
     for (var time = now.atZone(ZoneId.systemDefault()); ; time = time.plusSeconds(1)) {
-      var name = ROOT + "/" + SECOND.format(time) + "-" + creator + SUFFIX;
+      var name = ROOT + "/" + SECOND.format(time) + unique + "-" + creator + SUFFIX;
       if (store.find(name).isEmpty()) {
         store.write(name, descriptor.toBytes());
         return describe(store.find(name).orElseThrow(), descriptor);

@@ -70,6 +70,19 @@ class BackupSweeperTest {
     return sweeper.protecting(EMPTY, Set.of(key), _ -> elapsed.minus(start));
   }
 
+  /** Neither cluster sees the other's descriptor before it writes its own. */
+  @Test
+  void aClusterAndItsCopyNameSimultaneousBasesDifferently() {
+    var origin = new StoredBackup.Origin(0, 0, null, null, newId(), null);
+    var base = new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin);
+    var original = repository.publish(base, new PeerId(7), Instant.EPOCH, newId());
+    store.files.clear();
+
+    var copy = repository.publish(base, new PeerId(7), Instant.EPOCH, newId());
+
+    assertThat(copy.name()).isNotEqualTo(original.name()).endsWith("-7");
+  }
+
   @Test
   void sparesBackupThatStartsBeforeRetry() {
     outcomes.add(Removal.FAILED);
