@@ -126,8 +126,8 @@ class MeasuredRecallTest {
     assertThat(ok("GET", "/issues", "").toString()).doesNotContain("LOW_RECALL");
     assertThat(send("GET", "/metrics", "").text())
         .contains("sampo_search_recall{", "sampo_search_tuned_ef{");
-    // Without a target, the beam is a third wider than the limit.
-    assertThat(actualRecall(",'params':{'hnsw_ef':13}")).isEqualTo(untuned);
+    // Without a target, the beam in one of several shards is three quarters wider than the limit.
+    assertThat(actualRecall(",'params':{'hnsw_ef':17}")).isEqualTo(untuned);
 
     ok("PATCH", COLLECTION, "{'metadata':{'sampo_recall':null}}");
     assertThat(actualRecall("")).isEqualTo(untuned);
