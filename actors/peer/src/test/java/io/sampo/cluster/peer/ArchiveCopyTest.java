@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,7 +43,7 @@ class ArchiveCopyTest extends ArchiveFixture {
       awaitArchived(copy);
       var node = isRunning ? original : start(1, original.port(), ResidencySettings.UNLIMITED);
       if (isRunning) {
-        assertRestores(node, state(node));
+        assertRestoresUnlessParted(node, state(node));
       }
       Polling.await(() -> damage(node) != null);
       awaitArchived(node);
@@ -139,6 +140,21 @@ class ArchiveCopyTest extends ArchiveFixture {
 
     Polling.await(() -> ranges(node).size() == 2);
     assertThat(damage(node)).isNull();
+  }
+
+  /**
+   * The node may have noticed its copy before the moment, which then lies in the gap between its
+   * ended range and its next base.
+   */
+  private void assertRestoresUnlessParted(TestNode node, State state) {
+    try {
+      assertRestores(node, state);
+    } catch (CompletionException e) {
+      assertThat(e).hasMessageContaining("cannot be restored");
+      var ended = ranges(node).getFirst();
+      assertThat(ended.endReason()).startsWith("gap");
+      assertThat(ended.to().toEpochMilli()).isLessThan(state.millis());
+    }
   }
 
   private static void switchOff(TestNode peer) {
