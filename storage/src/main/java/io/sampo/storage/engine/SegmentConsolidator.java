@@ -74,7 +74,10 @@ final class SegmentConsolidator {
     return most;
   }
 
-  /** Indexing would then replace the original vectors in searches, and lower their recall. */
+  /**
+   * Returns true if a vector is quantized to fewer than 8 bits. Searches rank indexed points by
+   * their quantized vectors, so indexing the remaining points would lower the recall.
+   */
   private static boolean isCoarselyQuantized(SegmentView view) {
     return view.segment().layout().slots().stream()
         .map(view.indexing()::graph)

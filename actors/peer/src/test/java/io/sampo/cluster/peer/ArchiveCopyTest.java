@@ -143,8 +143,9 @@ class ArchiveCopyTest extends ArchiveFixture {
   }
 
   /**
-   * The node may have noticed its copy before the moment, which then lies in the gap between its
-   * ended range and its next base.
+   * Asserts that the state is restored, or that the restore is rejected because the archive has a
+   * gap at that time. A node that detects a second writer ends its range, and can restore later
+   * times only after its next base backup.
    */
   private void assertRestoresUnlessParted(TestNode node, State state) {
     try {
