@@ -43,8 +43,8 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
   /** Hides the latency of a bucket. */
   private static final int MAX_CONCURRENT_LOOKUPS = 16;
 
-  private static final DateTimeFormatter SECOND =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss", Locale.ROOT);
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss-SSS", Locale.ROOT);
 
   /** Describes the valid backups, except for those named in {@code known}. */
   List<StoredBackup> list(Set<String> known) {
@@ -101,22 +101,16 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
   }
 
   /**
-   * Stores a descriptor under an unused name, which makes the backup visible.
+   * Stores a descriptor under a new name, which makes the backup visible.
    *
-   * @param id a random id, which becomes part of a base's name. A copy of this cluster has the same
-   *     peer ids, and takes a base at the same time when the two part. Both could otherwise find a
-   *     name unused, and one would restore the other's points.
+   * @param id a random id, which becomes part of the name. A copy of this cluster has the same peer
+   *     ids and schedules, so time and creator alone could let one replace the other's backup.
    */
   StoredBackup publish(BackupDescriptor descriptor, PeerId creator, Instant now, UUID id) {
-    var origin = descriptor.origin();
-    var unique = origin == null || origin.archive() == null ? "" : "-%08x".formatted(id.hashCode());
-    for (var time = now.atZone(ZoneId.systemDefault()); ; time = time.plusSeconds(1)) {
-      var name = ROOT + "/" + SECOND.format(time) + unique + "-" + creator + SUFFIX;
-      if (store.find(name).isEmpty()) {
-        store.write(name, descriptor.toBytes());
-        return describe(store.find(name).orElseThrow(), descriptor);
-      }
-    }
+    var time = TIME.format(now.atZone(ZoneId.systemDefault()));
+    var name = "%s/%s-%08x-%s%s".formatted(ROOT, time, id.hashCode(), creator, SUFFIX);
+    store.write(name, descriptor.toBytes());
+    return describe(store.find(name).orElseThrow(), descriptor);
   }
 
   /** Returns the keys of all data files in a pool. */

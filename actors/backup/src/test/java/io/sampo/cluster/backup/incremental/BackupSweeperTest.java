@@ -30,6 +30,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -72,15 +73,24 @@ class BackupSweeperTest {
 
   /** Neither cluster sees the other's descriptor before it writes its own. */
   @Test
-  void aClusterAndItsCopyNameSimultaneousBasesDifferently() {
-    var origin = new StoredBackup.Origin(0, 0, null, null, newId(), null);
-    var base = new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin);
-    var original = repository.publish(base, new PeerId(7), Instant.EPOCH, newId());
+  void aClusterAndItsCopyNameSimultaneousBackupsDifferently() {
+    var original = repository.publish(EMPTY, new PeerId(7), Instant.EPOCH, newId());
     store.files.clear();
 
-    var copy = repository.publish(base, new PeerId(7), Instant.EPOCH, newId());
+    var copy = repository.publish(EMPTY, new PeerId(7), Instant.EPOCH, newId());
 
     assertThat(copy.name()).isNotEqualTo(original.name()).endsWith("-7");
+  }
+
+  @Test
+  void namesOfOneSecondSortByTime() {
+    var names =
+        LongStream.range(0, 20)
+            .mapToObj(millis ->
+                repository.publish(EMPTY, new PeerId(7), Instant.ofEpochMilli(millis), newId()))
+            .map(StoredBackup::name);
+
+    assertThat(names.toList()).isSorted().doesNotHaveDuplicates();
   }
 
   @Test
