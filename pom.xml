@@ -58,9 +58,10 @@
     <test.jvm.flags>-XX:TieredStopAtLevel=1 -Dsampo.simd=false</test.jvm.flags>
     <optimizing.jvm.flags>"@${maven.multiModuleProjectDirectory}/target/jit-options"</optimizing.jvm.flags>
     <test.os.flags/>
-    <forkCount>2</forkCount>
-    <!-- Slow tests, and those that need Python or namespaces; ./dev long runs them. -->
-    <excluded.tags>long</excluded.tags>
+    <!-- Modules are built three at a time. Those that others wait for run more test JVMs. -->
+    <forkCount>1</forkCount>
+    <!-- ./dev extended and ./dev long run these; see docs/contributing/testing.md. -->
+    <excluded.tags>extended,long</excluded.tags>
 
     <!-- False in a module whose test fixtures other modules use: it then has a test-jar. -->
     <fixtures.private>true</fixtures.private>
@@ -368,7 +369,7 @@
     <profile>
       <!-- Long tests, selected by tag or by name, need the optimizing compiler. -->
       <id>tests-by-tag</id>
-      <activation><property><name>groups</name></property></activation>
+      <activation><property><name>groups</name><value>long</value></property></activation>
       <properties><test.jvm.flags>${optimizing.jvm.flags}</test.jvm.flags></properties>
     </profile>
     <profile>
@@ -402,7 +403,11 @@
       <!-- The formatter and static analysis. With -Dquick, Maven compiles in its own JVM, which must be a JDK 25. -->
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>
-      <properties><format.skip>false</format.skip></properties>
+      <properties>
+        <format.skip>false</format.skip>
+        <!-- One AOT cache serves both modes well enough for tests. -->
+        <sampo.aot>alone</sampo.aot>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -4,6 +4,8 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.5.0</version></parent>
   <artifactId>sampo-node</artifactId>
   <description>The server process and the distribution: configuration, wiring, shutdown.</description>
+  <properties><forkCount>3</forkCount></properties>
+
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-peer</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-http</artifactId></dependency>

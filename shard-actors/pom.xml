@@ -4,6 +4,8 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.5.0</version></parent>
   <artifactId>sampo-shard-actors</artifactId>
   <description>Shard replicas and their replication.</description>
+  <properties><forkCount>2</forkCount></properties>
+
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_2.13</artifactId></dependency>

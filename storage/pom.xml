@@ -5,6 +5,7 @@
   <artifactId>sampo-storage</artifactId>
   <description>One node's data: model, vectors, payloads, segments, journal. Also the helpers that all modules share.</description>
   <properties>
+    <forkCount>2</forkCount>
     <!-- The vector kernels need the optimizing compiler. -->
     <test.jvm.flags>${optimizing.jvm.flags}</test.jvm.flags>
   </properties>
@@ -44,4 +45,19 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <profile>
+      <!-- In mvn verify, JIT compilation would take almost half of the tests' CPU. High thresholds keep
+           the optimizing compiler to the hottest code. -->
+      <id>late-optimization</id>
+      <activation><property><name>!quick</name></property></activation>
+      <properties>
+        <test.jvm.flags>
+          ${optimizing.jvm.flags}
+          -XX:Tier4InvocationThreshold=100000 -XX:Tier4MinInvocationThreshold=12000
+          -XX:Tier4CompileThreshold=300000 -XX:Tier4BackEdgeThreshold=800000
+        </test.jvm.flags>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -4,6 +4,8 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo-actors</artifactId><version>0.5.0</version></parent>
   <artifactId>sampo-peer</artifactId>
   <description>Assembles a standalone node or a peer. Tests that need several subsystems are here.</description>
+  <properties><forkCount>3</forkCount></properties>
+
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-placement</artifactId></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-backup</artifactId></dependency>

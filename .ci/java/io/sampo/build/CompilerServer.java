@@ -27,7 +27,6 @@ final class CompilerServer {
       try (var requests = Files.newDirectoryStream(directory, "*.request")) {
         for (var request : requests) {
           compile(request);
-          System.gc(); // Returns the heap to the system while tests run.
         }
       }
       Thread.sleep(POLL_INTERVAL);

@@ -42,6 +42,7 @@ import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.typed.ClusterSingleton;
 import org.apache.pekko.cluster.typed.SingletonActor;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -204,6 +205,7 @@ class ControlPortTest {
 
   /** Untrusted mode drops every message to a path that the configuration does not list. */
   @Test
+  @Tag("extended")
   void membersJoinAndTheSingletonsMoveWhenTheirHostLeaves() throws StartFailure {
     var first = Adapter.toTyped(start(Map.of(KEY, "key")).enforcing().system());
     var second = Adapter.toTyped(start(Map.of(KEY, "key")).enforcing().system());

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * quote.
  */
 @Timeout(300)
+@Tag("extended")
 class CopyFidelityTest {
   private static final List<String> DATATYPES =
       List.of("float32", "float16", "uint8", "turbo4", "turbo8", "turbo16");

@@ -13,12 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** With {@code prevent_unoptimized}, {@code wait=true} means readable on every replica. */
 @Timeout(180)
+@Tag("extended")
 class DeferredPointsClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
   private LocalCluster cluster;

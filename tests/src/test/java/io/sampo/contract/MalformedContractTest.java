@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of {@code ./dev malformed}. */
+@Tag("extended")
 class MalformedContractTest {
   @Test
   void badRequestsAreRejectedAndChangeNothing(@TempDir Path folder) throws IOException {

@@ -69,6 +69,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests shard keys on a three-process cluster, with the official client connected to each peer. */
 @Timeout(180)
+@Tag("extended")
 class ShardKeyClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String NAME = "tenants";

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that every peer enforces a collection's strict mode limits, wherever its shards are placed.
  */
 @Timeout(180)
+@Tag("extended")
 class StrictModeClusterTest {
   @RegisterExtension final Clusters clusters = new Clusters();
   private LocalCluster cluster;

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that peers report request usage and their own utilization, wherever the shards are placed.
  */
 @Timeout(180)
+@Tag("extended")
 class UsageClusterTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String POINTS = "/collections/c/points";

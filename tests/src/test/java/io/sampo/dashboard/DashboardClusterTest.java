@@ -28,6 +28,7 @@ import org.openqa.selenium.Keys;
 
 /** Drives each view against three peers. The tests that disturb the cluster run last. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
 class DashboardClusterTest {
   private static final int POINTS = 60;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -73,6 +74,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void aReadOnlyKeyIsOfferedNoChanges() {
     var page = signIn(READ_ONLY_KEY);
     page.click("Collections").shows("1 collection").lacks("New collection", "Tokens");
@@ -83,6 +85,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void aTokenForPointsIsOfferedOnlyThose() {
     var access = List.of(Map.of("collection", SAMPLE, "access", "prw"));
     var page = signIn(JWT.create().withClaim("access", access).sign(Algorithm.HMAC256(KEY)));
@@ -92,6 +95,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void aTenantTokenSeesNoStatisticsOfTheWholeCollection() {
     var entry = Map.of("collection", SAMPLE, "access", "krw", "shard_keys", List.of("acme"));
     var page =
@@ -102,6 +106,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void aSnapshotIsDownloadedWithTheKeyAndUploadedAgain() {
     // From another host, Chromium holds a plain HTTP download back until the user keeps it.
     browser.open(proxy.url("localhost"), "");
@@ -151,6 +156,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void aTokenWithFullAccessCannotMakeAnother() {
     var page = signIn(KEY).click("Tokens").click("Manage all").click("Never");
     page.click("Make token").shows("It never expires");
@@ -180,6 +186,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void theConsolesExamplesRunOneByOneAndTogether() {
     var page = signIn(KEY).click("Console").click("Run");
     var responses = browser.region("Responses").shows("GET /collections", SAMPLE).lacks("POST");
@@ -229,6 +236,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void theConsoleSendsNothingIfARequestHasAMistake() {
     var page = signIn(KEY).click("Console");
     var mistakes =
@@ -248,6 +256,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void theConsoleRunsTheRequestBelowACommentWithItsOwnKey() {
     signIn(KEY)
         .click("Console")
@@ -259,6 +268,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void theConsoleCompletesPathsAndBodiesByKeyboard() {
     var page = signIn(KEY).click("Console");
     page.paste("script", "POST /collections/%s/points/cou".formatted(SAMPLE));
@@ -276,6 +286,7 @@ class DashboardNodeTest {
   }
 
   @Test
+  @Tag("extended")
   void figuresSayWhatTheyCount() {
     var page = signIn(KEY).click("Console");
     page.paste(

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A short run of the extreme requests of {@code ./dev malformed}. */
+@Tag("extended")
 class ExtremeRequestsTest {
   @Test
   void nodeWithSmallHeapSurvivesExtremeRequestsAndLosesNothing(@TempDir Path folder) {

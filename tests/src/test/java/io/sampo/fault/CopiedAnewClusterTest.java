@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * WAL.
  */
 @Timeout(180)
+@Tag("extended")
 class CopiedAnewClusterTest {
   private static final Duration START = Duration.ofSeconds(60);
   private static final Duration CHANGE = Duration.ofSeconds(60);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests that separate processes form one cluster. */
 @Timeout(300)
+@Tag("extended")
 class FormationClusterTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String KEY = "/cluster/metadata/keys/made";

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * enough, and that their writes are merged afterwards.
  */
 @Timeout(180)
+@Tag("extended")
 class HalvesFaultTest {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
 

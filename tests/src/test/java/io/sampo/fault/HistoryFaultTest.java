@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * choices.
  */
 @Timeout(600)
+@Tag("extended")
 class HistoryFaultTest {
   private static final Duration LENGTH = Duration.ofSeconds(15);
 

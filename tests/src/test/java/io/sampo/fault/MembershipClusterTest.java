@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests peers that join, change address, leave or are denied admission. */
 @Timeout(180)
+@Tag("extended")
 class MembershipClusterTest {
   private static final Duration READY_LIMIT = Duration.ofSeconds(60);
   private static final Duration LIMIT = Duration.ofSeconds(60);

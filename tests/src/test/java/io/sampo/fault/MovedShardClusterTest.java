@@ -15,6 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests moving and replicating shards under client reads and writes. */
 @Timeout(180)
+@Tag("extended")
 class MovedShardClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests network partitions between peers. */
 @Timeout(180)
+@Tag("extended")
 class PartitionFaultTest {
   private static final Duration MAJORITY_LIMIT = Duration.ofSeconds(60);
 

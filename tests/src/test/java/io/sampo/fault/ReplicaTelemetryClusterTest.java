@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests how telemetry and metrics report replicas while a peer is down. */
 @Timeout(180)
+@Tag("extended")
 class ReplicaTelemetryClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final int POINTS = 30;

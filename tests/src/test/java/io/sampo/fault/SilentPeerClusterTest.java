@@ -9,12 +9,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a pause of the peer that holds a shard's only replica. */
 @Timeout(240)
+@Tag("extended")
 class SilentPeerClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

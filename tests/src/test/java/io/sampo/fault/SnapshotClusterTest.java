@@ -27,6 +27,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * converge.
  */
 @Timeout(180)
+@Tag("extended")
 class SnapshotClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final Pattern NAME = Pattern.compile("\"name\":\"([^\"]+)\"");

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * serving. Corrupt metadata aborts startup with exit code 1 and one line that names the file.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class DamageFaultTest {
   private static final int POINTS = 100;
 

@@ -102,6 +102,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("extended")
   void aTerminatedServerStopsGracefullyAndStartsAgainWithItsData() throws IOException {
     var server = sharedServer();
     store(server, 1);
@@ -138,6 +139,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("extended")
   void aPortInUseEndsTheStartWithOneClearLine() throws IOException {
     try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       var port = Integer.toString(taken.getLocalPort());
@@ -154,6 +156,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("extended")
   void twoProcessesDoNotShareAStorageFolder() throws IOException {
     var server = sharedServer();
     var second =
@@ -243,6 +246,7 @@ class LauncherTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
+  @Tag("extended")
   void aParquetExportUnpacksNoLibraryIntoTheTemporaryFolder() throws IOException {
     var server = sharedServer();
     store(server, 1);
@@ -267,6 +271,7 @@ class LauncherTest {
   }
 
   @Test
+  @Tag("extended")
   void memoryGivenByTheUserWins() throws IOException, InterruptedException {
     assertThat(flags(sharedServer()))
         .contains("-XX:MaxHeapSize=209715200", "-XX:+UseG1GC", "-XX:MaxDirectMemorySize=")
@@ -368,6 +373,7 @@ class LauncherTest {
    * it.
    */
   @Test
+  @Tag("extended")
   void aServerOutOfOffHeapMemoryExitsWithOneLineAndKeepsAcknowledgedWrites() throws IOException {
     try (var server = SampoProcess.prepared(folder, AS_BUILT)) {
       server.environment(Map.of("SAMPO_JAVA_OPTS", "-XX:MaxDirectMemorySize=12m"));

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs operator rounds with fixed seeds. */
+@Tag("extended")
 class OperatorFaultTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;

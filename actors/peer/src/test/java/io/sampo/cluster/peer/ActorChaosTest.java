@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * forks. {@code -Dseed=N} selects another schedule.
  */
 @Timeout(900)
+@Tag("extended")
 class ActorChaosTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final Duration POLL = Duration.ofMillis(20);

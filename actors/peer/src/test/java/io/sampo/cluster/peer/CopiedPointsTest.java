@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,6 +132,7 @@ class CopiedPointsTest {
   }
 
   @Test
+  @Tag("extended")
   void aPeerWithALateCatalogReadsEveryAcknowledgedWrite() throws IOException {
     var peers = new ArrayList<TestNode>();
     var beforeRecovery = new CompletableFuture<Void>();

@@ -36,6 +36,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,6 +86,7 @@ class CopiedPointsVisibilityTest {
   }
 
   @Test
+  @Tag("extended")
   void aReshardingDoesNotWaitForOptimizersThatWereSwitchedOff() {
     var collections = first.node().collections();
     get(collections.reshard("c", ReshardingControlRequest.Start.to(2, SHARED), null));
@@ -122,6 +124,7 @@ class CopiedPointsVisibilityTest {
   }
 
   @Test
+  @Tag("extended")
   void aMoveOfPointsHandsOverAnIndexedTarget() {
     var thread = new OptimizationThreads.Fixed(1);
     update(new OptimizersConfig(null, null, null, null, null, null, null, thread, false));

@@ -47,6 +47,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -287,6 +288,7 @@ class ExpiryTest {
    * The highest peer, whose clock is a year ahead, leads the shards and so deletes their points.
    */
   @Test
+  @Tag("extended")
   void wrongClockOutageAndReshardingNeitherLoseNorRevivePoints() {
     var first = start(1, FreePortAllocator.next(), clockAhead(Duration.ZERO));
     var second = start(2, FreePortAllocator.next(), clockAhead(Duration.ZERO));

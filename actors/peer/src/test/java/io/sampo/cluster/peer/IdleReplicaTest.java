@@ -38,6 +38,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
@@ -190,6 +191,7 @@ class IdleReplicaTest {
   }
 
   @Test
+  @Tag("extended")
   void requestsSucceedWhileReplicasCompeteForOnePlace() {
     var peer = peers.start(new ResidencySettings(Duration.ZERO, 1));
     peer.create(6, 1, null);
@@ -232,6 +234,7 @@ class IdleReplicaTest {
   }
 
   @Test
+  @Tag("extended")
   void aReturningPeerOpensOnlyTheReplicasThatHaveMissedWrites() {
     var first = peers.startCluster(4);
     upsert(first, 0, 100);

@@ -62,6 +62,7 @@ class IncarnationsTest {
   }
 
   @Test
+  @Tag("extended")
   void aDroppedReplicaDoesNotUndoARestoreByFiles() {
     var backups = peer(1).node().snapshots().backups();
     var backup = get(backups.create(List.of()));

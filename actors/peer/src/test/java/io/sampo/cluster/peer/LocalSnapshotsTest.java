@@ -76,6 +76,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -303,6 +304,7 @@ class LocalSnapshotsTest {
   }
 
   @Test
+  @Tag("extended")
   void aRestoreFinishesAfterARestartWithoutItsSnapshotFile() {
     var before = points("c");
     var snapshot = await(node().snapshots().create(C));

@@ -183,6 +183,7 @@ class MovedFilesTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("extended")
   void aCopyGoesOnWhenTheSourceOrTheTargetRestarts(boolean isSource) throws IOException {
     int[] ports = {FreePortAllocator.next(), FreePortAllocator.next()};
     try (var running = new Peers()) {

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ class PeerRemovalTest {
   }
 
   @Test
+  @Tag("extended")
   void aClusterShrinksThroughItsLeadersAndGrowsAgain() throws IOException {
     TestNode.startAll(folder, 3, peers);
     peers.forEach(TestNode::awaitVoters);
@@ -70,6 +72,7 @@ class PeerRemovalTest {
   }
 
   @Test
+  @Tag("extended")
   void oneOfTwoPeersStaysIfBothAreRemovedAtOnce() throws IOException {
     TestNode.startAll(folder, 2, peers);
     peers.forEach(TestNode::awaitVoters);

@@ -51,7 +51,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the snapshots of the peers of a cluster, and their restores. Peer 3 is a listener. */
-@Tag("long")
 @Timeout(240)
 class PeerSnapshotsTest {
   private static final ShardId FIRST = new ShardId(0);
@@ -74,6 +73,7 @@ class PeerSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void aListenersLastCopyOutlastsARestoreThatPrefersExistingPoints() throws IOException {
     peer(1).create(1, 1, null);
     if (entry(1).isOn(peer(1).id().value())) {
@@ -129,6 +129,7 @@ class PeerSnapshotsTest {
   }
 
   @Test
+  @Tag("long")
   void theSnapshotsOfAKeyWithOtherShardIdsRestoreItInAnyOrder() throws IOException {
     var key = new ShardKey.Name("kept");
     peer(1).create(1, 1, ShardingMethod.CUSTOM);

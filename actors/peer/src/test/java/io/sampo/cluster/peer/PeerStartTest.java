@@ -74,6 +74,7 @@ class PeerStartTest {
   }
 
   @Test
+  @Tag("extended")
   void aMemberThatHasRunStandaloneGoesBackWithItsWrites() {
     form(2, 1, 2);
     stopAll();
@@ -91,6 +92,7 @@ class PeerStartTest {
   }
 
   @Test
+  @Tag("extended")
   void theSurvivorWithTheNewestMetadataLeadsARecovery() {
     form(4, 1, 4);
     stop(1);
@@ -111,6 +113,7 @@ class PeerStartTest {
   }
 
   @Test
+  @Tag("extended")
   void neitherACopyNorAnEmptyVolumeTakesThePlaceOfAMembersShards() throws IOException {
     form(3, 3, 1);
     stop(3);

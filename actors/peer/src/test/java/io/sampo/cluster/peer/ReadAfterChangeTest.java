@@ -23,12 +23,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a client reads on one peer while or after data changes through another. */
 @Timeout(180)
+@Tag("extended")
 class ReadAfterChangeTest {
   private static final int POINTS = 30;
   private static final ReadOptions ALL =

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -182,6 +183,7 @@ class ReshardingTest {
 
   /** The migration cannot finish, because the only replica of the last shard is down. */
   @Test
+  @Tag("extended")
   void clientsSeeTheStatesOfReceivingReplicas() throws Exception {
     TestNode.startAll(folder, 3, peers);
     create(3, 1, null);
@@ -207,6 +209,7 @@ class ReshardingTest {
   }
 
   @Test
+  @Tag("extended")
   void hidesAnAbortedReshardingWhoseRollbackWaitsForAPeer() throws Exception {
     TestNode.startAll(folder, 3, peers);
     peers.forEach(ReshardingTest::awaitVoter);

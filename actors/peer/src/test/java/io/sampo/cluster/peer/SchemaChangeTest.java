@@ -49,6 +49,7 @@ import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,6 +72,7 @@ class SchemaChangeTest {
   }
 
   @Test
+  @Tag("extended")
   void returningPeerDropsValuesOfRecreatedVectorAndReplacesIndex() {
     var first = peers.startCluster(2);
     createImage(first);
@@ -96,6 +98,7 @@ class SchemaChangeTest {
   }
 
   @Test
+  @Tag("extended")
   void missedWritesDoNotFillRecreatedVector() {
     var first = peers.startCluster(2);
     createImage(first);
@@ -116,6 +119,7 @@ class SchemaChangeTest {
   }
 
   @Test
+  @Tag("extended")
   void closedReplicasTakeExpiryThatWasSetWhileTheirPeerWasDown() {
     var first = peers.startCluster(2);
     upsert(first, 0, 20);

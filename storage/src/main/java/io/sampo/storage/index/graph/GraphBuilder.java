@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Builds a graph in off-heap memory. The result is deterministic for any number of threads. */
+/**
+ * Builds a graph in off-heap memory. The result does not depend on the number of threads. It may
+ * change when the JIT compiles a kernel, because that changes the last bits of similarities.
+ */
 final class GraphBuilder {
   /**
    * Limits an insertion batch to 1/50 of all rows. Batches must be small, because rows in the same

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,6 +38,7 @@ class GraphIndexTest {
   private static final int ROWS = 4_000;
   private static final int QUERIES = 100;
   private static final int LIMIT = 10;
+  private static final int MAX_KERNEL_CHANGES = 5;
   private static final GraphBuildParallelLoop ALONE =
       new GraphBuildParallelLoop(Runnable::run, 1, () -> false);
 
@@ -205,24 +207,39 @@ class GraphIndexTest {
 
   @Test
   void isTheSameHoweverManyThreadsBuildIt() {
-    try (var arena = Arena.ofShared();
-        var threads = Executors.newFixedThreadPool(3)) {
+    try (var arena = Arena.ofShared()) {
       var rows = rows(arena, ROWS, 64, Distance.COSINE);
       var settings = graphSettings(24, 40, true);
-      var alone = build(rows, settings, ALONE).file().extent();
-      assertThat(
-              build(rows, settings, new GraphBuildParallelLoop(threads, 4, () -> false))
-                  .file()
-                  .extent())
-          .isEqualTo(alone);
+      assertThreadsBuildTheSame(build(rows, settings, ALONE), loop -> build(rows, settings, loop));
+    }
+  }
+
+  /**
+   * Sums of floats change in their last bits when the JIT compiles a kernel, and so may a graph.
+   * The builds are therefore compared again if the graph of one thread has changed meanwhile.
+   */
+  private static void assertThreadsBuildTheSame(
+      GraphIndex builtAlone, Function<GraphBuildParallelLoop, GraphIndex> build) {
+    try (var threads = Executors.newFixedThreadPool(3)) {
+      var parallel = new GraphBuildParallelLoop(threads, 4, () -> false);
+      var alone = builtAlone.file().extent();
+      var helped = build.apply(parallel).file().extent();
+      for (int i = 0; i < MAX_KERNEL_CHANGES && !helped.equals(alone); i++) {
+        var again = build.apply(ALONE).file().extent();
+        if (again.equals(alone)) {
+          break;
+        }
+        alone = again;
+        helped = build.apply(parallel).file().extent();
+      }
+      assertThat(helped).isEqualTo(alone);
     }
   }
 
   /** Each row's nearest rows are its near duplicates, so linking only those would leave islands. */
   @Test
   void bulkInsertionConnectsSmallTightClustersAndIsDeterministic() {
-    try (var arena = Arena.ofShared();
-        var threads = Executors.newFixedThreadPool(3)) {
+    try (var arena = Arena.ofShared()) {
       int clusters = 1_000;
       var rows =
           select(
@@ -242,12 +259,7 @@ class GraphIndexTest {
       var settings = graphSettings(16, 100, false);
       var index = build(rows, settings, ALONE);
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
-      var extent = index.file().extent();
-      assertThat(
-              build(rows, settings, new GraphBuildParallelLoop(threads, 4, () -> false))
-                  .file()
-                  .extent())
-          .isEqualTo(extent);
+      assertThreadsBuildTheSame(index, loop -> build(rows, settings, loop));
     }
   }
 
@@ -311,8 +323,7 @@ class GraphIndexTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void recallHoldsAfterRowsAreRemovedAndAdded(boolean coded) {
-    try (var arena = Arena.ofShared();
-        var threads = Executors.newFixedThreadPool(3)) {
+    try (var arena = Arena.ofShared()) {
       var all = rows(arena, ROWS, 64, Distance.COSINE);
       var settings = graphSettings(16, 100, coded);
       int before = ROWS * 3 / 4;
@@ -326,10 +337,7 @@ class GraphIndexTest {
 
       var index = build(rows, settings, known, ALONE);
       assertThat(recall(index, rows, 100, _ -> true)).isGreaterThan(0.97);
-      var extent = index.file().extent();
-      var helped =
-          build(rows, settings, known, new GraphBuildParallelLoop(threads, 4, () -> false));
-      assertThat(helped.file().extent()).isEqualTo(extent);
+      assertThreadsBuildTheSame(index, loop -> build(rows, settings, known, loop));
     }
   }
 
