@@ -72,6 +72,7 @@ class Kind:
     path: str = "/points/query"
     method: str = "POST"
     variants: int = VARIANTS
+    recall_variants: int = VARIANTS  # Fewer where a request reads every payload.
 
 
 RECENCY = {"sum": ["$score", {"exp_decay": {"x": "at", "target": 1_707_000_000, "scale": 1e6}}]}
@@ -94,7 +95,7 @@ SEARCHES = {
     "filter: a word": Kind(lambda v: v.where("gloss", match={"text": max(words(v.text), key=len)})),
     "filter: geo radius": Kind(lambda v: v.where("where", geo_radius=v.circle())),
     "filter: unindexed, 12 %": Kind(lambda v: v.where("pos", match={"value": "verb"})),
-    "filter: unindexed, rare": Kind(lambda v: v.search(filter=v.lemma())),
+    "filter: unindexed, rare": Kind(lambda v: v.search(filter=v.lemma()), recall_variants=50),
     "recommend: average": Kind(lambda v: v.recommend()),
     "recommend: best_score": Kind(lambda v: v.recommend(strategy="best_score")),
     "discover": Kind(

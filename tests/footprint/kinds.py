@@ -34,6 +34,7 @@ class Requests:
         path = f"/collections/{corpus.name}{kind.path}"
         bodies = (kind.body(Variant(corpus, number)) for number in range(kind.variants))
         self.variants = [Request.of(kind.method, path, body) for body in bodies]
+        self._recall_variants = self.variants[: kind.recall_variants]
         self._exact: list[dict[int, float]] = []  # Scores by id.
 
     def recall(self, server: Server, count: int) -> float:
@@ -45,7 +46,7 @@ class Requests:
                     response = connection.send(request, REQUEST_TIMEOUT_SECONDS)
                     yield from hit_lists(json.loads(response)["result"])
 
-            requests = self.variants[:count]
+            requests = self._recall_variants[:count]
             self._exact = self._exact or [
                 {hit["id"]: hit["score"] for hit in hits}
                 for hits in results(map(exactly, requests))

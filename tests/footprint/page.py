@@ -1,4 +1,4 @@
-"""Writes the tables and plots of docs/benchmarks.md from the results of `./dev bench suite`."""
+"""Writes the tables and plots of a page of benchmarks from the results of `./dev bench suite`."""
 
 import argparse
 import re
@@ -7,17 +7,15 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
-from node import HOME
-
-from . import results
+from . import faults, results
 from .catalog import KINDS
 from .curve import BEAMS, TARGETS
 from .filters import FILTERS
+from .neighbours import CASES
 from .results import Run, Suite
-from .suite import RESULTS
+from .suite import PAGES
 from .tables import number, summary_table, table
 
-PAGE = HOME / "docs/benchmarks.md"
 # A comment names a table, and the rows below it are replaced.
 MARKED_TABLE = re.compile(r"^(<!-- table: (\w+) -->\n)(?:\|.*\n)*", re.MULTILINE)
 
@@ -43,16 +41,30 @@ def figure_table(figures: list[Figure], run: Run) -> str:
     return table(["Figure", *run.servers], rows)
 
 
-def series_table(title: str, series: Iterable[str], figures: list[Figure], run: Run) -> str:
+def series_table(
+    title: str, series: Iterable[str], figures: list[Figure], run: Run, separator: str = ": "
+) -> str:
     """A row for each series, with its figures side by side."""
     header = [title]
     for figure in figures:
         header += [f"{figure.label}: {run.own}", *run.rivals] if run.rivals else [figure.label]
     rows = [
-        [name, *(c for f in figures for c in cells(run, f._replace(name=f"{name}: {f.name}")))]
+        [
+            name,
+            *(c for f in figures for c in cells(run, f._replace(name=name + separator + f.name))),
+        ]
         for name in series
     ]
     return table(header, rows)
+
+
+def fault_table(run: Run) -> str:
+    """The times are measured in tenths of a second."""
+    rows: dict[str, list[str]] = {}
+    for name, seconds in run.servers[run.own].figures.items():
+        fault = name.partition(": ")[0]
+        rows.setdefault(fault, [FAULTS.get(fault, fault)]).append(f"{seconds:.1f}")
+    return table(["Fault of one peer", *faults.COLUMNS], list(rows.values()))
 
 
 def setup_table(suite: Suite) -> str:
@@ -102,6 +114,28 @@ SCARCE_SERIES = [
     *(f"defaults, {f}" for f in ("no filter", "indexed 1 %", "indexed 10 %", "unindexed 1 %")),
     "on disk, no filter",
 ]
+WARM = [Figure("Per second", "per second", max), CPU, Figure("p99 ms", "p99 ms"), RECALL]
+WARM_SERIES = ["3x2, top 10", "3x2, top 100", "3x3, upsert 1"]
+NEIGHBOURS = [
+    Figure("p50 ms alone", "alone: p50 ms"),
+    Figure("p50 ms flooded", "flooded: p50 ms"),
+    Figure("p99 ms flooded", "flooded: p99 ms"),
+    Figure("Flood per second", "the flood: searches per second", max),
+]
+FAULTS = {
+    "disk_hung": "Its disk hangs",
+    "disk_full": "Its disk is full",
+    "disk_read_only": "Its disk turns read-only",
+    "port_blocked": "The others cannot connect to it",
+    "one_way": "It cannot connect to the others",
+    "cut_from_leader": "Its link to the Raft leader falls silent",
+    "name_unresolved": "Its host name stops resolving",
+    "stranger": "Its address leads to another cluster",
+    "wrong_key": "It restarts with another API key",
+    "wrong_clock": "Its clock is off by an hour",
+    "certificate_untrusted": "Its certificate is not trusted",
+    "certificate_expired": "Its certificate has expired",
+}
 CLUSTER = [
     Figure("CPU to load and index, s", "load and index: CPU s"),
     Figure("Idle a minute later, percent of a core", "idle: % of a core"),
@@ -160,6 +194,9 @@ TABLES: dict[str, tuple[str, Callable[[Run], str]]] = {
             series_table, "Search", SCARCE_SERIES, [Figure("Read kB", "KB read, mean"), CPU, RECALL]
         ),
     ),
+    "replicas": ("replicas", partial(series_table, "Request", WARM_SERIES, WARM)),
+    "neighbours": ("neighbours", partial(series_table, "Case", CASES, NEIGHBOURS, separator=", ")),
+    "faults": (faults.SCENARIO, fault_table),
     "cluster": ("cluster", partial(figure_table, CLUSTER)),
     "phases": (
         "cluster",
@@ -183,6 +220,9 @@ def render(page: str, suite: Suite) -> str:
         scenario, make_table = TABLES[name]
         if scenario not in suite.runs:
             raise ValueError(f"the results lack `{scenario}`")
+        for server, outcome in suite.runs[scenario].servers.items():
+            if outcome.errors:
+                raise ValueError(f"{server} failed in `{scenario}`: {outcome.errors[0]}")
         return f"{comment}{make_table(suite.runs[scenario])}\n"
 
     return MARKED_TABLE.sub(rewrite, page)
@@ -190,16 +230,19 @@ def render(page: str, suite: Suite) -> str:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="./dev bench page", description=__doc__)
-    parser.add_argument("file", nargs="?", type=Path, default=RESULTS)
+    parser.add_argument("page", choices=PAGES, help="the page of this data set")
+    parser.add_argument("file", nargs="?", type=Path, help="replaces the file beside the page")
+    arguments = parser.parse_args()
+    page = PAGES[arguments.page]
     try:
-        suite = results.read_suite(parser.parse_args().file)
-        page = render(PAGE.read_text(), suite)
+        suite = results.read_suite(arguments.file or page.results)
+        text = render(page.file.read_text(), suite)
     except ValueError as error:
         parser.error(str(error))
     from .plots import draw  # Needs matplotlib, which the tests do not.
 
-    draw(list(suite.runs.values()), PAGE.with_name("images"))
-    PAGE.write_text(page)
+    draw(list(suite.runs.values()), page.file.with_name("images"))
+    page.file.write_text(text)
 
 
 if __name__ == "__main__":

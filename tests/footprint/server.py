@@ -3,6 +3,7 @@
 import json
 import os
 import signal
+import socket
 import subprocess
 import time
 from collections.abc import Callable
@@ -93,6 +94,8 @@ class Server:
         self.check_alive()
         with suppress(OSError, RequestError):
             self.send(Request("GET", "/readyz"), timeout=5)
+            # Qdrant can report that it is ready before it listens for gRPC.
+            socket.create_connection((HOST, self.grpc_port), timeout=5).close()
             return True
         return False
 

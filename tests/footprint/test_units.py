@@ -1,6 +1,7 @@
 """Tests of what needs no server. `FootprintTest` runs them."""
 
 import json
+import socket
 import subprocess
 import tempfile
 import unittest
@@ -18,8 +19,9 @@ from .filters import DRAWS, FILTERS, SHARES, draw_range, far, new, shared
 from .kinds import exactly
 from .limits import START_ANONYMOUS_MB, Cgroup, find_parent
 from .preloaded import kept
-from .rest import Request
+from .rest import HOST, Request
 from .scenario import Options, Turn
+from .server import Server
 from .workload import Searches
 
 DATA = Dataset.random(20_000, 8)
@@ -30,6 +32,19 @@ UNIT_VECTORS = normalized(DATA.vectors)
 def ranking(search: Search) -> list[int]:
     rows = search.matching(make_fields(DATA), ROWS)
     return list(rows[np.argsort(-UNIT_VECTORS[rows] @ DATA.queries[search.query])].tolist())
+
+
+class ServerTest(unittest.TestCase):
+    def test_is_not_ready_until_it_listens_for_grpc(self) -> None:
+        server = Server("rival", Path("/bin/false"), Path())
+        with (
+            socket.socket() as grpc,
+            patch.multiple(server, check_alive=Mock(), send=Mock(return_value=b"{}")),
+            patch("time.sleep", side_effect=lambda _: grpc.listen()) as pause,
+        ):
+            grpc.bind((HOST, server.grpc_port))
+            server.await_ready()
+        pause.assert_called_once()
 
 
 class CurveTest(unittest.TestCase):
