@@ -44,7 +44,7 @@
     <kamon.version>2.7.7</kamon.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <error-prone.version>2.53.0</error-prone.version>
+    <error-prone.version>2.54.0</error-prone.version>
     <nullaway.version>0.14.4</nullaway.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <junit.version>5.14.5</junit.version>
@@ -425,8 +425,8 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- Disabled checks: StringSplitter and UnusedVariable have false positives on record patterns; the rest conflict with this project's style. -->
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:UnusedVariable:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ImmutableEnumChecker:OFF -Xep:EqualsGetClass:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:VoidUsed:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF</arg>
+                <!-- Disabled checks: StringSplitter and UnusedVariable have false positives on record patterns; MixedMutabilityReturnType rejects an early `return List.of()` in a method that fills a list; the rest conflict with this project's style. -->
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:UnusedVariable:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:ImmutableEnumChecker:OFF -Xep:EqualsGetClass:OFF -Xep:JavaTimeDefaultTimeZone:OFF -Xep:ArrayRecordComponent:OFF -Xep:InlineMeSuggester:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:PatternMatchingInstanceof:OFF -Xep:VoidUsed:OFF -Xep:EffectivelyPrivate:OFF -Xep:AssignmentExpression:OFF -Xep:MixedMutabilityReturnType:OFF</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>

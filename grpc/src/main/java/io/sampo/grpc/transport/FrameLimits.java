@@ -66,13 +66,14 @@ final class FrameLimits {
     if (length > maxBytes) {
       throw Http2Error.FRAME_SIZE_ERROR.toException("The frame exceeds " + maxBytes + " bytes");
     }
-    if (type == DATA) {
-      dataLengths.add(length);
-    } else if (type == HEADERS) {
-      blockBytes = length;
-      blockFrames = 1;
-    } else if (type == CONTINUATION) {
-      checkContinuation(length);
+    switch (type) {
+      case DATA -> dataLengths.add(length);
+      case HEADERS -> {
+        blockBytes = length;
+        blockFrames = 1;
+      }
+      case CONTINUATION -> checkContinuation(length);
+      default -> {} // Other frames are only limited in size.
     }
     inBlock = type == HEADERS || type == CONTINUATION;
   }
