@@ -106,6 +106,10 @@ class RestoreToMomentTest {
         "{'actions': [{'create_alias': {'collection_name': 'cities_restored', 'alias_name': 'cities'}}]}");
     sampo("restore", "cities", "--at", moment.toString(), "--as", "by_old_name").assertExit(0);
     assertThat(describe("by_old_name")).isEqualTo(before);
+    awaitRange("cities_restored");
+    assertThat(sampo("restore", "cities", "--ranges").assertExit(0).out().lines().skip(1))
+        .extracting(line -> line.split(" ")[0])
+        .containsOnly("cities", "cities_restored");
   }
 
   @Test

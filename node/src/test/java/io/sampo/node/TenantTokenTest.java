@@ -8,6 +8,7 @@ import com.auth0.jwt.algorithms.Algorithm;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.node.cli.CommandRun;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -117,10 +118,7 @@ class TenantTokenTest {
 
   @Test
   void theTokenCommandMakesATenantsTokenAndWarnsOfUnknownNames() throws Exception {
-    var made =
-        CommandRun.of(
-            Map.of("SAMPO_URL", "http://127.0.0.1:" + node.restPort(), "SAMPO_API_KEY", KEY),
-            "token --read docs --read later --tenant acme --tenant 7".split(" "));
+    var made = sampo(KEY, "token --read docs --read later --tenant acme --tenant 7".split(" "));
     var token = made.assertExit(0).out().strip();
 
     assertThat(made.err().lines().filter(line -> line.startsWith("warning")))
@@ -131,6 +129,47 @@ class TenantTokenTest {
         .isEqualTo(3);
     assertThat(error(token, "POST " + DOCS + "/points/delete", "{'points': [1]}"))
         .startsWith("403 ");
+  }
+
+  @Test
+  void theTokenCommandWarnsOfACollectionThatCannotHaveTenants() throws Exception {
+    ok(KEY, "PUT /collections/plain", "{'vectors': {}}");
+    try {
+      sampo(KEY, "token", "--read", "plain", "--tenant", "acme")
+          .assertExit(0, "'plain' has no custom sharding");
+    } finally {
+      ok(KEY, "DELETE /collections/plain", "");
+    }
+  }
+
+  @Test
+  void aTokenLoadsAndExportsTheKeysThatItCovers(@TempDir Path files) throws Exception {
+    create("loaded", "'rival'", "'acme'");
+    upsert("loaded", "rival", 3);
+    var tenant = token(entry("loaded", "krw", "'acme'"));
+    var writer = token("{'collection': 'loaded', 'access': 'prw'}");
+
+    load(tenant, files, "1,\"[1,2]\",acme").assertExit(0);
+    load(writer, files, "4,\"[1,2]\",rival").assertExit(0);
+    load(tenant, files, "5,\"[1,2]\",rival").assertExit(4, "shard key \"rival\"");
+
+    assertThat(exportedKeys(tenant, files.resolve("own.jsonl"))).containsExactly("acme");
+    assertThat(exportedKeys(writer, files.resolve("all.jsonl")))
+        .containsExactlyInAnyOrder("acme", "rival", "rival", "rival", "rival");
+    assertThat(Files.readString(files.resolve("own.jsonl"))).doesNotContain("rival");
+    sampo(KEY, "load", files.resolve("own.jsonl").toString(), "--collection", "own").assertExit(0);
+    assertThat(ok(KEY, "POST /collections/own/points/scroll", "{}").findValuesAsText("shard_key"))
+        .containsExactly("acme");
+  }
+
+  private static CommandRun load(String token, Path files, String row) throws Exception {
+    var file = Files.writeString(files.resolve("rows.csv"), "id,vector,tenant\n" + row + "\n");
+    return sampo(token, "load", file.toString(), "--collection", "loaded", "--shard-key", "tenant");
+  }
+
+  private static List<String> exportedKeys(String token, Path file) throws Exception {
+    sampo(token, "export", "loaded", file.toString()).assertExit(0);
+    return JSON.readTree(Files.readAllLines(file).toString()).findValuesAsText("shard_key");
   }
 
   @Test
@@ -347,6 +386,12 @@ class TenantTokenTest {
   private static String token(String... entries) {
     var claims = "{'access': " + List.of(entries) + "}";
     return JWT.create().withPayload(claims.replace('\'', '"')).sign(Algorithm.HMAC256(KEY));
+  }
+
+  private static CommandRun sampo(String key, String... arguments) throws InterruptedException {
+    return CommandRun.of(
+        Map.of("SAMPO_URL", "http://127.0.0.1:" + node.restPort(), "SAMPO_API_KEY", key),
+        arguments);
   }
 
   private record Response(int status, JsonNode body) {}

@@ -5,6 +5,7 @@ import io.sampo.cluster.api.moment.Moment;
 import io.sampo.cluster.api.moment.MomentParser;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.Aliases;
 import io.sampo.node.cli.admin.ArchiveClient;
 import io.sampo.node.cli.admin.RestoreProgressClient;
 import io.sampo.node.cli.session.CommandExitCode;
@@ -29,14 +30,19 @@ record MomentRestore(Session session, LongOperationRunner operation) {
 
   private record Result(String source, Instant at, String collection) {}
 
-  /** Lists the ranges of one collection, or of all if that is null. */
+  /**
+   * Lists the ranges of one collection, or of all if that is null. A restore may take an alias for
+   * its target or for a deleted collection of that name, so the ranges of both are listed.
+   */
   CommandExitCode listRanges(@Nullable String collection)
       throws AdminException, InterruptedException {
+    var target = collection == null ? null : Aliases.resolve(session.client(), collection);
     var archives =
         new ArchiveClient(session.client())
             .list().stream()
                 .filter(archive ->
                     collection == null
+                        || archive.collection().equals(target)
                         || List.of(archive.collection(), archive.id().toString())
                             .contains(collection))
                 .toList();

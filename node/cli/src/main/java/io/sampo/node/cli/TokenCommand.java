@@ -5,6 +5,7 @@ import io.sampo.node.cli.admin.AccessToken;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.importer.CollectionDefinition;
 import io.sampo.node.cli.options.RightsOptions;
 import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.CommandFailure;
@@ -132,14 +133,21 @@ final class TokenCommand extends ClientCommand {
     if (!session.client().get(path + "/exists").path("exists").asBoolean()) {
       session.warn("There is no collection or alias '%s' yet".formatted(collection));
     } else if (!rights.shardKeys().isEmpty()) {
-      var existing =
-          session.client().get(path + "/shards").findValues("key").stream()
-              .map(JsonNode::toString)
-              .toList();
-      for (var key : rights.shardKeys()) {
-        if (!existing.contains(key.toString())) {
-          session.warn("Collection '%s' has no shard key %s yet".formatted(collection, key));
-        }
+      warnOfUnknownKeys(session, CollectionDefinition.read(session.client(), collection));
+    }
+  }
+
+  private void warnOfUnknownKeys(Session session, CollectionDefinition collection) {
+    if (!CollectionDefinition.hasCustomSharding(collection.config())) {
+      session.warn(
+          "Collection '%s' has no custom sharding, so a tenant cannot reach its points"
+              .formatted(collection.name()));
+      return;
+    }
+    var existing = collection.shardKeys().keySet().stream().map(JsonNode::toString).toList();
+    for (var key : rights.shardKeys()) {
+      if (!existing.contains(key.toString())) {
+        session.warn("Collection '%s' has no shard key %s yet".formatted(collection.name(), key));
       }
     }
   }

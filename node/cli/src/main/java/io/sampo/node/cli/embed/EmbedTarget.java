@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.Aliases;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextHash;
@@ -48,15 +49,7 @@ final class EmbedTarget {
     this.client = client;
     this.poller = poller;
     this.hashVector = options.hashVector();
-    this.name =
-        client
-            .get("/aliases")
-            .path("aliases")
-            .valueStream()
-            .filter(alias -> alias.path("alias_name").asText().equals(options.collection()))
-            .map(alias -> alias.path("collection_name").asText())
-            .findFirst()
-            .orElse(options.collection());
+    this.name = Aliases.resolve(client, options.collection());
     this.path = "/collections/" + RestClient.segment(name);
   }
 

@@ -69,7 +69,7 @@ public final class Exporter {
     this.poller = poller;
     this.filter = filter;
     this.path = "/collections/" + RestClient.segment(name) + "/points";
-    var whole = CollectionDefinition.read(client, name);
+    var whole = CollectionDefinition.readVisible(client, name);
     var chosen = new LinkedHashMap<>(whole.shardKeys());
     for (var key : shardKeys) {
       if (chosen.keySet().stream().noneMatch(present -> matches(present, key))) {

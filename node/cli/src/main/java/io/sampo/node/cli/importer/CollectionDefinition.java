@@ -41,14 +41,40 @@ public record CollectionDefinition(
   /** Reads a collection's definition from a server. */
   public static CollectionDefinition read(RestClient client, String collection)
       throws AdminException, InterruptedException {
-    var info = client.get("/collections/" + RestClient.segment(collection));
+    return read(client, collection, false);
+  }
+
+  /**
+   * Reads as much of a definition as the client may see, which suffices to read and write points. A
+   * token for points or for a tenant may not see the shards. It gets the shard keys that it covers,
+   * each with the collection's default number of shards.
+   */
+  public static CollectionDefinition readVisible(RestClient client, String collection)
+      throws AdminException, InterruptedException {
+    try {
+      return read(client, collection, false);
+    } catch (AdminException e) {
+      if (e.kind() != AdminException.Kind.DENIED) {
+        throw e;
+      }
+      return read(client, collection, true);
+    }
+  }
+
+  private static CollectionDefinition read(RestClient client, String collection, boolean partial)
+      throws AdminException, InterruptedException {
+    var path = "/collections/" + RestClient.segment(collection);
+    var info = client.get(path);
     var config = info.path("config");
     if (!config.path("params").isObject()) {
       throw new AdminException(
           AdminException.Kind.BAD_RESPONSE, "Collection '" + collection + "' has no settings");
     }
     var shardKeys = new LinkedHashMap<JsonNode, Integer>();
-    if (hasCustomSharding(config)) {
+    if (hasCustomSharding(config) && partial) {
+      int shards = config.at("/params/shard_number").asInt();
+      client.get(path + "/shards").findValues("key").forEach(key -> shardKeys.put(key, shards));
+    } else if (hasCustomSharding(config)) {
       var layout = CollectionReplicaPlacement.read(client, collection);
       layout.shardKeys().forEach(key -> shardKeys.put(key, layout.shardsOf(key)));
     }
@@ -63,7 +89,7 @@ public record CollectionDefinition(
         shardKeys,
         info.path("points_count").asLong(),
         info.at("/update_queue/deferred_points").asLong(),
-        false);
+        partial);
   }
 
   public static boolean hasCustomSharding(JsonNode config) {

@@ -75,7 +75,11 @@ final class LoadTarget {
     if (offline || !poller.retry(() -> client.get(path + "/exists")).path("exists").asBoolean()) {
       return Optional.empty();
     }
-    return Optional.of(poller.retry(() -> CollectionDefinition.read(client, name)));
+    return Optional.of(readDefinition());
+  }
+
+  private CollectionDefinition readDefinition() throws AdminException, InterruptedException {
+    return poller.retry(() -> CollectionDefinition.readVisible(client, name));
   }
 
   /** Returns the models that the server lists. Qdrant lists none. */
@@ -141,17 +145,15 @@ final class LoadTarget {
       }
       create("", CollectionConfigRequestBuilder.creation(wanted));
     }
-    var present = poller.retry(() -> CollectionDefinition.read(client, name));
+    var present = readDefinition();
     if (addVectors(wanted, present)) {
-      present = poller.retry(() -> CollectionDefinition.read(client, name));
+      present = readDefinition();
     }
     var changes = CollectionSchemaUpdateRequest.between(wanted, present);
     for (var change : changes) {
       send(change.method(), change.path(), change.body().toString().getBytes(UTF_8));
     }
-    return changes.isEmpty()
-        ? present
-        : poller.retry(() -> CollectionDefinition.read(client, name));
+    return changes.isEmpty() ? present : readDefinition();
   }
 
   /** Adds the wanted vectors that the collection lacks, and returns true if there were any. */
@@ -172,7 +174,15 @@ final class LoadTarget {
   }
 
   void createShardKey(JsonNode key) throws AdminException, InterruptedException {
-    create("/shards", JsonNodeFactory.instance.objectNode().set("shard_key", key));
+    try {
+      create("/shards", JsonNodeFactory.instance.objectNode().set("shard_key", key));
+    } catch (AdminException e) {
+      if (e.kind() != AdminException.Kind.DENIED) {
+        throw e;
+      }
+      throw new AdminException(
+          e.kind(), "The token does not cover shard key %s, or may not create it".formatted(key));
+    }
   }
 
   private void create(String resource, JsonNode body) throws AdminException, InterruptedException {

@@ -26,14 +26,14 @@ public final class RightsOptions {
       names = "--write",
       paramLabel = "COLLECTION",
       converter = NonEmptyNameConverter.class,
-      description = "Allow reading it and writing its points.")
+      description = "Allow reading and writing its points.")
   private List<String> write = new ArrayList<>();
 
   @Option(
       names = "--manage",
       paramLabel = "COLLECTION",
       converter = NonEmptyNameConverter.class,
-      description = "Also allow changing its payload indexes, vector names and snapshots.")
+      description = "Allow both, and changing its payload indexes, vector names and snapshots.")
   private List<String> manage = new ArrayList<>();
 
   @Option(
@@ -81,7 +81,7 @@ public final class RightsOptions {
     }
     if (Set.copyOf(collections).size() < collections.size()) {
       throw CommandFailure.usage(
-          "A collection is named twice", "--write includes --read, and --manage includes both.");
+          "A collection is named twice", "--write also reads points, and --manage includes both.");
     }
     if (!tenants.isEmpty() && (collections.isEmpty() || !manage.isEmpty())) {
       throw CommandFailure.usage(

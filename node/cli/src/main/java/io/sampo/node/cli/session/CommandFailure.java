@@ -73,7 +73,8 @@ public final class CommandFailure extends Exception {
           "Check that --url names the REST port. TLS needs https://, and mutual TLS needs"
               + " --client-cert and --client-key.";
       case DENIED ->
-          "Pass a key with --api-key-file, SAMPO_API_KEY or --api-key. Changes need full access.";
+          "Pass a key, or an unexpired token that allows this, with --api-key-file, SAMPO_API_KEY"
+              + " or --api-key.";
       case REQUEST_TIMEOUT -> "Raise --request-timeout, or name another peer with --url.";
       case OPERATION_TIMEOUT -> "Raise --timeout.";
       case NOT_FOUND -> "'sampo status' lists collections, and 'sampo backup list' lists backups.";

@@ -52,6 +52,7 @@ class PrintedJsonTest {
             + ", 'collection': 'r', 'source': 'tape', 'at': '2026-01-02T03:04:05Z', 'stage': 'rewinding', 'shards_total': 2, 'peer_id': 7}]");
     var ranges =
         "'collection':'c','active':true,'retain_sec':60,'ranges':[{'from':'2026-01-02T03:04:05Z','to':'2026-01-02T03:04:05.600Z'";
+    server.results("GET /aliases", "{'aliases':[]}");
     server.results("GET /archives", "[{'id':" + ID + "," + ranges + "}]}]");
     server.results(
         "POST /restores", "{'collection': 'c', 'at': '2026-01-02T03:04:05Z', 'as': 'r'}");
