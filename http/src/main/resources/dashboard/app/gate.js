@@ -10,6 +10,12 @@ import { brand, Shell } from "./shell.js";
 /** How soon an expired or revoked credential leads back to the sign-in form. */
 const ACCESS_POLL_MS = 15_000;
 
+/** The server rejects tokens in Qdrant's words, which are meant for programs. */
+const REJECTIONS = new Map([
+  ["ExpiredSignature", "The token has expired."],
+  ["InvalidSignature", "The token was signed with another key, or has been altered."],
+]);
+
 /** Shows the dashboard if the server accepts the credential, and the sign-in form if not. */
 export function Gate() {
   const [attempts, setAttempts] = useState(0);
@@ -39,7 +45,7 @@ export function Gate() {
             { type: "password", autofocus: true, pattern: "[ -ÿ]+" },
             "It is stored in this tab until you close it.",
           ),
-          (attempts > 0 || !!data) && notice("bad", error.message),
+          (attempts > 0 || !!data) && notice("bad", REJECTIONS.get(error.message) ?? error.message),
           submitButton("Sign in"),
         )
       : loaded(access, "the dashboard", () => null),

@@ -1,7 +1,8 @@
 // The console's text as requests, in the notation of Qdrant's documentation. Pure functions.
 //
 // A request is a line with its method and path, then any header lines, then any JSON body. Comments
-// and trailing commas are replaced by spaces, so that offsets stay those of the editor.
+// and trailing commas are replaced by spaces, so that offsets stay those of the editor. So are the
+// non-breaking and zero-width spaces that come with text from web pages, except in strings.
 import { asError } from "../ui/resource.js";
 import { METHODS } from "./endpoints.js";
 
@@ -28,6 +29,7 @@ const COMMENT = /(?:\/\/|#|```).*|\/\*[^]*?\*\//.source;
 /** What can contain the marks of a comment without being one comes first. */
 const LEXEME = new RegExp(`${REQUEST_LINE}|${HEADER}|${STRING}|(?<comment>${COMMENT})`, "gm");
 const TRAILING_COMMA = new RegExp(`${STRING}|,(?=\\s*[}\\]])`, "g");
+const UNUSUAL_SPACE = new RegExp(`${STRING}|([^\\S\\n]|\\u200b)`, "g");
 const DOCUMENTED_ORIGIN = /^https?:\/\/(localhost|127\.0\.0\.1):6333(?=\/|$)/;
 
 /** A mistake at an offset in the script. */
@@ -86,9 +88,10 @@ export const blocksAt = (blocks, from, to) =>
  * Turns a block into the request to send, or throws a ScriptError.
  * @param {Block} block
  * @param {string} collection the value of the placeholder, or empty
+ * @param {string} root this peer's URL, with a final slash
  * @returns {Call}
  */
-export function toCall(block, collection) {
+export function toCall(block, collection, root) {
   const { method, head, tail, rest } = block;
   if (!collection && (block.target + rest).includes(COLLECTION_PLACEHOLDER))
     throw new ScriptError(head, `Enter the collection that ${COLLECTION_PLACEHOLDER} stands for.`);
@@ -100,7 +103,7 @@ export function toCall(block, collection) {
   if (body && method === "GET") throw new ScriptError(head, "A GET request cannot have a body.");
   return {
     method,
-    target: toPath(block, collection),
+    target: toPath(block, collection, root),
     headers,
     body: body.replaceAll(COLLECTION_PLACEHOLDER, () => JSON.stringify(collection).slice(1, -1)),
   };
@@ -109,9 +112,10 @@ export function toCall(block, collection) {
 /**
  * @param {Block} block
  * @param {string} collection
+ * @param {string} root
  */
-function toPath({ target, head }, collection) {
-  const path = target
+function toPath({ target, head }, collection, root) {
+  const path = (target.startsWith(root) ? target.slice(root.length) : target)
     .replace(DOCUMENTED_ORIGIN, "")
     .replaceAll(COLLECTION_PLACEHOLDER, encodeURIComponent(collection));
   if (/^\w+:\/\//.test(path))
@@ -127,8 +131,11 @@ function toPath({ target, head }, collection) {
  * @param {number} offset of the text in the script
  */
 function toJson(text, offset) {
-  const json = text.replace(TRAILING_COMMA, (lexeme) => (lexeme === "," ? " " : lexeme));
-  if (!json.trim()) return "";
+  const json = text
+    .replace(UNUSUAL_SPACE, (lexeme, space) => (space ? " " : lexeme))
+    .replace(TRAILING_COMMA, (lexeme) => (lexeme === "," ? " " : lexeme))
+    .trimEnd(); // or else a missing bracket would be reported at the next request
+  if (!json) return "";
   const ellipsis = json.replace(new RegExp(STRING, "g"), blank).search(/\.\.\.|…/);
   if (ellipsis >= 0)
     throw new ScriptError(offset + ellipsis, "Replace “...” with the values that it stands for.");

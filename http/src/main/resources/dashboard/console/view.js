@@ -97,11 +97,11 @@ function callsOf({ script, from, to }, all, collection) {
   if (chosen.length === 0 || (stray >= 0 && chosen[0] === blocks[0]))
     throw new ScriptError(
       Math.max(stray, 0),
-      "A request starts with a method and a path, such as GET /collections.",
+      "A request starts with a method and a path, such as GET /collections. Write the method in capitals.",
     );
   if (chosen.length > MAX_REQUESTS)
     throw new Error(`Run at most ${MAX_REQUESTS} requests at once.`);
-  const calls = chosen.map((block) => toCall(block, collection));
+  const calls = chosen.map((block) => toCall(block, collection, resolve("/")));
   // This throws what the browser would otherwise refuse only in the middle of the run.
   calls.forEach(({ target, headers }) => new Request(resolve(target), { headers }));
   return calls;

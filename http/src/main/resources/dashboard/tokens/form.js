@@ -145,6 +145,8 @@ async function issue(overview, scope, rowIds, value) {
 function unknownNames({ collections }, { collection, shard_keys = [] }) {
   const found = collections.find(({ name, aliases }) => [name, ...aliases].includes(collection));
   if (!found) return [`There is no collection or alias “${collection}” yet.`];
+  if (shard_keys.length > 0 && found.shards.some((shard) => shard.shard_key == null))
+    return [`“${collection}” has no custom sharding, so a tenant cannot reach its points.`];
   const existing = found.shards.map((shard) => JSON.stringify(shard.shard_key));
   return shard_keys
     .map((key) => JSON.stringify(key))

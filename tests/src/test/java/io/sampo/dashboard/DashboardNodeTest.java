@@ -157,6 +157,18 @@ class DashboardNodeTest {
 
   @Test
   @Tag("extended")
+  void tokensThatCannotWorkAreExplained() {
+    signIn(JWT.create().withExpiresAt(Instant.EPOCH).sign(Algorithm.HMAC256(KEY)))
+        .shows("The token has expired");
+    signIn(JWT.create().sign(Algorithm.HMAC256("other"))).shows("signed with another key");
+
+    var page = signIn(KEY).click("Tokens").fill("collection-0", SAMPLE).fill("tenant-0", "acme");
+
+    page.click("Make token").shows("has no custom sharding");
+  }
+
+  @Test
+  @Tag("extended")
   void aTokenWithFullAccessCannotMakeAnother() {
     var page = signIn(KEY).click("Tokens").click("Manage all").click("Never");
     page.click("Make token").shows("It never expires");
@@ -243,6 +255,7 @@ class DashboardNodeTest {
         List.of(
             Map.entry("POST /a\n{\"query\": [1, ...]}", "Line 3: Replace “...”"),
             Map.entry("POST /a\n{\"a\": 1 // c\n\"b\": 2}", "Line 4: The body is not valid JSON"),
+            Map.entry("POST /a\n{\"a\": 1\n\nGET /b", "Line 3: The body is not valid JSON"),
             Map.entry("GET /snapshots/{snapshot_name}", "Line 2: Replace {snapshot_name}"),
             Map.entry("GET /a\n{}", "Line 2: A GET request cannot have a body"),
             Map.entry("GET http://127.0.0.1:1/a", "Line 2: The console sends requests only"),
@@ -253,6 +266,19 @@ class DashboardNodeTest {
       page.shows(mistake.getValue(), "Nothing has been sent yet");
     }
     page.paste("script", "curl localhost").click("Run").shows("starts with a method and a path");
+  }
+
+  @Test
+  @Tag("extended")
+  void theConsoleAcceptsItsOwnAddressAndTheSpacesOfWebPages() {
+    var page = signIn(KEY).click("Console");
+    var request =
+        "POST %scollections/%s/points/count\n{\u00a0\"filter\":\u200b{\"must\": {\"has_id\": [1]}}}"
+            .formatted(browser.evaluate("location.href.split('dashboard')[0]"), SAMPLE);
+
+    page.paste("script", request).click("Run all");
+
+    browser.region("Responses").shows("200", "\"count\": 1");
   }
 
   @Test
