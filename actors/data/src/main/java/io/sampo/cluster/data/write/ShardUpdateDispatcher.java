@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardUpdateDispatcher {
   /**
-   * How long a write is retried while resharding blocks it. Switching hash rings usually takes
-   * under a second, or a few seconds if a peer dies.
+   * How long a write without a timeout is retried while resharding blocks it. Switching hash rings
+   * usually takes under a second, or a few seconds if a peer dies.
    */
   private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -130,9 +130,15 @@ public final class ShardUpdateDispatcher {
       this(id, options, untilNanos, false, false);
     }
 
-    /** Counts from the first fence, because the update may have waited for a leader before it. */
+    /**
+     * Returns the context of the next attempt. {@link #FENCE_TIMEOUT} counts from the first fence,
+     * because the update may have waited for a leader before it.
+     */
     RetryContext retry(long nowNanos) {
-      long leftNanos = Math.min(untilNanos - nowNanos, FENCE_TIMEOUT.toNanos());
+      long leftNanos = untilNanos - nowNanos;
+      if (options.timeout() == null) {
+        leftNanos = Math.min(leftNanos, FENCE_TIMEOUT.toNanos());
+      }
       return new RetryContext(id, options, nowNanos + leftNanos, isClaim, true);
     }
   }

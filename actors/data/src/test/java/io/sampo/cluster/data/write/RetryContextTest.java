@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.write.ShardUpdateDispatcher.RetryContext;
 import io.sampo.shard.model.WriteOptions;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class RetryContextTest {
@@ -16,6 +17,14 @@ class RetryContextTest {
     var fencedTwice = write.retry(SECONDS.toNanos(9)).retry(SECONDS.toNanos(15));
 
     assertThat(fencedTwice.untilNanos()).isEqualTo(SECONDS.toNanos(19));
+  }
+
+  @Test
+  void retriesUntilTheTimeoutThatTheClientHasChosen() {
+    var options = new WriteOptions(true, WriteOptions.Ordering.WEAK, Duration.ofSeconds(40));
+    var patient = new RetryContext(write.id(), options, SECONDS.toNanos(40));
+
+    assertThat(patient.retry(SECONDS.toNanos(1)).untilNanos()).isEqualTo(SECONDS.toNanos(40));
   }
 
   @Test
