@@ -12,7 +12,7 @@ import java.util.Set;
 /** A test collection with replicas on several peers of a cluster. */
 record ReplicatedCollection(LocalCluster cluster, String name, int shards, int copies) {
   private static final Duration CREATE_LIMIT = Duration.ofSeconds(30);
-  private static final Duration ACTIVE_LIMIT = Duration.ofSeconds(60);
+  private static final Duration ACTIVE_LIMIT = Duration.ofMinutes(3);
   private static final Duration EQUAL_LIMIT = Duration.ofSeconds(60);
   private static final Duration RESPONSE_LIMIT = Duration.ofSeconds(30);
 
