@@ -51,4 +51,10 @@ record LocalReplicaFiles(
   public CompletionStage<Void> vacuum() {
     return whileOpen(() -> log.settled().thenComposeAsync(_ -> engine.engine().vacuum(), executor));
   }
+
+  @Override
+  public CompletionStage<Void> startIndexing() {
+    return whileOpen(
+        () -> CompletableFuture.runAsync(() -> engine.engine().startIndexing(), executor));
+  }
 }

@@ -15,4 +15,7 @@ public interface ReplicaFiles {
 
   /** Opens the replica, and rewrites the segments that hold any deleted or overwritten data. */
   CompletionStage<Void> vacuum();
+
+  /** Opens the replica, and starts a graph build that is waiting for more points. */
+  CompletionStage<Void> startIndexing();
 }

@@ -190,6 +190,11 @@ record DamagedReplicaPlaceholder(ReplicaState state, String reason)
   }
 
   @Override
+  public CompletionStage<Void> startIndexing() {
+    return rejectedLater("Indexing");
+  }
+
+  @Override
   public CompletionStage<ShardSnapshotFiles> freeze(Path folder) {
     return rejectedLater("create snapshot");
   }

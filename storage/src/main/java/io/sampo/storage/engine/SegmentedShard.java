@@ -233,6 +233,11 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
+  public void startIndexing() {
+    state.runLocked(optimizer::startIndexing);
+  }
+
+  @Override
   public void retryIndexes() {
     settings.cache().pollInlineCopies();
     maintainer.startIfDue();

@@ -231,6 +231,15 @@ final class ShardOptimizer {
 
   /** Schedules a merge if one is due. Requires the lock. */
   void wake() {
+    wake(true);
+  }
+
+  /** Schedules a due graph build even if it is waiting for more rows. Requires the lock. */
+  void startIndexing() {
+    wake(false);
+  }
+
+  private void wake(boolean mayDelay) {
     observeWrites();
     if (scheduled || closed) {
       return;
@@ -247,7 +256,9 @@ final class ShardOptimizer {
       return;
     }
     triggered = true;
-    if (isDelayed(next.orElseThrow())) {
+    if (!mayDelay) {
+      delay.end();
+    } else if (isDelayed(next.orElseThrow())) {
       wakeLater();
       return;
     }

@@ -106,6 +106,11 @@ public final class IndexingDelay {
     return waits;
   }
 
+  /** Records that the due build starts without asking, so the next one may wait in full. */
+  public void end() {
+    delayStart = null;
+  }
+
   private boolean isWorthWaiting(
       List<MergeCandidateStats> segments, MergeThresholds thresholds, long scans) {
     // The first graph never waits. Until it exists, searches are exact scans without 1-bit codes.

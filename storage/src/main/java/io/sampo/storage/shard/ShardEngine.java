@@ -67,6 +67,9 @@ public interface ShardEngine extends AutoCloseable {
     return CompletableFuture.completedStage(null);
   }
 
+  /** Starts a graph build that is due, instead of letting it wait for more points. Thread-safe. */
+  default void startIndexing() {}
+
   /** Returns a consistent read view of exactly the operations applied so far. */
   LocalShardReader view();
 

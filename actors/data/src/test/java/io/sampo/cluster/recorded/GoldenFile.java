@@ -56,7 +56,8 @@ public record GoldenFile<T>(
    * the release.
    */
   private static String released(String shown) {
-    return shown.replaceAll(
+    var emptied = shown.replace("(false)", "()");
+    return emptied.replaceAll(
         "(?: null| 0| false| \\(null\\)| \\(0 (?:0 )?\\(\\)(?: null)?(?: 0)*\\)| \\(\\)| \\(\\(\\)\\))+\\)",
         ")");
   }

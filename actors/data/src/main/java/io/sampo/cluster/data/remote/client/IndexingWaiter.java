@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Waits until a replica that has received points has built their vector indexes. */
+/**
+ * Waits until a replica that has received points has built their vector indexes. Each poll also
+ * starts a build that is due, which would otherwise wait up to two minutes while clients write.
+ */
 record IndexingWaiter(ShardTransport peers, Catalog catalog, Scheduler scheduler) {
   private static final Duration TIMEOUT = Duration.ofHours(2);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
@@ -34,7 +37,7 @@ record IndexingWaiter(ShardTransport peers, Catalog catalog, Scheduler scheduler
   private void poll(
       PeerId peer, ReplicaId replica, int perPoint, long wanted, CompletableFuture<Void> done) {
     peers
-        .ask(peer, replica, new ReadRequest.GetStats(), "Transfer", REQUEST_TIMEOUT)
+        .ask(peer, replica, new ReadRequest.GetStats(true), "Transfer", REQUEST_TIMEOUT)
         .whenComplete((stats, failure) -> {
           if (!done.isDone()
               && failure == null

@@ -79,7 +79,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public CompletionStage<ReplicaStatusAndCounts> stats(PeerId peer, ReplicaId replica) {
-    return ask(peer, replica, new ReadRequest.GetStats(), "Info", STATS_TIMEOUT);
+    return ask(peer, replica, new ReadRequest.GetStats(false), "Info", STATS_TIMEOUT);
   }
 
   @Override

@@ -142,6 +142,12 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       case ReadRequest.GetDigest r ->
           r.respond(
               readInTurn(replica.reads().data(), new ShardReadRequest.ComputeDigest(), deadline));
+      case ReadRequest.GetStats r when r.awaitsIndexing() ->
+          r.respond(
+              replica
+                  .files()
+                  .startIndexing()
+                  .thenApply(_ -> ReplicaStatusAndCounts.of(replica.stats())));
       case ReadRequest.GetStats r -> r.respondNow(ReplicaStatusAndCounts.of(replica.stats()));
       case ReadRequest.GetVisibility r -> r.respondNow(replica.reads().data().visibility());
       case ReadRequest.Metered r -> {

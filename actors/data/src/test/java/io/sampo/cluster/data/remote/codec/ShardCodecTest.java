@@ -87,7 +87,8 @@ class ShardCodecTest {
 
   static Stream<ShardRequest<?>> questions() {
     return Stream.of(
-        new ReadRequest.GetStats(),
+        new ReadRequest.GetStats(false),
+        new ReadRequest.GetStats(true),
         new ReadRequest.Retrieve(
             List.of(NUMBER, NAME),
             new PayloadSelector.Include(List.of(JsonPath.of("a.b"))),
