@@ -124,16 +124,18 @@ final class ReshardingStageRunner {
 
   /**
    * Waits until the target shards have built their HNSW graphs, so that searches on them need no
-   * full scan.
+   * full scan. Waiting also starts a delayed build, so all peers are awaited at once.
    */
   private CompletionStage<Void> indexed() {
     LOG.info("resharding of {}: Indexing", entry.name());
-    return each(
-        rings.targetShards(),
-        shard ->
-            each(
-                withoutListeners(holders(shard, ReplicaState::getsWrites)),
-                peer -> port.awaitGraphs(peer, entry.replica(shard))));
+    var targets = new LinkedHashMap<PeerId, List<ShardId>>();
+    for (var shard : rings.targetShards()) {
+      withoutListeners(holders(shard, ReplicaState::getsWrites))
+          .forEach(peer -> targets.computeIfAbsent(peer, _ -> new ArrayList<>()).add(shard));
+    }
+    return concurrently(
+        targets.entrySet(),
+        own -> each(own.getValue(), shard -> port.awaitGraphs(own.getKey(), entry.replica(shard))));
   }
 
   /** Activates all replicas of the new shards together, before any point migrates. */

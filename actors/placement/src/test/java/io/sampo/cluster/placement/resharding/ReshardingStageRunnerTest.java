@@ -50,6 +50,7 @@ class ReshardingStageRunnerTest {
   private final class Peers implements ReshardingClusterClient {
     private final List<String> asked = new ArrayList<>();
     private final Set<PeerId> away = new HashSet<>();
+    private CompletionStage<Void> indexing = CompletableFuture.completedFuture(null);
 
     @Override
     public CompletionStage<VersionVector> versions(PeerId peer, ReplicaId replica) {
@@ -103,7 +104,8 @@ class ReshardingStageRunnerTest {
 
     @Override
     public CompletionStage<Void> awaitGraphs(PeerId peer, ReplicaId replica) {
-      return note("%s has the graphs of %s".formatted(peer, replica.shard()));
+      return note("%s has the graphs of %s".formatted(peer, replica.shard()))
+          .thenCompose(_ -> indexing);
     }
 
     @Override
@@ -151,17 +153,20 @@ class ReshardingStageRunnerTest {
   }
 
   private List<String> work() {
+    runStage().join();
+    return List.copyOf(peers.asked);
+  }
+
+  private CompletableFuture<Void> runStage() {
     peers.asked.clear();
     var entry = CatalogFixtures.entry(state);
-    new ReshardingStageRunner(
+    return new ReshardingStageRunner(
             entry,
             ReshardingHashRings.of(entry).orElseThrow(),
             peers,
             ReshardingStageRunnerTest::runInline)
         .run()
-        .toCompletableFuture()
-        .join();
-    return List.copyOf(peers.asked);
+        .toCompletableFuture();
   }
 
   @Test
@@ -207,6 +212,15 @@ class ReshardingStageRunnerTest {
             "1 cleans 2",
             "EndResharding");
     assertThat(CatalogFixtures.entry(state).resharding()).isNull();
+  }
+
+  @Test
+  void awaitsTheGraphsOfAllPeersAtOnce() {
+    start(false);
+    peers.indexing = new CompletableFuture<>();
+
+    assertThat(runStage()).isNotDone();
+    assertThat(peers.asked).contains("1 has the graphs of 0", "2 has the graphs of 0");
   }
 
   @Test
