@@ -162,6 +162,21 @@ class TenantTokenTest {
         .containsExactly("acme");
   }
 
+  @Test
+  void aTokenForOneKeyLoadsAFileWithoutKeys(@TempDir Path files) throws Exception {
+    create("unkeyed", "'rival'", "'acme'");
+    upsert("unkeyed", "rival", 3);
+    var file = Files.writeString(files.resolve("rows.csv"), "id,vector\n1,\"[1,2]\"\n");
+    var load = new String[] {"load", file.toString(), "--collection", "unkeyed"};
+
+    sampo(token(entry("unkeyed", "krw", "'acme', 'rival'")), load).assertExit(2, "--shard-key");
+    sampo(token(entry("unkeyed", "krw", "'acme'")), load).assertExit(0);
+
+    var points = ok(KEY, "POST /collections/unkeyed/points/scroll", "{}");
+    assertThat(points.findValuesAsText("shard_key"))
+        .containsExactlyInAnyOrder("acme", "rival", "rival", "rival");
+  }
+
   private static CommandRun load(String token, Path files, String row) throws Exception {
     var file = Files.writeString(files.resolve("rows.csv"), "id,vector,tenant\n" + row + "\n");
     return sampo(token, "load", file.toString(), "--collection", "loaded", "--shard-key", "tenant");

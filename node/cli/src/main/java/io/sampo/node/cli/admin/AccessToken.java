@@ -6,8 +6,10 @@ import com.auth0.jwt.JWT;
 import com.auth0.jwt.algorithms.Algorithm;
 import com.auth0.jwt.exceptions.JWTDecodeException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,24 @@ public record AccessToken(JsonNode access, @Nullable Instant expiry, @Nullable S
       JWT.decode(credential);
       return true;
     } catch (JWTDecodeException _) {
+      return false;
+    }
+  }
+
+  /** Returns true if a credential is a token that names exactly one shard key of the collection. */
+  public static boolean hasSingleShardKey(String credential, String collection) {
+    if (!isToken(credential)) {
+      return false;
+    }
+    try {
+      var payload = Base64.getUrlDecoder().decode(JWT.decode(credential).getPayload());
+      return new ObjectMapper()
+          .readTree(payload)
+          .path("access")
+          .valueStream()
+          .filter(entry -> entry.path("collection").asText().equals(collection))
+          .anyMatch(entry -> entry.path("shard_keys").size() == 1);
+    } catch (IOException _) {
       return false;
     }
   }

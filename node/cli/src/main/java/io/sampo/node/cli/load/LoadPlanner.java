@@ -230,7 +230,7 @@ record LoadPlanner(
                 ? PointRows.SHARD_KEY
                 : null;
     boolean custom = CollectionDefinition.hasCustomSharding(config);
-    if (survey.rows() == 0 || custom == (column != null)) {
+    if (survey.rows() == 0 || custom == (column != null) || (custom && target.impliesShardKey())) {
       return column;
     }
     if (exists) {

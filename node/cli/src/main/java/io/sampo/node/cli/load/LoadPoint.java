@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A row as a point. Its values have the types of {@link JsonValues}.
  *
- * @param shardKey a JSON null without custom sharding
+ * @param shardKey a JSON null without custom sharding, or if the token implies the key
  * @param vectors by name, each a {@link RowVector} or a document
  * @param texts the row's values for the source keys of text vectors, including those that it sets
  *     to null

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.ModelShape;
+import io.sampo.node.cli.admin.AccessToken;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
@@ -171,6 +172,11 @@ final class LoadTarget {
               .set(isSparse ? "sparse" : "dense", settings.path(vector.getKey())));
     }
     return !missing.isEmpty();
+  }
+
+  /** Returns true if the server takes a write without a shard key for the token's only key. */
+  boolean impliesShardKey() {
+    return client.apiKey().filter(key -> AccessToken.hasSingleShardKey(key, name)).isPresent();
   }
 
   void createShardKey(JsonNode key) throws AdminException, InterruptedException {
