@@ -114,7 +114,7 @@ final class BackupCommands {
                 backup.schedule(), backup.archive() == null ? "-" : "(archive)"),
             TerminalTextFormatter.list(backup.collections()));
       }
-      if (backups.isEmpty()) {
+      if (PeerWarning.checkPeers(session, "backups") && backups.isEmpty()) {
         session.terminal().note("No backups. " + WHERE_STORED);
       }
       session.result(backups.stream().map(Result::of).toList(), table.lines());

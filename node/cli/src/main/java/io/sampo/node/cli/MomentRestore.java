@@ -61,10 +61,12 @@ record MomentRestore(Session session, LongOperationRunner operation) {
         table.add(archive.collection(), "-", "-", "no base backup", archive.id());
       }
     }
-    if (archives.isEmpty()) {
+    if (PeerWarning.checkPeers(session, "archives") && archives.isEmpty()) {
       session
           .terminal()
-          .note("No archives. A collection is archived once its metadata has sampo_changes.");
+          .note(
+              "No archives%s. A collection is archived once its metadata has sampo_changes."
+                  .formatted(collection == null ? "" : " of '" + collection + "'"));
     }
     session.result(archives, table.lines());
     return CommandExitCode.OK;

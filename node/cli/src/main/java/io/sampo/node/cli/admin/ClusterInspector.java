@@ -43,10 +43,7 @@ public final class ClusterInspector {
       throws AdminException, InterruptedException {
     this.client = client;
     this.cluster = cluster;
-    peerTelemetry =
-        cluster.enabled()
-            ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
-            : MissingNode.getInstance();
+    peerTelemetry = peerTelemetry(client, cluster);
     overview = overview(client).map(ClusterOverview::peers).orElse(List.of());
     learners = peersWith(peer -> Boolean.FALSE.equals(peer.voter()));
     plan = cluster.enabled() ? client.get("/cluster/plan") : MissingNode.getInstance();
@@ -61,6 +58,24 @@ public final class ClusterInspector {
     issues = client.get("/issues").path("issues");
     issueIds = Set.copyOf(issues.findValuesAsText("id"));
     faults = new PeerFaults(cluster, peerTelemetry, overview, issues);
+  }
+
+  private static JsonNode peerTelemetry(RestClient client, Membership cluster)
+      throws AdminException, InterruptedException {
+    return cluster.enabled()
+        ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
+        : MissingNode.getInstance();
+  }
+
+  /** Returns the URIs of the peers that do not respond to the queried one. */
+  public static List<String> silentPeers(RestClient client)
+      throws AdminException, InterruptedException {
+    var cluster = Membership.read(client);
+    var telemetry = peerTelemetry(client, cluster);
+    return cluster.peers().entrySet().stream()
+        .filter(peer -> !telemetry.path(peer.getKey().toString()).path("responsive").asBoolean())
+        .map(peer -> peer.getValue())
+        .toList();
   }
 
   /** Returns the peers that the overview lists with a property, even if they are down. */

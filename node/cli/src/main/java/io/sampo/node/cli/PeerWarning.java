@@ -1,0 +1,34 @@
+package io.sampo.node.cli;
+
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.ClusterInspector;
+import io.sampo.node.cli.session.Session;
+
+/** Warns that a list may be incomplete, because the server leaves out peers that do not respond. */
+final class PeerWarning {
+  private PeerWarning() {}
+
+  /**
+   * Prints the warning if it applies.
+   *
+   * @param items what is listed, in the plural
+   * @return true if all peers respond, so that an empty list means that there is nothing
+   */
+  static boolean checkPeers(Session session, String items) throws InterruptedException {
+    try {
+      var silent = ClusterInspector.silentPeers(session.client());
+      if (!silent.isEmpty()) {
+        session.warn(
+            "Unless all peers share one store, the list lacks the %s of those that do not respond: %s"
+                .formatted(items, String.join(", ", silent)));
+      }
+      return silent.isEmpty();
+    } catch (AdminException e) {
+      // The list has arrived, and is still worth printing.
+      session.warn(
+          "Cannot tell whether all peers have listed their %s: %s"
+              .formatted(items, e.getMessage()));
+      return false;
+    }
+  }
+}
