@@ -15,12 +15,8 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.NewCollection;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
-import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -92,25 +88,9 @@ class AwaitedIndexingTest {
 
   private void create(int shards) {
     long kilobytes = (long) THRESHOLD_POINTS * DIMENSION * Float.BYTES / 1024;
-    var collection =
-        new NewCollection(
-            VectorsConfig.unnamed(VectorParams.of(DIMENSION, Distance.COSINE)),
-            Map.of(),
-            shards,
-            null,
-            null,
-            null,
-            null,
-            null,
-            HnswConfig.UNSET,
-            new OptimizersConfig(null, null, null, null, null, kilobytes, null, null, null),
-            WalConfig.UNSET,
-            null,
-            null,
-            null,
-            null,
-            null);
-    get(peer.node().collections().create("c", collection, TestNode.PATIENCE));
+    var optimizers =
+        new OptimizersConfig(null, null, null, null, null, kilobytes, null, null, null);
+    peer.create(shards, null, null, VectorParams.of(DIMENSION, Distance.COSINE), optimizers);
   }
 
   private void insertForASecond(int count) {

@@ -67,9 +67,19 @@ record TestNode(
 
   /** Creates collection {@code c} with two-dimensional vectors. */
   void create(int shards, @Nullable Integer replicas, @Nullable ShardingMethod method) {
+    create(shards, replicas, method, VectorParams.of(2, Distance.EUCLID), OptimizersConfig.UNSET);
+  }
+
+  /** Creates collection {@code c} with one unnamed vector. */
+  void create(
+      int shards,
+      @Nullable Integer replicas,
+      @Nullable ShardingMethod method,
+      VectorParams vector,
+      OptimizersConfig optimizers) {
     var settings =
         new NewCollection(
-            VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
+            VectorsConfig.unnamed(vector),
             Map.of(),
             shards,
             method,
@@ -78,7 +88,7 @@ record TestNode(
             null,
             null,
             HnswConfig.UNSET,
-            OptimizersConfig.UNSET,
+            optimizers,
             WalConfig.UNSET,
             null,
             null,
