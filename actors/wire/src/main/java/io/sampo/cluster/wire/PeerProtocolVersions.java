@@ -16,6 +16,9 @@ public final class PeerProtocolVersions {
    */
   public static final int RELEASE_0_5 = 13;
 
+  /** Adds the reads of one query that share a view of a remote replica. */
+  public static final int RELEASE_0_6 = 14;
+
   /**
    * The protocol version of the oldest supported release. Older peers are disconnected, so every
    * peer can be assumed to have it, even one that has not been reached.
@@ -23,7 +26,7 @@ public final class PeerProtocolVersions {
   public static final int MIN_SUPPORTED = RELEASE_0_4;
 
   /** The peer protocol version of this build. */
-  public static final int CURRENT = RELEASE_0_5;
+  public static final int CURRENT = RELEASE_0_6;
 
   private PeerProtocolVersions() {}
 }
