@@ -28,8 +28,8 @@ public final class ReadPool implements Executor {
   private static final int MAX_QUEUED =
       Math.clamp(Runtime.getRuntime().maxMemory() >> 14, 1 << 16, 1 << 20);
 
-  /** Each paused task holds a thread and its scratch memory. */
-  private static final int MAX_PAUSED = 64;
+  /** Each paused task holds a thread and its scratch memory. One collection may have half. */
+  private static final int MAX_PAUSED = 128;
 
   private static final int MAX_PAUSED_PER_SLOT = 4;
   private static final long SPARE_THREAD_NANOS = Duration.ofMinutes(1).toNanos();

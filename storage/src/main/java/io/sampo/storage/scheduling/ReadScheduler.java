@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A task starts at once if a <em>slot</em> is free. So no task waits beside a free slot.
- *   <li>A slot that becomes free goes to the collection that has used least, and there to the
- *       tenant that has used least. Time counts only while some task waits.
+ *   <li>A slot that becomes free goes to the collection that has used least, and so on down the
+ *       tree of {@link Share}s. Time counts only while some task waits.
  *   <li>A running task offers its slot after each slice. It pauses if another tenant is next.
  *   <li>A paused task may hold a lock or memory for which all running tasks wait. If none of them
  *       has ended a slice for {@link #STALL_NANOS}, it therefore resumes without a slot.
@@ -31,12 +31,11 @@ final class ReadScheduler {
   private long nextOrder;
   private long progressNanos;
   private int running;
-  private int paused;
 
   /**
    * Creates an idle scheduler.
    *
-   * @param maxPaused with this many paused tasks, the running ones keep their slots to the end
+   * @param maxPaused the limit on paused tasks, at which the running ones yield only to those
    * @param maxQueued the limit on the waiting tasks of a sole tenant
    */
   ReadScheduler(int slots, int maxPaused, int maxQueued) {
@@ -74,8 +73,7 @@ final class ReadScheduler {
     if (leftNanos <= 0) {
       return Refusal.EXPIRED;
     }
-    // A tenant's tasks count at all three levels, so it cannot fill the queue for the others.
-    if (turn.tenant.pressure() >= 3L * maxQueued) {
+    if (turn.tenant.pressure() >= maxQueued) {
       return Refusal.FULL;
     }
     // A read that started at the end of its timeout would only waste its work.
@@ -101,11 +99,11 @@ final class ReadScheduler {
    */
   @Nullable Turn offer(Turn turn, long usedNanos, long nowNanos) {
     charge(turn, usedNanos, nowNanos);
-    if (node.waiting() == 0 || paused >= maxPaused) {
+    if (node.waiting() == 0) {
       return turn;
     }
     turn.state = Turn.State.PAUSED;
-    paused++;
+    turn.tenant.addPaused(1);
     running--;
     enqueue(turn);
     return startNext(nowNanos);
@@ -164,7 +162,7 @@ final class ReadScheduler {
   }
 
   private Share openShare(ReadTicket ticket) {
-    return node.open(ticket.collection).open(ticket.tenant);
+    return node.open(ticket.collection).open(ticket.tenant.keys()).open(ticket.tenant.values());
   }
 
   private void charge(Turn turn, long usedNanos, long nowNanos) {
@@ -178,7 +176,7 @@ final class ReadScheduler {
     if (running >= slots || node.waiting() == 0) {
       return null;
     }
-    var turn = node.next().next().turns.first();
+    var turn = node.next(maxPaused);
     dequeue(turn);
     if (expiring.remove(turn)) {
       turn.tenant.backlog.start(nowNanos);
@@ -189,7 +187,7 @@ final class ReadScheduler {
 
   private void start(Turn turn, long nowNanos) {
     if (turn.state == Turn.State.PAUSED) {
-      paused--;
+      turn.tenant.addPaused(-1);
     }
     turn.state = Turn.State.RUNNING;
     turn.task.ticket().hasStarted = true;

@@ -4,17 +4,14 @@ import java.util.UUID;
 
 /** Tells the {@link ReadPool} whose work a task is. All tasks of one request share a ticket. */
 public final class ReadTicket {
-  /** The tenant of a request that names no shard keys. */
-  public static final long NO_TENANT = 0;
-
   /** The node's own work takes turns like one more collection. */
   private static final UUID NODE = new UUID(0, 0);
 
   /** The ticket of the node's own reads, which are never rejected. */
-  public static final ReadTicket INTERNAL = new ReadTicket(Origin.NODE, NODE, NO_TENANT);
+  public static final ReadTicket INTERNAL = new ReadTicket(Origin.NODE, NODE, Tenant.NONE);
 
   /** The ticket of plain tasks, such as decoding a message. They do not queue behind digests. */
-  static final ReadTicket PLAIN = new ReadTicket(Origin.NODE, NODE, 1);
+  static final ReadTicket PLAIN = new ReadTicket(Origin.NODE, NODE, new Tenant(1, 0));
 
   enum Origin {
     NODE,
@@ -25,26 +22,26 @@ public final class ReadTicket {
 
   final Origin origin;
   final UUID collection;
-  final long tenant;
+  final Tenant tenant;
 
   /** Whether a task of the request has had a thread. The pool's lock guards it. */
   boolean hasStarted;
 
-  private ReadTicket(Origin origin, UUID collection, long tenant) {
+  private ReadTicket(Origin origin, UUID collection, Tenant tenant) {
     this.origin = origin;
     this.collection = collection;
     this.tenant = tenant;
   }
 
-  public static ReadTicket ofClient(UUID collection, long tenant) {
+  public static ReadTicket ofClient(UUID collection, Tenant tenant) {
     return new ReadTicket(Origin.CLIENT, collection, tenant);
   }
 
-  public static ReadTicket ofPeer(UUID collection, long tenant) {
+  public static ReadTicket ofPeer(UUID collection, Tenant tenant) {
     return new ReadTicket(Origin.PEER, collection, tenant);
   }
 
-  public long tenant() {
+  public Tenant tenant() {
     return tenant;
   }
 }

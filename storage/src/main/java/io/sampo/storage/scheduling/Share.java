@@ -1,15 +1,19 @@
 package io.sampo.storage.scheduling;
 
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread time that the node, a collection or a tenant has used. Shares form a tree of these
- * three levels, and one exists only while it has tasks.
+ * The thread time that the node, a collection, a set of its shard keys or a {@link Tenant} has
+ * used. Shares form a tree of these four levels, and one exists only while it has tasks.
  *
  * <p>The child that has used least goes next. Its use is measured against the parent's
  * <em>clock</em>, which follows the children that keep the threads busy, as in start-time fair
@@ -34,11 +38,13 @@ final class Share {
   private final long order;
   private final Map<Object, Share> children = new HashMap<>();
   private final NavigableSet<Share> waitingChildren = new TreeSet<>(LEAST_USED);
+  private final Set<Share> pausedChildren = new HashSet<>();
   private long nextOrder;
   private long usedNanos = -CREDIT_NANOS;
   private long clockNanos;
   private int tasks;
   private int waiting;
+  private int paused;
 
   Share(@Nullable Share parent, Object key) {
     this.parent = parent;
@@ -77,6 +83,20 @@ final class Share {
     parent.addWaiting(change);
   }
 
+  /** Counts a waiting task that begins (1) or ceases (-1) to be paused. */
+  void addPaused(int change) {
+    paused += change;
+    if (parent == null) {
+      return;
+    }
+    if (paused == 0) {
+      parent.pausedChildren.remove(this);
+    } else {
+      parent.pausedChildren.add(this);
+    }
+    parent.addPaused(change);
+  }
+
   void charge(long nanos) {
     if (parent == null) {
       return;
@@ -93,20 +113,39 @@ final class Share {
     parent.charge(nanos);
   }
 
-  /** Returns the child whose task goes next. One must be waiting. */
-  Share next() {
-    var child = waitingChildren.first();
+  /**
+   * Returns the task below this share that goes next. One must be waiting.
+   *
+   * <p>Each paused task counts against {@code maxPaused} once at every level. A share that is over
+   * this limit resumes a task instead of starting one. So a share with many children leaves room
+   * for its siblings, and the total stays within the limit.
+   */
+  Turn next(int maxPaused) {
+    if (children.isEmpty()) {
+      return turns.first();
+    }
+    var child =
+        paused > Math.max(0, maxPaused)
+            ? Collections.min(pausedChildren, LEAST_USED)
+            : waitingChildren.first();
     clockNanos = Math.max(clockNanos, child.usedNanos);
-    return child;
+    return child.next(maxPaused - paused);
   }
 
   int waiting() {
     return waiting;
   }
 
-  /** Returns the sum of the waiting tasks of this share and of each share above it. */
+  /**
+   * Returns a weighted mean of the waiting tasks of this tenant and of the shares above it. A
+   * tenant that is at a limit on this mean leaves its siblings below it, and so does any share
+   * above.
+   */
   long pressure() {
-    return waiting + (parent == null ? 0 : parent.pressure());
+    var keys = Objects.requireNonNull(parent);
+    var collection = Objects.requireNonNull(keys.parent);
+    var node = Objects.requireNonNull(collection.parent);
+    return (waiting + keys.waiting + 2L * collection.waiting + 2L * node.waiting) / 6;
   }
 
   int children() {

@@ -128,7 +128,8 @@ class ReadPoolTest {
   }
 
   private static Deadline deadline(int tenant, Duration timeout) {
-    return Deadline.in("Query", timeout).scheduledAs(ReadTicket.ofClient(new UUID(1, 1), tenant));
+    return Deadline.in("Query", timeout)
+        .scheduledAs(ReadTicket.ofClient(new UUID(1, 1), new Tenant(tenant, 0)));
   }
 
   private static void spin(Deadline deadline, AtomicBoolean isReleased) {

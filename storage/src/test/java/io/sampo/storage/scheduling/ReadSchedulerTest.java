@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class ReadSchedulerTest {
   private static final long TICK = MS / 10;
   private static final long MINUTE = 60_000 * MS;
   private static final int SLOTS = 2;
-  private static final int MAX_PAUSED = 8;
+  private static final int MAX_PAUSED = 16;
   private static final int MAX_QUEUED = 1_000;
 
   private final ReadScheduler scheduler = new ReadScheduler(SLOTS, MAX_PAUSED, MAX_QUEUED);
@@ -35,6 +36,7 @@ class ReadSchedulerTest {
     final int collection;
     final int tenant;
     final long cost;
+    IntSupplier values = () -> 0;
     long timeout = MINUTE;
     boolean repeats = true;
     long served;
@@ -92,6 +94,57 @@ class ReadSchedulerTest {
     assertThat(share(cheap)).isCloseTo(0.5, within(0.02));
     assertThat(share(heavy)).isCloseTo(0.25, within(0.02));
     assertThat(share(middle)).isCloseTo(0.25, within(0.02));
+  }
+
+  @Test
+  void aSmallReadWaitsOneSliceBesideAFloodOfAnotherPayloadValue() {
+    start(64, 1, 0, 500 * MS);
+    run(1_000 * MS);
+    var small = new Clients(1, 0, 2 * MS);
+    small.values = () -> 7;
+    small.repeats = false;
+
+    for (int i = 0; i < 50; i++) {
+      send(small);
+      run(20 * MS + TICK);
+    }
+
+    assertThat(small.done).isEqualTo(50);
+    assertThat(small.worstWait).isLessThanOrEqualTo(ReadScheduler.SLICE_NANOS);
+  }
+
+  @Test
+  void thousandsOfPayloadValuesGetOneShareAndLeaveOthersRoomToPause() {
+    var varying = new Clients(1, 1, 300 * MS);
+    varying.values = new Random(1)::nextInt;
+    for (int i = 0; i < MAX_QUEUED; i++) {
+      send(varying);
+    }
+    run(500 * MS);
+    varying.served = 0;
+    var steady = start(8, 1, 2, 300 * MS);
+    var small = new Clients(2, 0, TICK);
+    small.repeats = false;
+
+    for (int i = 0; i < 100; i++) {
+      send(small);
+      run(20 * MS + TICK);
+    }
+
+    assertThat(varying.served).isCloseTo(steady.served, within(20 * MS));
+    assertThat(small.done).isEqualTo(100);
+    assertThat(small.worstWait).isLessThanOrEqualTo(ReadScheduler.SLICE_NANOS);
+  }
+
+  @Test
+  void anyNumberOfPayloadValuesLeavesRoomForAnotherShardKey() {
+    occupy();
+    for (int i = 0; i < 10 * MAX_QUEUED; i++) {
+      admit(task(client(1, 0, i), Kind.READ, MINUTE));
+    }
+
+    assertThat(scheduler.waiting()).isLessThan(2 * MAX_QUEUED);
+    assertThat(admit(task(client(1, 1), Kind.READ, MINUTE))).isNull();
   }
 
   @Test
@@ -170,6 +223,7 @@ class ReadSchedulerTest {
     }
 
     assertThat(admit(task(client(1, 0), Kind.READ, MINUTE))).isEqualTo(Refusal.FULL);
+    assertThat(admit(task(client(1, 0, 1), Kind.READ, MINUTE))).isNull();
     assertThat(admit(task(client(1, 1), Kind.READ, MINUTE))).isNull();
     assertThat(admit(task(client(2, 0), Kind.READ, MINUTE))).isNull();
     assertThat(admit(task(client(1, 0), Kind.FOLLOW_UP, MINUTE))).isNull();
@@ -191,7 +245,7 @@ class ReadSchedulerTest {
     var begun = occupy().task.ticket();
     admit(task(client(1, 0), Kind.READ, MS));
     admit(task(begun, Kind.READ, 2 * MS));
-    admit(task(ReadTicket.ofPeer(new UUID(1, 1), 0), Kind.READ, 3 * MS));
+    admit(task(ReadTicket.ofPeer(new UUID(1, 1), Tenant.NONE), Kind.READ, 3 * MS));
     admit(task(ReadTicket.INTERNAL, Kind.READ, MS));
     admit(task(client(1, 0), Kind.READ, MINUTE));
 
@@ -253,7 +307,11 @@ class ReadSchedulerTest {
   }
 
   private static ReadTicket client(int collection, int tenant) {
-    return ReadTicket.ofClient(new UUID(1, collection), tenant);
+    return client(collection, tenant, 0);
+  }
+
+  private static ReadTicket client(int collection, int keys, int values) {
+    return ReadTicket.ofClient(new UUID(1, collection), new Tenant(keys, values));
   }
 
   private ReadTask task(ReadTicket ticket, Kind kind, long timeout) {
@@ -283,7 +341,7 @@ class ReadSchedulerTest {
   }
 
   private void send(Clients clients) {
-    var ticket = client(clients.collection, clients.tenant);
+    var ticket = client(clients.collection, clients.tenant, clients.values.getAsInt());
     var task = new ReadTask(ticket, Kind.READ, now + clients.timeout, () -> {}, _ -> {});
     var turn = scheduler.open(task, now);
     if (scheduler.admit(turn) != null) {

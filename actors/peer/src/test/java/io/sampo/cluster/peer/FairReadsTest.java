@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.api.points.FacetRequest;
+import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.MatrixRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.Query;
@@ -17,7 +19,9 @@ import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.PeerUse;
-import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -31,7 +35,10 @@ import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.scheduling.ReadTicket;
+import io.sampo.storage.scheduling.Tenant;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.shard.Deadline;
 import java.io.IOException;
@@ -52,11 +59,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The second of two peers holds the only shard. Its only read thread runs an endless scan for the
- * requests that name no shard key.
+ * requests that name no shard key and no value of the tenant field.
  */
 class FairReadsTest {
   private static final ShardKey KEY = new ShardKey.Name("quiet");
   private static final ShardKeySelector SELECTOR = new ShardKeySelector(List.of(KEY), null);
+  private static final JsonPath OWNER = JsonPath.of("owner");
   private static final List<TestNode> peers = new ArrayList<>();
   private static final CompletableFuture<Void> scanEnd = new CompletableFuture<>();
 
@@ -67,9 +75,17 @@ class FairReadsTest {
     holder.create(1, null, ShardingMethod.CUSTOM);
     var key = new NewShardKey(KEY, 1, 1, List.of(holder.id()), null);
     get(holder.node().collections().createShardKey("c", key, null));
+    var params = new FieldSchema.Params(null, null, null, true, null, null, null, null, null, null);
+    var schema = new FieldSchema(FieldSchema.FieldType.KEYWORD, true, params);
+    get(
+        holder
+            .node()
+            .collections()
+            .createFieldIndex("c", OWNER, schema, UpdateFixtures.WAIT.write()));
+    var payload = Payloads.encode(Map.of(OWNER.text(), "ann"));
     var points =
         LongStream.range(0, 5)
-            .mapToObj(id -> new Point(PointId.num(id), Map.of("", vector(id)), Payload.EMPTY))
+            .mapToObj(id -> new Point(PointId.num(id), Map.of("", vector(id)), payload))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, SELECTOR);
     get(holder.node().points().update("c", upsert, UpdateFixtures.WAIT));
@@ -77,7 +93,7 @@ class FairReadsTest {
     var uuid = holder.node().metadataPlane().metadata().catalog().state().require("c").uuid();
     var deadline =
         Deadline.in("Scan", Duration.ofHours(1))
-            .scheduledAs(ReadTicket.ofClient(uuid, ReadTicket.NO_TENANT));
+            .scheduledAs(ReadTicket.ofClient(uuid, Tenant.NONE));
     deadline
         .followingUp(holder.node().executors().reads())
         .execute(() -> {
@@ -110,6 +126,26 @@ class FairReadsTest {
       assertThat(read(peer, scroll).points()).hasSize(3);
       assertThat(read(peer, new PointRead.Count(null, true, SELECTOR))).isEqualTo(5);
       assertThat(read(peer, new MatrixRequest(5, 2, null, "", SELECTOR)).cells()).hasSize(10);
+    }
+  }
+
+  @Test
+  void everyKindOfReadOfAPayloadTenantRunsBesideTheScan() {
+    var ann = Filter.must(Condition.Field.match("owner", new Condition.Match.Keyword("ann")));
+    var query = query(null, ann, List.of());
+    var prefetching = query(null, null, List.of(query.root()));
+    var scroll =
+        new PointRead.Scroll(null, 3, ann, PayloadSelector.ALL, VectorSelector.NONE, null, null);
+
+    for (var peer : peers) {
+      assertThat(read(peer, query)).hasSize(3);
+      assertThat(read(peer, prefetching)).hasSize(3);
+      assertThat(read(peer, new QueryBatchRequest(List.of(query, query))).items()).hasSize(2);
+      assertThat(read(peer, new GroupRequest(query, OWNER, 2, null)).items()).hasSize(1);
+      assertThat(read(peer, scroll).points()).hasSize(3);
+      assertThat(read(peer, new PointRead.Count(ann.and(Filter.ALL), true, null))).isEqualTo(5);
+      assertThat(read(peer, new FacetRequest(OWNER, 3, ann, null))).hasSize(1);
+      assertThat(read(peer, new MatrixRequest(5, 2, ann, "", null)).cells()).hasSize(10);
     }
   }
 
@@ -154,11 +190,18 @@ class FairReadsTest {
   }
 
   private static QueryRequest query(@Nullable ShardKeySelector selector) {
+    return query(selector, null, List.of());
+  }
+
+  private static QueryRequest query(
+      @Nullable ShardKeySelector selector,
+      @Nullable Filter filter,
+      List<QueryRequest.Prefetch> prefetch) {
     return new QueryRequest(
-        List.of(),
+        prefetch,
         new Query.Nearest(new VectorInput.Raw(vector(1)), null),
         "",
-        null,
+        filter,
         SearchParams.DEFAULT,
         null,
         3,

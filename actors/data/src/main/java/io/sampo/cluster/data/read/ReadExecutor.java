@@ -175,9 +175,7 @@ public final class ReadExecutor {
       return ReadTicket.INTERNAL;
     }
     var rights = options.context().rights();
-    return ReadTicket.ofClient(
-        entry.uuid(),
-        entry.isKeyed() ? ReadTenant.of(collection, request, rights) : ReadTicket.NO_TENANT);
+    return ReadTicket.ofClient(entry.uuid(), ReadTenant.of(collection, entry, request, rights));
   }
 
   private Deadline deadline(String operation, ReadOptions options, ReadTicket ticket) {

@@ -37,7 +37,6 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.scheduling.ReadTicket;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.nio.ByteBuffer;
@@ -224,11 +223,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       byte[] request,
       RemoteReadLimits limits,
       BiFunction<Long, byte[], CompletionStage<byte[]>> transmit) {
-    var body =
-        limits.tenant() != ReadTicket.NO_TENANT
-                && protocolOf(peer) >= PeerProtocolVersions.RELEASE_0_5
-            ? TenantCodec.write(request, limits.tenant())
-            : request;
+    var body = TenantCodec.write(request, limits.tenant(), protocolOf(peer));
     var memory = limits.memory();
     memory.grow(body.length);
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());

@@ -4,7 +4,7 @@ import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
-import io.sampo.storage.scheduling.ReadTicket;
+import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * @param tenant the tenant in whose turns the peer runs the read
  */
 record RemoteReadLimits(
-    long maxContentBytes, int maxItems, Reservation memory, ProfileStep profile, long tenant) {
+    long maxContentBytes, int maxItems, Reservation memory, ProfileStep profile, Tenant tenant) {
   static final RemoteReadLimits NONE =
       new RemoteReadLimits(
-          Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED, ProfileStep.NONE, ReadTicket.NO_TENANT);
+          Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED, ProfileStep.NONE, Tenant.NONE);
 
   static RemoteReadLimits of(ShardReadRequest<?> read, Deadline deadline) {
     return new RemoteReadLimits(

@@ -1,37 +1,65 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.storage.scheduling.ReadTicket;
+import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.scheduling.Tenant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
  * The prefix with which a shard request names its tenant, after that of {@link ProfileCodec}. Its
- * first byte differs from those of all other shard messages. Peers of 0.4.0 cannot read it.
+ * first byte differs from those of all other shard messages.
  */
 public final class TenantCodec {
-  private static final byte TENANT = 20;
-  private static final int PREFIX_BYTES = 1 + Long.BYTES;
+  /** Followed by {@link Tenant#keys}. Since 0.5.0. */
+  private static final byte KEYS = 20;
+
+  /** Followed by {@link Tenant#keys} and {@link Tenant#values}. Since 0.6.0. */
+  private static final byte KEYS_AND_VALUES = 21;
+
+  private static final int KEYS_BYTES = 1 + Long.BYTES;
+  private static final int KEYS_AND_VALUES_BYTES = KEYS_BYTES + Long.BYTES;
 
   private TenantCodec() {}
 
-  public static byte[] write(byte[] request, long tenant) {
-    return ByteBuffer.allocate(PREFIX_BYTES + request.length)
-        .put(TENANT)
-        .putLong(tenant)
-        .put(request)
-        .array();
+  /** Adds as much of the tenant as a peer with this protocol version can read. */
+  public static byte[] write(byte[] request, Tenant tenant, int protocol) {
+    if (tenant.values() != 0 && protocol >= PeerProtocolVersions.RELEASE_0_6) {
+      return ByteBuffer.allocate(KEYS_AND_VALUES_BYTES + request.length)
+          .put(KEYS_AND_VALUES)
+          .putLong(tenant.keys())
+          .putLong(tenant.values())
+          .put(request)
+          .array();
+    }
+    if (tenant.keys() != 0 && protocol >= PeerProtocolVersions.RELEASE_0_5) {
+      return ByteBuffer.allocate(KEYS_BYTES + request.length)
+          .put(KEYS)
+          .putLong(tenant.keys())
+          .put(request)
+          .array();
+    }
+    return request;
   }
 
-  public static long readTenant(byte[] message) {
-    return hasPrefix(message) ? ByteBuffer.wrap(message).getLong(1) : ReadTicket.NO_TENANT;
+  public static Tenant readTenant(byte[] message) {
+    int bytes = prefixBytes(message);
+    if (bytes == 0) {
+      return Tenant.NONE;
+    }
+    var prefix = ByteBuffer.wrap(message);
+    return new Tenant(prefix.getLong(1), bytes == KEYS_BYTES ? 0 : prefix.getLong(KEYS_BYTES));
   }
 
   /** Returns the request without the prefix, if it has one. */
   public static byte[] readRequest(byte[] message) {
-    return hasPrefix(message) ? Arrays.copyOfRange(message, PREFIX_BYTES, message.length) : message;
+    int bytes = prefixBytes(message);
+    return bytes == 0 ? message : Arrays.copyOfRange(message, bytes, message.length);
   }
 
-  private static boolean hasPrefix(byte[] message) {
-    return message.length >= PREFIX_BYTES && message[0] == TENANT;
+  private static int prefixBytes(byte[] message) {
+    if (message.length >= KEYS_AND_VALUES_BYTES && message[0] == KEYS_AND_VALUES) {
+      return KEYS_AND_VALUES_BYTES;
+    }
+    return message.length >= KEYS_BYTES && message[0] == KEYS ? KEYS_BYTES : 0;
   }
 }

@@ -15,6 +15,7 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.scheduling.ReadPool;
 import io.sampo.storage.scheduling.ReadTicket;
+import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import io.sampo.storage.shard.LocalShardReader;
@@ -36,7 +37,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   CompletionStage<ShardResponse> handle(
       RequestEnvelope envelope,
       ReadRequest<?> request,
-      long tenant,
+      Tenant tenant,
       Reservation memory,
       ProfileStep step) {
     boolean isWarmUp = envelope.operation().equals(RemoteShardClient.WARM_UP);
@@ -52,7 +53,8 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   }
 
   /** Updates, transfers and repairs must not fail because clients overload this peer. */
-  private static ReadTicket ticket(RequestEnvelope envelope, ReadRequest<?> request, long tenant) {
+  private static ReadTicket ticket(
+      RequestEnvelope envelope, ReadRequest<?> request, Tenant tenant) {
     boolean isInternal =
         request instanceof ReadRequest.Matching
             || request instanceof ReadRequest.GetDigest

@@ -33,6 +33,7 @@ import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.shard.ProfileRecorder;
 import io.sampo.storage.shard.ReadRound;
 import io.sampo.transfer.files.ReplicaFileCopier;
@@ -148,7 +149,7 @@ public final class ShardServer {
   }
 
   private CompletionStage<byte[]> respond(byte[] message, ProfileStep step) {
-    long tenant = TenantCodec.readTenant(message);
+    Tenant tenant = TenantCodec.readTenant(message);
     var body = TenantCodec.readRequest(message);
     var received = CompletableFuture.completedFuture(body);
     // Searches and upserts continue on their own executors, so a thread hop here would only add
@@ -196,13 +197,13 @@ public final class ShardServer {
   }
 
   private CompletionStage<ShardResponse> dispatch(
-      byte[] body, long tenant, Reservation memory, ProfileStep step) {
+      byte[] body, Tenant tenant, Reservation memory, ProfileStep step) {
     var envelope = ShardCodec.read(body, RequestEnvelope.class);
     return describeTimeout(envelope, handle(envelope, body.length, tenant, memory, step));
   }
 
   private CompletionStage<ShardResponse> handle(
-      RequestEnvelope envelope, int bytes, long tenant, Reservation memory, ProfileStep step) {
+      RequestEnvelope envelope, int bytes, Tenant tenant, Reservation memory, ProfileStep step) {
     return switch (envelope.ask()) {
       case ReadRequest<?> request -> {
         // Skip the memory reservation for small requests. They may run on a network thread, which

@@ -25,7 +25,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.scheduling.ReadTicket;
+import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.transfer.model.StepResult;
@@ -85,7 +85,7 @@ public final class SimulatedShardServer {
                   new RequestEnvelope(
                       id.collection(), id.shard().value(), "Read", limit.toMillis(), r),
                   r,
-                  ReadTicket.NO_TENANT,
+                  Tenant.NONE,
                   Reservation.UNLIMITED,
                   ProfileStep.NONE);
       case ReplicationRequest.PointJoin r when !joinsPoints -> r.respondNow(StepResult.DONE);
