@@ -7,8 +7,10 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -16,14 +18,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the blocking calls of one kind to one model server, a few at a time. Requests take turns
- * call by call, so a small one does not wait for all calls of a large one. Thread-safe.
+ * Runs the blocking calls of one kind to one model server, a few at a time. Collections, and the
+ * requests of each, take turns call by call, so a small one does not wait for all calls of a large
+ * one. Thread-safe.
  */
 final class CallQueue {
-  /** An eighth of the requests that a client port serves at a time. */
+  /** The limit of a sole collection: an eighth of the requests that a client port serves. */
   static final int MAX_REQUESTS = 128;
 
   private final String server;
@@ -33,14 +37,26 @@ final class CallQueue {
   private final Scheduler scheduler;
   private final Semaphore permits;
 
-  /** The client requests in the queue, each with its number of unfinished runs. */
-  private final IdentityHashMap<InferenceContext, Integer> requests = new IdentityHashMap<>();
+  /** The collections that have requests in the queue. */
+  private final Map<String, Lane> lanes = new HashMap<>();
+
+  /**
+   * One collection's part of the queue.
+   *
+   * @param requests its client requests, each with its number of unfinished runs
+   * @param permits limits its calls that run or wait for the server, so that collections alternate
+   */
+  private record Lane(IdentityHashMap<InferenceContext, Integer> requests, Semaphore permits) {
+    long bytes() {
+      return requests.keySet().stream().mapToLong(request -> request.memory().bytes()).sum();
+    }
+  }
 
   /**
    * Creates an empty queue.
    *
    * @param server the server's name in errors
-   * @param maxBytes no request is admitted while those in the queue hold more memory
+   * @param maxBytes a sole collection gets no request admitted while its others hold more memory
    * @param threads starts a virtual thread for each task
    */
   CallQueue(
@@ -71,7 +87,8 @@ final class CallQueue {
     if (calls.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (!admit(request)) {
+    var lane = admit(request);
+    if (lane == null) {
       return CompletableFuture.failedFuture(
           new RejectedException(
               new Rejection.Overloaded("too many requests are waiting for " + server)));
@@ -82,13 +99,13 @@ final class CallQueue {
     var done = run.done();
     var workers = new ArrayList<Future<?>>();
     for (int i = Math.min(calls.size(), limits.concurrency()); i > 0; i--) {
-      workers.add(threads.submit(() -> run.work(permits)));
+      workers.add(threads.submit(() -> run.work(lane.permits(), permits)));
     }
     // The caller continues on a thread of its own: neither on a worker, nor on the shared timer.
     var result =
         scheduler
             .within(allowed, done)
-            .whenComplete((_, _) -> release(request))
+            .whenComplete((_, _) -> release(request, lane))
             .<Void>handleAsync(
                 (_, failure) -> {
                   if (failure == null) {
@@ -113,18 +130,31 @@ final class CallQueue {
         : failure;
   }
 
-  private synchronized boolean admit(InferenceContext request) {
-    if (!requests.containsKey(request)
-        && (requests.size() >= MAX_REQUESTS
-            || requests.keySet().stream().mapToLong(other -> other.memory().bytes()).sum()
-                > maxBytes)) {
-      return false;
+  /** Returns the request's lane, or {@code null} if the queue has no room for it. */
+  private synchronized @Nullable Lane admit(InferenceContext request) {
+    var lane = lanes.get(request.collection());
+    if (lane == null) {
+      lane = new Lane(new IdentityHashMap<>(), new Semaphore(limits.concurrency(), true));
     }
-    requests.merge(request, 1, Integer::sum);
-    return true;
+    if (!lane.requests().containsKey(request)
+        && (isFull(lane, one -> one.requests().size(), MAX_REQUESTS - 1)
+            || isFull(lane, Lane::bytes, maxBytes))) {
+      return null;
+    }
+    lanes.put(request.collection(), lane);
+    lane.requests().merge(request, 1, Integer::sum);
+    return lane;
   }
 
-  private synchronized void release(InferenceContext request) {
-    requests.computeIfPresent(request, (_, runs) -> runs == 1 ? null : runs - 1);
+  /** A collection's own use counts twice, so one that is at the limit leaves room for others. */
+  private boolean isFull(Lane own, ToLongFunction<Lane> use, long limit) {
+    return (use.applyAsLong(own) + lanes.values().stream().mapToLong(use).sum()) / 2 > limit;
+  }
+
+  private synchronized void release(InferenceContext request, Lane lane) {
+    lane.requests().computeIfPresent(request, (_, runs) -> runs == 1 ? null : runs - 1);
+    if (lane.requests().isEmpty()) {
+      lanes.remove(request.collection());
+    }
   }
 }

@@ -60,23 +60,35 @@ final class CallRun {
     return done;
   }
 
-  /** Makes calls, each with one of the turns, until none is left or the thread is interrupted. */
-  void work(Semaphore turns) {
+  /**
+   * Makes calls, each with a permit of both semaphores, until none is left or the thread is
+   * interrupted.
+   */
+  void work(Semaphore ofCollection, Semaphore ofServer) {
     try {
       while (hasWork()) {
         scheduler.waitFor(Duration.ofNanos(pauseNanos()));
-        turns.acquire();
+        ofCollection.acquire();
         try {
-          var next = take();
-          if (next != null) {
-            execute(next);
-          }
+          executeNext(ofServer);
         } finally {
-          turns.release();
+          ofCollection.release();
         }
       }
     } catch (InterruptedException e) {
       done.completeExceptionally(e);
+    }
+  }
+
+  private void executeNext(Semaphore turns) throws InterruptedException {
+    turns.acquire();
+    try {
+      var next = take();
+      if (next != null) {
+        execute(next);
+      }
+    } finally {
+      turns.release();
     }
   }
 

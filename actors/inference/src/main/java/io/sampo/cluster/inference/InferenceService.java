@@ -84,7 +84,10 @@ public final class InferenceService implements InferenceApi {
 
   @Override
   public Optional<CompletionStage<List<UpdateRequest>>> resolveUpdates(
-      CollectionParams collection, List<UpdateRequest> updates, UpdateOptions options) {
+      String collection,
+      CollectionParams params,
+      List<UpdateRequest> updates,
+      UpdateOptions options) {
     var inputs = new ArrayList<InferenceInput>();
     var names = new HashSet<String>();
     for (var update : updates) {
@@ -100,9 +103,9 @@ public final class InferenceService implements InferenceApi {
     }
     return Optional.of(
         catching(() -> {
-          var schema = new VectorWriteValidator(collection);
+          var schema = new VectorWriteValidator(params);
           schema.check(names);
-          var context = orAnonymous(options.context().inference());
+          var context = orAnonymous(options.context().inference()).forCollection(collection);
           return embedInStep(
                   inputs,
                   Use.POINT,
@@ -140,13 +143,13 @@ public final class InferenceService implements InferenceApi {
 
   @Override
   public Optional<CompletionStage<List<QueryRequest>>> resolveQueries(
-      List<QueryRequest> queries, ReadOptions options) {
+      String collection, List<QueryRequest> queries, ReadOptions options) {
     if (PendingVectors.of(queries).isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         catching(() -> {
-          var context = orAnonymous(options.context().inference());
+          var context = orAnonymous(options.context().inference()).forCollection(collection);
           var bound =
               queries.stream()
                   .map(request -> request.mapStages(stage -> bindReranker(stage.query(), context)))

@@ -20,6 +20,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -85,10 +86,10 @@ class CallQueueTest {
             () -> false,
             SystemScheduler.INSTANCE);
     var turns = new Semaphore(2);
-    threads.execute(() -> run.work(turns));
+    threads.execute(() -> run.work(new Semaphore(1), turns));
     started.await();
 
-    run.work(turns);
+    run.work(new Semaphore(1), turns);
 
     assertThat(run.done()).isNotDone();
     released.countDown();
@@ -123,7 +124,7 @@ class CallQueueTest {
             () -> mustWait,
             new ClockedScheduler(clock));
 
-    run.work(new Semaphore(1));
+    run.work(new Semaphore(1), new Semaphore(1));
 
     assertThat(run.done().state())
         .isEqualTo(isRepeated ? Future.State.SUCCESS : Future.State.FAILED);
@@ -210,11 +211,39 @@ class CallQueueTest {
   }
 
   @Test
+  void aCollectionThatFillsTheQueueNeitherShutsOutNorStarvesAnother() throws InterruptedException {
+    var calls = new Semaphore(0);
+    for (int i = 0; i < CallQueue.MAX_REQUESTS; i++) {
+      var _ =
+          run(
+              InferenceContext.anonymous().forCollection("flood"),
+              () -> {
+                started.countDown();
+                calls.acquireUninterruptibly();
+              });
+    }
+    started.await();
+
+    var other = run(InferenceContext.anonymous().forCollection("other"), () -> {});
+    int overtaking = 0;
+    for (; !other.isDone(); overtaking++) {
+      calls.release();
+      other.copy().completeOnTimeout(null, 100, TimeUnit.MILLISECONDS).join();
+    }
+
+    assertThat(other).isCompleted();
+    assertThat(overtaking).isLessThan(CallQueue.MAX_REQUESTS);
+    calls.release(CallQueue.MAX_REQUESTS);
+  }
+
+  @Test
   void boundsTheMemoryOfWaitingRequests() {
     var memory = new MemoryBudget(1 << 30, Duration.ZERO).open(MemoryBudget.Use.REQUEST);
     memory.grow(1001);
     var large =
-        run(new InferenceContext(null, Map.of(), memory, new ConcurrentHashMap<>()), this::block);
+        run(
+            new InferenceContext(null, Map.of(), memory, new ConcurrentHashMap<>(), ""),
+            this::block);
 
     assertThat(run(InferenceContext.anonymous(), this::block)).isCompletedExceptionally();
     released.countDown();

@@ -81,6 +81,7 @@ class EmbeddingCacheTest {
   }
 
   private static InferenceContext client(@Nullable String subject, Map<String, String> keys) {
-    return new InferenceContext(subject, keys, Reservation.UNLIMITED, new ConcurrentHashMap<>());
+    return new InferenceContext(
+        subject, keys, Reservation.UNLIMITED, new ConcurrentHashMap<>(), "");
   }
 }

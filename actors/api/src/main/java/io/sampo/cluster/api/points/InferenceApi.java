@@ -36,12 +36,15 @@ public interface InferenceApi {
    * empty if they have none.
    */
   Optional<CompletionStage<List<UpdateRequest>>> resolveUpdates(
-      CollectionParams collection, List<UpdateRequest> updates, UpdateOptions options);
+      String collection,
+      CollectionParams params,
+      List<UpdateRequest> updates,
+      UpdateOptions options);
 
   /**
    * Returns the queries with their pending vectors embedded and their rerankers bound, or empty if
    * they have no such inputs.
    */
   Optional<CompletionStage<List<QueryRequest>>> resolveQueries(
-      List<QueryRequest> queries, ReadOptions options);
+      String collection, List<QueryRequest> queries, ReadOptions options);
 }

@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * @param keys the request's headers that hold keys for model providers, by lower-case name
  * @param memory the request's reservation, for responses of providers
  * @param tokens the tokens used so far, by model
+ * @param collection the collection in whose turns providers are called; empty if there is none
  */
 public record InferenceContext(
     @Nullable String subject,
     Map<String, String> keys,
     Reservation memory,
-    ConcurrentMap<String, Long> tokens) {
+    ConcurrentMap<String, Long> tokens,
+    String collection) {
   /** The suffix of headers and options that hold a key for a model provider. */
   public static final String KEY_SUFFIX = "-api-key";
 
@@ -38,13 +40,18 @@ public record InferenceContext(
         keys.put(name.apply(header), value.apply(header));
       }
     }
-    return new InferenceContext(subject, keys, memory, new ConcurrentSkipListMap<>());
+    return new InferenceContext(subject, keys, memory, new ConcurrentSkipListMap<>(), "");
   }
 
   /** Returns the context of a request that no client sent. */
   public static InferenceContext anonymous() {
     return new InferenceContext(
-        null, Map.of(), Reservation.UNLIMITED, new ConcurrentSkipListMap<>());
+        null, Map.of(), Reservation.UNLIMITED, new ConcurrentSkipListMap<>(), "");
+  }
+
+  /** Returns a context for the named collection that counts its tokens with this one's. */
+  public InferenceContext forCollection(String name) {
+    return new InferenceContext(subject, keys, memory, tokens, name);
   }
 
   public void addTokens(String model, long count) {

@@ -13,7 +13,7 @@ public record EmbeddingStep(InferenceApi inference) implements AdmissionStep {
     if (!(read.request() instanceof PointRead.Search<R> search)) {
       return next.read(read);
     }
-    var embedding = inference.resolveQueries(search.queries(), read.options());
+    var embedding = inference.resolveQueries(read.entry().name(), search.queries(), read.options());
     return embedding.isEmpty()
         ? next.read(read)
         : embedding
@@ -24,7 +24,9 @@ public record EmbeddingStep(InferenceApi inference) implements AdmissionStep {
   @Override
   public CompletionStage<List<UpdateResult>> update(IncomingUpdate update, Admission next) {
     var params = update.entry().config().params();
-    var embedding = inference.resolveUpdates(params, update.requests(), update.options());
+    var embedding =
+        inference.resolveUpdates(
+            update.entry().name(), params, update.requests(), update.options());
     return embedding.isEmpty()
         ? next.update(update)
         : embedding.get().thenCompose(requests -> next.update(update.withEmbedded(requests)));
