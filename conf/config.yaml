@@ -254,7 +254,8 @@ storage:
     # CPUs for merges and index builds. 0 means half of them, or all while the node is idle. A
     # negative value leaves that many free.
     optimizer_cpu_budget: 0
-    # Maximum number of concurrent client updates; further ones wait. If unset, unlimited.
+    # Maximum number of concurrent client updates; further ones wait, except for one of each
+    # collection. If unset, unlimited.
     update_rate_limit: null
     # Concurrent replica recoveries to one peer, per collection. `null` means unlimited.
     # Small shards have 32 times this limit.

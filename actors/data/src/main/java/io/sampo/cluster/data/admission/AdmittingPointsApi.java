@@ -115,11 +115,12 @@ public final class AdmittingPointsApi implements PointsApi {
       UpdateOptions options,
       Function<String, CompletionStage<Boolean>> isRepeated,
       IncomingUpdate.Writer writer) {
+    var entry = catalog.state().resolve(collection).orElse(null);
+    var owner = entry == null ? collection : entry.name();
     IncomingUpdate.Writer permitted =
         permits.isEmpty()
             ? writer
-            : (admitted, given) -> permits.get().run(() -> writer.write(admitted, given));
-    var entry = catalog.state().resolve(collection).orElse(null);
+            : (admitted, given) -> permits.get().run(owner, () -> writer.write(admitted, given));
     if (entry == null) {
       return permitted.write(requests, options);
     }

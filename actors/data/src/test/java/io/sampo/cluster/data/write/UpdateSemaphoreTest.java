@@ -36,13 +36,38 @@ class UpdateSemaphoreTest {
   }
 
   @Test
+  void aCollectionWithoutAPermitGetsOneUpToTwiceTheLimit() {
+    List.of("slow", "slow", "slow", "a", "a", "b").forEach(this::change);
+    var last = change("d");
+    assertThat(begun).hasSize(4);
+
+    begun.get(2).complete(0);
+    begun.get(4).complete(7);
+
+    assertThat(last.toCompletableFuture()).isCompletedWithValue(7);
+  }
+
+  @Test
+  void aFreePermitGoesToTheCollectionThatHoldsFewest() {
+    List.of("flood", "other", "flood").forEach(this::change);
+    var other = change("other");
+
+    begun.get(1).complete(0);
+    begun.get(2).complete(7);
+
+    assertThat(other.toCompletableFuture()).isCompletedWithValue(7);
+  }
+
+  @Test
   void aFailedUpdateReleasesItsPermit() {
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() ->
               permits
-                  .run(() -> {
-                    throw new IllegalStateException("at once");
-                  })
+                  .run(
+                      "c",
+                      () -> {
+                        throw new IllegalStateException("at once");
+                      })
                   .toCompletableFuture()
                   .join())
           .hasMessageContaining("at once");
@@ -60,13 +85,21 @@ class UpdateSemaphoreTest {
     assertThatThrownBy(() -> change().toCompletableFuture().join())
         .hasRootCauseInstanceOf(RejectedException.class)
         .hasMessageContaining("wait for their turn");
+    assertThat(List.of(change("d"), change("d")))
+        .noneMatch(other -> other.toCompletableFuture().isDone());
   }
 
   private CompletionStage<Integer> change() {
-    return permits.run(() -> {
-      var change = new CompletableFuture<Integer>();
-      begun.add(change);
-      return change;
-    });
+    return change("c");
+  }
+
+  private CompletionStage<Integer> change(String collection) {
+    return permits.run(
+        collection,
+        () -> {
+          var change = new CompletableFuture<Integer>();
+          begun.add(change);
+          return change;
+        });
   }
 }
