@@ -65,6 +65,29 @@ class ChainedExecutorTest {
   }
 
   @Test
+  void aLimitedNumberOfTasksVacateTheirPlaces() throws InterruptedException {
+    var vacated = new AtomicInteger();
+    var started = new CountDownLatch(ChainedExecutor.MAX_VACATED + 1);
+    for (int i = 0; i <= ChainedExecutor.MAX_VACATED; i++) {
+      first.execute(() -> {
+        ChainedExecutor.vacate();
+        vacated.addAndGet(ChainedExecutor.hasVacated() ? 1 : 0);
+        started.countDown();
+        gate.join();
+      });
+    }
+    var last = threadOf(first);
+    started.await();
+    first.shutdown();
+
+    assertThat(vacated).hasValue(ChainedExecutor.MAX_VACATED);
+    assertThat(last).isNotDone();
+    gate.complete(null);
+    assertThat(first.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    assertThat(last).isDone();
+  }
+
+  @Test
   void aWaitingTaskDoesNotWaitForTheFollowUpOfItsPredecessor() {
     var queued = new CompletableFuture<Void>();
     first.execute(() -> {

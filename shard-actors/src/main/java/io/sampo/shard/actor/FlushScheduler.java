@@ -102,11 +102,10 @@ final class FlushScheduler {
     }
     flushing = true;
     bytesSinceFlush = 0;
-    replica
-        .engine()
-        .purgeTombstones(settings.deletions().purgeBefore(replica.id(), tombstoneMillis(state)));
+    long purgeBelow = settings.deletions().purgeBefore(replica.id(), tombstoneMillis(state));
     flushAfterPending(
         state,
+        () -> replica.engine().purgeTombstones(purgeBelow),
         flush ->
             flush.whenComplete((operation, failure) ->
                 onOutcome.accept(
@@ -154,7 +153,7 @@ final class FlushScheduler {
 
   /** Runs the final flush before shutdown. {@code done} runs even if it fails. */
   void flushBeforeShutdown(ReplicaFsmState state, Runnable done) {
-    flushAfterPending(state, flush -> flush.whenComplete((_, _) -> done.run()));
+    flushAfterPending(state, () -> {}, flush -> flush.whenComplete((_, _) -> done.run()));
   }
 
   /**
@@ -168,9 +167,20 @@ final class FlushScheduler {
     return frozen.thenCompose(stage -> stage);
   }
 
-  /** Flushes after the worker has applied all previously queued operations. */
-  private void flushAfterPending(ReplicaFsmState state, Consumer<CompletionStage<Long>> then) {
+  /**
+   * Flushes after the worker has applied all previously queued operations, and run {@code first}.
+   * The actor must not run that itself: it would wait for the current operation, on a thread that
+   * all replicas share.
+   */
+  private void flushAfterPending(
+      ReplicaFsmState state, Runnable first, Consumer<CompletionStage<Long>> then) {
     var bytes = ReplicaStateCodec.write(state);
-    worker.runAfterPending(() -> then.accept(replica.engine().flush(bytes)));
+    worker.runAfterPending(() -> {
+      try {
+        first.run();
+      } finally {
+        then.accept(replica.engine().flush(bytes)); // fails if the engine has failed
+      }
+    });
   }
 }

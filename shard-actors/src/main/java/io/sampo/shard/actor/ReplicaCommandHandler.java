@@ -150,7 +150,7 @@ public final class ReplicaCommandHandler {
    */
   private void replay(OperationLogged taken) {
     try {
-      worker.applyOnCallingThread(taken);
+      worker.replay(taken, replica.id().collection(), replica.backlog());
     } catch (StorageException e) {
       throw e;
     } catch (RuntimeException bug) {

@@ -121,6 +121,8 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
    * The dependencies of the actor that manages this peer's replicas.
    *
    * @param recoveryMode if present, the reason why no replica is opened
+   * @param opensOf returns {@code opens} in the turns of a replica's tenant
+   * @param appliesOf returns the executor for a replica's large updates, in its tenant's turns
    * @param memoryPressure returns true while closing replicas would relieve the heap
    * @param isReplaceable tests whether the files of a replica that is set aside may be deleted
    */
@@ -131,8 +133,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       ReadPolicy reads,
       Optional<String> recoveryMode,
       Executor opens,
+      Function<ReplicaId, Executor> opensOf,
       Executor smallApplies,
-      Executor applies,
+      Function<ReplicaId, Executor> appliesOf,
       ResidencySettings residency,
       BooleanSupplier memoryPressure,
       Function<ReplicaId, CompletionStage<Boolean>> isReplaceable) {}

@@ -56,7 +56,8 @@ final class ReplicaActorRegistry {
     var host = context.getSelf();
     Consumer<StorageFailure> onFailure = cause -> host.tell(new Event.Failed(id, cause));
     var applying =
-        new WalApplyWorker.Setup(folder, setup.smallApplies(), setup.applies(), onFailure);
+        new WalApplyWorker.Setup(
+            folder, setup.smallApplies(), setup.appliesOf().apply(id), onFailure);
     var replica = setup.registry().serve(id, engine, applying, dependencies);
     engine.onDamage(onFailure);
     if (hosted.desired().alone()) {

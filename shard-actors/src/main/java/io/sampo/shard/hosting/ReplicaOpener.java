@@ -74,7 +74,7 @@ record ReplicaOpener(
               setup.engines().remember(desired.id());
               return engine;
             },
-            setup.opens()),
+            setup.opensOf().apply(desired.id())),
         (engine, failure) ->
             failure == null
                 ? new Event.Opened(desired.id(), engine)

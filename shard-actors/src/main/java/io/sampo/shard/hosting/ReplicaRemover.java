@@ -113,7 +113,7 @@ record ReplicaRemover(
               setup.engines().claim(folder, id.collection());
               setup.engines().remove(folder);
             },
-            setup.opens()),
+            setup.opensOf().apply(id)),
         (_, failure) -> new Event.Removed(id, failure));
   }
 }

@@ -83,8 +83,11 @@ public record PendingUpdate(
   /** Returns true if the update lists its points, and these are few. */
   boolean isSmall() {
     var operation = bytes > MAX_SMALL_BYTES ? null : bound();
-    return operation != null
-        && !SchemaOperations.changesSchema(operation)
+    return operation != null && isSmall(operation);
+  }
+
+  static boolean isSmall(UpdateOperation operation) {
+    return !SchemaOperations.changesSchema(operation)
         && OperationSizeEstimator.estimateBytes(operation) <= MAX_SMALL_BYTES;
   }
 

@@ -6,7 +6,9 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.operation.OperationSizeEstimator;
 import io.sampo.storage.operation.SchemaOperations;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
@@ -15,6 +17,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -35,7 +40,9 @@ public final class WalApplyWorker {
    */
   public static final long MAX_BACKLOG_BYTES = 64L << 20;
 
-  /** After applying this many bytes, the worker yields its thread to other replicas. */
+  /**
+   * After applying this many bytes, the worker yields its thread to its tenant's other replicas.
+   */
   private static final long YIELD_AFTER_BYTES = 1L << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(WalApplyWorker.class);
@@ -60,7 +67,8 @@ public final class WalApplyWorker {
    *
    * @param folder the shard's directory, for log messages
    * @param small runs {@linkplain PendingUpdate#isSmall small} updates, without a thread wakeup
-   * @param bulk runs all other work, on threads that yield to requests
+   * @param bulk runs all other work in the turns of the replica's tenant, and also the small
+   *     updates that follow a slow one
    * @param onFailure called on an executor thread when the engine fails
    */
   public record Setup(
@@ -162,13 +170,38 @@ public final class WalApplyWorker {
    * Applies the operation on the calling thread, and returns the error if the engine rejects it.
    * The caller must be the engine's only writer.
    */
-  public Optional<Rejection> applyOnCallingThread(OperationLogged taken) {
+  private Optional<Rejection> applyOnCallingThread(OperationLogged taken) {
     return errors.contain(() ->
         engine.apply(
             taken.operation(),
             taken.stamp(),
             SchemaOperations.migrate(
                 taken.update(), taken.tag().vectorVersion(), engine.schema())));
+  }
+
+  /**
+   * Applies an operation of the WAL's replay, and waits for it. A large one runs in its tenant's
+   * turns, while the calling actor leaves its place to other replicas. If the collection's backlog
+   * is full, the actor keeps its place instead, which limits the operations that are in memory.
+   */
+  public void replay(OperationLogged taken, UUID collection, WriteBackpressure backlog) {
+    if (!PendingUpdate.isSmall(taken.update()) && !backlog.isFull(collection)) {
+      ChainedExecutor.vacate();
+    }
+    if (!ChainedExecutor.hasVacated()) {
+      applyOnCallingThread(taken);
+      return;
+    }
+    var applied = CompletableFuture.supplyAsync(() -> applyOnCallingThread(taken), bulk);
+    backlog.hold(collection, OperationSizeEstimator.estimateBytes(taken.update()), applied);
+    try {
+      applied.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 
   /**
@@ -209,7 +242,9 @@ public final class WalApplyWorker {
         }
         task = next;
       }
-      if (!current.equals(task.executor()) && !current.equals(bulk)) {
+      WritePool.offerTurn();
+      if (!current.equals(bulk)
+          && (!current.equals(task.executor()) || ChainedExecutor.hasVacated())) {
         break;
       }
       ChainedExecutor.releaseFollowUp();

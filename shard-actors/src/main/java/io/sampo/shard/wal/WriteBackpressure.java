@@ -140,7 +140,7 @@ public final class WriteBackpressure {
    * bytes exceed half the limit, or if the node's total exceeds the limit. A collection with no
    * unapplied bytes waits only if the total exceeds twice the limit.
    */
-  private boolean isFull(UUID collection) {
+  synchronized boolean isFull(UUID collection) {
     long own = bytesByCollection.getOrDefault(collection, 0L);
     return own > limitBytes / 2 || totalBytes > (own == 0 ? 2 * limitBytes : limitBytes);
   }

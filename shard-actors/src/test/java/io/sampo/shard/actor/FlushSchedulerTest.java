@@ -36,6 +36,15 @@ class FlushSchedulerTest {
   }
 
   @Test
+  void theWorkerPurgesTombstonesSoThatTheActorWaitsForNoOperation() {
+    flushes.flush(ACTIVE);
+    assertThat(fixture.engine.purges).isZero();
+
+    fixture.work();
+    assertThat(fixture.engine.purges).isOne();
+  }
+
+  @Test
   void thereIsOneFlushAtATimeAndNoneOfNothingNew() {
     flushes.flush(ReplicaFsmState.NEW);
     fixture.work();

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordingEngine implements ShardEngine {
   public final ConcurrentSkipListSet<PointId> ids = new ConcurrentSkipListSet<>();
   volatile long applied;
+  int purges;
   public volatile long flushed;
   public volatile byte[] kept = new byte[0];
   public volatile boolean broken;
@@ -93,7 +94,9 @@ public final class RecordingEngine implements ShardEngine {
   }
 
   @Override
-  public void purgeTombstones(long hltBelow) {}
+  public void purgeTombstones(long hltBelow) {
+    purges++;
+  }
 
   @Override
   public LocalShardReader view() {

@@ -217,8 +217,9 @@ class LocalReplicaManagerTest {
                     new ReadPolicy(_ -> readable, _ -> Optional.empty(), (_, view) -> view),
                     recoveryMode,
                     pool,
+                    _ -> pool,
                     smallApplies,
-                    pool,
+                    _ -> pool,
                     ResidencySettings.UNLIMITED,
                     () -> false,
                     _ -> isReplaceable.get())));

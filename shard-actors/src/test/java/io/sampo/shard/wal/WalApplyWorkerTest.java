@@ -3,19 +3,23 @@ package io.sampo.shard.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.runtime.ChainedExecutor;
+import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.RecordingEngine;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
@@ -73,6 +77,46 @@ class WalApplyWorkerTest {
     bulk.remove().run();
     assertThat(last).isCompletedWithValue(4L);
     assertThat(small).isEmpty();
+  }
+
+  @Test
+  void updatesBehindASlowSmallOneMoveToTheBulkExecutor() {
+    var chained = new ChainedExecutor("chained", 1);
+    var moved = new CompletableFuture<Runnable>();
+    worker = worker(chained, moved::complete);
+    var queued = new CompletableFuture<Void>();
+    worker.resolveAfterPending(
+        List.of(conditional(delete(1))),
+        () -> {
+          queued.join();
+          ChainedExecutor.vacate();
+        });
+    var next = apply(delete(1));
+    queued.complete(null);
+
+    assertThat(moved).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(next).isNotDone();
+    moved.join().run();
+    assertThat(next).isDone();
+    chained.shutdown();
+  }
+
+  @Test
+  void theReplayOfALargeOperationLeavesTheActorsPlaceToOthers() {
+    var actors = new ChainedExecutor("actors", 1);
+    var handed = new CompletableFuture<Runnable>();
+    worker = worker(small::add, handed::complete);
+    var backlog = new WriteBackpressure(MemoryBudget.unlimited(), SystemScheduler.INSTANCE);
+    var event = new OperationLogged(1, new Stamp(new PeerId(1), 1, 1, 1), delete(MANY));
+
+    var replay =
+        CompletableFuture.runAsync(() -> worker.replay(event, new UUID(1, 1), backlog), actors);
+
+    assertThat(CompletableFuture.runAsync(() -> {}, actors)).succeedsWithin(Duration.ofMinutes(1));
+    assertThat(replay).isNotDone();
+    handed.join().run();
+    assertThat(replay).succeedsWithin(Duration.ofMinutes(1));
+    actors.shutdown();
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.PayloadEditor;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.field.FieldWriteTimestamps;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges writes into a point's stored state; per payload key and vector, the later write wins. Not
- * thread-safe. An id may be written only once between two calls of {@link ShardWriter#write}.
+ * thread-safe, and may pause before each point. An id may be written only once between two calls of
+ * {@link ShardWriter#write}.
  */
 final class PointWriter {
   private static final byte[] NO_FIELD_STAMPS = {};
@@ -48,6 +50,7 @@ final class PointWriter {
    * @param hasTombstones true if the shard has any tombstones
    */
   void put(Point point, Stamp stamp, long operation, boolean hasTombstones) {
+    WritePool.offerTurn();
     var old = shard.points().find(point.id());
     var isNext =
         old == null
@@ -84,6 +87,7 @@ final class PointWriter {
    * @return true if the point existed
    */
   boolean join(ReplicatedPoint incoming, long operation) {
+    WritePool.offerTurn();
     var old = shard.points().find(incoming.id());
     join(old, incoming, operation);
     return old != null;

@@ -31,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -76,6 +77,8 @@ import java.util.function.IntPredicate;
 /// - The manifest's operation is at most the view's, and neither ever decreases.
 /// - No retired segment is in a new manifest, so a flush never deletes what a restart needs.
 /// - Step 3 does not hold the lock, because it may write the index files of other shards.
+/// - Step 1 may pause with the lock for other collections' turns. So the threads that flush and
+///   configure all shards never wait for it: see {@link ShardState#runBetweenOperations}.
 ///
 /// See `docs/contributing/engine.md` for segments, flushes and merges, and
 /// `docs/contributing/protocols.md#writes` for how an operation gets here.
@@ -150,7 +153,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public Optional<Rejection> apply(long logged, Stamp stamp, UpdateOperation update) {
-    var rejection = state.callLocked(() -> applyLocked(logged, stamp, update));
+    var rejection = state.apply(() -> applyLocked(logged, stamp, update));
     maintainer.relieveMemory();
     return rejection;
   }
@@ -211,7 +214,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public void configure(CollectionConfig config) {
-    state.runLocked(() -> {
+    state.runBetweenOperations(() -> {
       writer.indexing(new VectorIndexPolicy(config));
       state.publish();
       optimizer.configure(thresholds(config));
@@ -229,12 +232,14 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public CompletionStage<Void> vacuum() {
-    return state.callLocked(optimizer::vacuum);
+    var started = new CompletableFuture<CompletionStage<Void>>();
+    state.runBetweenOperations(() -> started.completeAsync(optimizer::vacuum, Runnable::run));
+    return started.thenCompose(done -> done);
   }
 
   @Override
   public void startIndexing() {
-    state.runLocked(optimizer::startIndexing);
+    state.runBetweenOperations(optimizer::startIndexing);
   }
 
   @Override

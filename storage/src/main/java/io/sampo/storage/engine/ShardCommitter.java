@@ -125,7 +125,7 @@ final class ShardCommitter implements ShardFlusher.Owner {
 
   @Override
   public void flushed(List<Segment> gone) {
-    state.runLocked(() -> {
+    state.runBetweenOperations(() -> {
       writer.released(gone);
       optimizer.resume();
     });

@@ -132,7 +132,7 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
   }
 
   private void finishRun() {
-    state.runLocked(() -> {
+    state.runBetweenOperations(() -> {
       if (state.isServing()) {
         writer.indexes().retry(writer.points().segments());
         cache.update(); // a segment may have been sealed, or have new index files

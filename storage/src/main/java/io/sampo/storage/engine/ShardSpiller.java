@@ -71,7 +71,7 @@ final class ShardSpiller implements Spillable {
   /** Helps to spill the node's indexes if they grow faster than the background moves them. */
   void throttle() {
     if (isStarted) {
-      budget.spiller().throttle();
+      budget.spiller().throttle(this);
     }
   }
 

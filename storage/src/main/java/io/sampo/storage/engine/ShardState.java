@@ -1,25 +1,41 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What the parts of a {@link SegmentedShard} share: its lock, its writer, its current view, and
  * whether it still serves. That class defines the terms and the states.
  */
 final class ShardState {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardState.class);
+
+  /** How soon a thread that waits for the lock notices that an operation has taken it. */
+  private static final long LOCK_POLL_MILLIS = 5;
+
   /** Fair, so that back-to-back operations cannot starve flushes and merges. */
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private final ShardWriter writer;
   private final Consumer<StorageException> readFailures;
+
+  /** The actions that run when the current operation ends. Also guards {@link #isApplying}. */
+  private final List<Runnable> postponed = new ArrayList<>();
+
+  private boolean isApplying;
   private volatile ShardSearcher view;
   private volatile @Nullable StorageException failure;
   private volatile boolean isClosed;
@@ -41,7 +57,7 @@ final class ShardState {
   }
 
   void runLocked(Runnable action) {
-    lock.lock();
+    WritePool.lock(lock);
     try {
       action.run();
     } finally {
@@ -50,11 +66,71 @@ final class ShardState {
   }
 
   <T> T callLocked(Supplier<T> action) {
-    lock.lock();
+    WritePool.lock(lock);
     try {
       return action.get();
     } finally {
       lock.unlock();
+    }
+  }
+
+  /** Runs an operation under the lock, and then the actions that were postponed for it. */
+  <T> T apply(Supplier<T> operation) {
+    return callLocked(() -> {
+      synchronized (postponed) {
+        isApplying = true;
+      }
+      try {
+        return operation.get();
+      } finally {
+        runPostponed();
+      }
+    });
+  }
+
+  private void runPostponed() {
+    List<Runnable> due;
+    synchronized (postponed) {
+      isApplying = false;
+      due = List.copyOf(postponed);
+      postponed.clear();
+    }
+    for (var action : due) {
+      try {
+        action.run();
+      } catch (RuntimeException e) {
+        LOG.error("{}: an action that waited for an operation has failed", writer.folder(), e);
+      }
+    }
+  }
+
+  /**
+   * Runs an action under the lock, or leaves it to the thread that is applying an operation. An
+   * operation can take minutes, and threads that serve all shards must not wait for it.
+   */
+  void runBetweenOperations(Runnable action) {
+    do {
+      synchronized (postponed) {
+        if (isApplying) {
+          postponed.add(action);
+          return;
+        }
+      }
+    } while (!tryLock());
+    try {
+      action.run();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private boolean tryLock() {
+    try {
+      return lock.tryLock(LOCK_POLL_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+      lock.lock();
+      return true;
     }
   }
 

@@ -7,6 +7,7 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.optimizer.MergeTask;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.search.ShardSearcher;
@@ -37,6 +38,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A shard's mutable points, tombstones, vector schema and payload indexes. Not thread-safe. */
 final class ShardWriter {
+  /** A scan of tombstones offers its turn after this many rows. */
+  private static final int ROWS_PER_TURN = 1024;
+
   private final Path folder;
   private final EngineSettings settings;
   private final ShardIoUsageMeter usage = new ShardIoUsageMeter();
@@ -311,6 +315,9 @@ final class ShardWriter {
     var forgotten = false;
     for (var segment : tombstones.segments()) {
       for (int row = 0; row < segment.rowCount(); row++) {
+        if (row % ROWS_PER_TURN == 0) {
+          WritePool.offerTurn();
+        }
         if (segment.deleted().deletedBy(row) == 0
             && segment.rows().hlt(row) < hlt
             && PointConflictResolver.stamps(segment, row, schema, tally).latest().hlt() < hlt) {

@@ -1,5 +1,6 @@
 package io.sampo.storage.memory;
 
+import io.sampo.runtime.ChainedExecutor;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -15,11 +16,14 @@ import java.util.function.LongSupplier;
 /// | use of the room | effect |
 /// |---|---|
 /// | above 1/2 | the {@link MemoryBudget} spills in the background, down to 3/8 |
-/// | above 3/4 | writers spill too, which slows them to the speed of the disk |
+/// | above 3/4 | writers of large indexes spill too, which slows them to the disk's speed |
 public final class IndexSpiller {
   private static final double LOW_WATERMARK = 0.375;
   private static final double HIGH_WATERMARK = 0.5;
   private static final double THROTTLE_WATERMARK = 0.75;
+
+  /** A writer is not throttled while another owner holds this many times its bytes. */
+  private static final int LITTLE_DIVISOR = 8;
 
   private final Set<Spillable> owners = ConcurrentHashMap.newKeySet();
   private final long shareBytes;
@@ -52,11 +56,21 @@ public final class IndexSpiller {
     return owners.stream().mapToLong(Spillable::spillableBytes).sum();
   }
 
-  /** Spills on this thread if the background falls behind. The caller must hold no lock. */
-  public void throttle() {
-    if (exceeds(THROTTLE_WATERMARK)) {
+  /**
+   * Spills on this thread if the background falls behind, unless the writer holds little beside the
+   * others: it has not caused the shortage. The caller must hold no lock.
+   */
+  public void throttle(Spillable writer) {
+    if (exceeds(THROTTLE_WATERMARK) && !holdsLittle(writer)) {
+      ChainedExecutor.vacate();
       spillWhile(() -> exceeds(THROTTLE_WATERMARK));
     }
+  }
+
+  private boolean holdsLittle(Spillable writer) {
+    long bytes = writer.spillableBytes();
+    return bytes == 0
+        || owners.stream().anyMatch(other -> other.spillableBytes() / LITTLE_DIVISOR > bytes);
   }
 
   /** Spills everything on this thread. The caller must hold no lock. */

@@ -1,5 +1,6 @@
 package io.sampo.storage.scheduling;
 
+import io.sampo.runtime.ChainedExecutor;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -34,7 +35,9 @@ public final class ReadPool implements Executor {
   private static final int MAX_PAUSED_PER_SLOT = 4;
   private static final long SPARE_THREAD_NANOS = Duration.ofMinutes(1).toNanos();
 
+  private final String name;
   private final int slots;
+  private final Runnable prepareThread;
   private final LongConsumer waits;
 
   /** Also the lock that guards the fields below. */
@@ -43,6 +46,8 @@ public final class ReadPool implements Executor {
   private final Set<Worker> workers = new HashSet<>();
   private final Deque<Worker> idle = new ArrayDeque<>();
   private final Map<Turn, Worker> paused = new HashMap<>();
+  private @Nullable Thread watchdog;
+  private boolean isWatchdogAwake;
   private int nextThread;
   private long completed;
   private long rejected;
@@ -62,9 +67,15 @@ public final class ReadPool implements Executor {
    * @param waits gets the nanoseconds for which each read of a client was queued or paused
    */
   public ReadPool(int slots, LongConsumer waits) {
+    this("sampo-reads", slots, MAX_PAUSED + MAX_PAUSED_PER_SLOT * slots, () -> {}, waits);
+  }
+
+  ReadPool(String name, int slots, int maxPaused, Runnable prepareThread, LongConsumer waits) {
+    this.name = name;
     this.slots = slots;
+    this.prepareThread = prepareThread;
     this.waits = waits;
-    scheduler = new ReadScheduler(slots, MAX_PAUSED + MAX_PAUSED_PER_SLOT * slots, MAX_QUEUED);
+    scheduler = new ReadScheduler(slots, maxPaused, MAX_QUEUED);
     synchronized (scheduler) {
       for (int i = 0; i < slots; i++) {
         startWorker();
@@ -74,12 +85,14 @@ public final class ReadPool implements Executor {
 
   /**
    * Lets other tenants run if the current task has used up its slice. Returns the nanoseconds for
-   * which it was paused. Does nothing on a thread of no pool.
+   * which it was paused. A task of a {@link ChainedExecutor} gives up its place instead.
    */
   public static long offerSlot(long nowNanos) {
-    return Thread.currentThread() instanceof Worker worker && nowNanos - worker.offerAtNanos >= 0
-        ? worker.offerSlot(nowNanos)
-        : 0;
+    if (Thread.currentThread() instanceof Worker worker) {
+      return nowNanos - worker.offerAtNanos >= 0 ? worker.offerSlot(nowNanos) : 0;
+    }
+    ChainedExecutor.vacateIfDue(nowNanos);
+    return 0;
   }
 
   /** Like {@link System#nanoTime()}, but stands still while this thread is paused. */
@@ -99,7 +112,7 @@ public final class ReadPool implements Executor {
   public void execute(Runnable work) {
     var task = work instanceof ReadTask read ? read : ReadTask.followUp(ReadTicket.PLAIN, work);
     ReadTask.Refusal refusal;
-    Worker woken = null;
+    Thread woken = null;
     synchronized (scheduler) {
       if (isStopped) {
         throw new RejectedExecutionException("the read pool has stopped");
@@ -110,12 +123,43 @@ public final class ReadPool implements Executor {
         count(refusal);
       } else if (turn.state == Turn.State.RUNNING) {
         woken = assign(turn);
+      } else if (!isWatchdogAwake) {
+        woken = watchdog;
       }
     }
     LockSupport.unpark(woken);
     if (refusal != null) {
       task.onRejected().accept(refusal);
     }
+  }
+
+  /** Starts a thread that lets a waiting task run beside those that have stalled this long. */
+  void watchForStalls(long stallNanos) {
+    synchronized (scheduler) {
+      watchdog = Thread.ofPlatform().daemon().name(name + "-watch").start(() -> watch(stallNanos));
+    }
+  }
+
+  private void watch(long stallNanos) {
+    while (!isStopped) {
+      Worker woken = null;
+      boolean isNeeded;
+      synchronized (scheduler) {
+        isNeeded = !isStopped && scheduler.waiting() > 0;
+        isWatchdogAwake = isNeeded;
+        if (isNeeded) {
+          ensureIdleWorker();
+          var started = scheduler.startIfStalled(stallNanos, System.nanoTime());
+          woken = started == null ? null : assign(started);
+        }
+      }
+      LockSupport.unpark(woken);
+      LockSupport.parkNanos(this, isNeeded ? stallNanos : Long.MAX_VALUE);
+    }
+  }
+
+  int slots() {
+    return slots;
   }
 
   public Counts counts() {
@@ -130,6 +174,7 @@ public final class ReadPool implements Executor {
     synchronized (scheduler) {
       isStopped = true;
       all = List.copyOf(workers);
+      LockSupport.unpark(watchdog);
     }
     all.forEach(Thread::interrupt);
     long endNanos = System.nanoTime() + timeout.toNanos();
@@ -138,8 +183,15 @@ public final class ReadPool implements Executor {
     }
   }
 
+  /** Precedes a change of the schedule, which then stays intact if no thread can be started. */
+  private void ensureIdleWorker() {
+    if (idle.isEmpty()) {
+      startWorker();
+    }
+  }
+
   private void startWorker() {
-    var worker = new Worker("sampo-reads-" + nextThread++);
+    var worker = new Worker(name + "-" + nextThread++);
     worker.start();
     workers.add(worker);
     idle.push(worker);
@@ -181,6 +233,7 @@ public final class ReadPool implements Executor {
 
     @Override
     public void run() {
+      prepareThread.run();
       for (var turn = awaitTask(); turn != null; turn = awaitTask()) {
         beginSlice(ReadScheduler.SLICE_NANOS);
         long waitNanos = chargedUntilNanos - turn.submittedNanos - pausedNanos;
@@ -243,8 +296,8 @@ public final class ReadPool implements Executor {
         if (isStopped) {
           return 0;
         }
-        if (idle.isEmpty() && scheduler.waiting() > 0) {
-          startWorker(); // first, so that a failure leaves the schedule intact
+        if (scheduler.waiting() > 0) {
+          ensureIdleWorker();
         }
         expire(nowNanos);
         var started = scheduler.offer(turn, nowNanos - chargedUntilNanos, nowNanos);

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which reads run. It has no threads and no clock, and is not thread-safe.
+ * Decides which tasks of a pool run. It has no threads and no clock, and is not thread-safe.
  *
  * <ol>
  *   <li>A task starts at once if a <em>slot</em> is free. So no task waits beside a free slot.
@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A running task offers its slot after each slice. It pauses if another tenant is next.
  *   <li>A paused task may hold a lock or memory for which all running tasks wait. If none of them
  *       has ended a slice for {@link #STALL_NANOS}, it therefore resumes without a slot.
+ *   <li>A pool whose tasks have long steps without a pause also {@linkplain #startIfStalled starts}
+ *       tasks without a slot.
  * </ol>
  */
 final class ReadScheduler {
@@ -99,7 +101,8 @@ final class ReadScheduler {
    */
   @Nullable Turn offer(Turn turn, long usedNanos, long nowNanos) {
     charge(turn, usedNanos, nowNanos);
-    if (node.waiting() == 0) {
+    // A task without a slot has none to pass on, so only this check limits such pauses.
+    if (node.waiting() == 0 || (running > slots && node.paused() >= maxPaused)) {
       return turn;
     }
     turn.state = Turn.State.PAUSED;
@@ -117,6 +120,18 @@ final class ReadScheduler {
     dequeue(turn);
     start(turn, nowNanos);
     return true;
+  }
+
+  /**
+   * Starts a task without a slot, if no running task has ended a slice for {@code stallNanos}. It
+   * is the next one of a tenant that has none running. At most twice as many tasks as slots run so.
+   */
+  @Nullable Turn startIfStalled(long stallNanos, long nowNanos) {
+    if (node.waiting() == 0 || running >= 2 * slots || nowNanos - progressNanos < stallNanos) {
+      return null;
+    }
+    var turn = node.findOfIdleTenant();
+    return turn == null ? null : take(turn, nowNanos);
   }
 
   /** Charges a running task to another ticket from now on, unless it would overtake any task. */
@@ -173,10 +188,10 @@ final class ReadScheduler {
   }
 
   private @Nullable Turn startNext(long nowNanos) {
-    if (running >= slots || node.waiting() == 0) {
-      return null;
-    }
-    var turn = node.next(maxPaused);
+    return running >= slots || node.waiting() == 0 ? null : take(node.next(maxPaused), nowNanos);
+  }
+
+  private Turn take(Turn turn, long nowNanos) {
     dequeue(turn);
     if (expiring.remove(turn)) {
       turn.tenant.backlog.start(nowNanos);

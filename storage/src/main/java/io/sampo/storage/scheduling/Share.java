@@ -132,6 +132,24 @@ final class Share {
     return child.next(maxPaused - paused);
   }
 
+  /** Returns the first waiting task below this share whose tenant has none running. */
+  @Nullable Turn findOfIdleTenant() {
+    if (children.isEmpty()) {
+      return tasks == waiting ? turns.first() : null;
+    }
+    for (var child : waitingChildren) {
+      var turn = child.findOfIdleTenant();
+      if (turn != null) {
+        return turn;
+      }
+    }
+    return null;
+  }
+
+  int paused() {
+    return paused;
+  }
+
   int waiting() {
     return waiting;
   }

@@ -1,6 +1,6 @@
 /**
- * The threads that run reads, and the order in which collections and tenants get them. Must not
- * depend on what a read does. Start with {@link ReadPool}.
+ * The threads that run reads and writes, and the order in which collections and tenants get them.
+ * Must not depend on what a task does. Start with {@link ReadPool}.
  */
 @NullMarked
 package io.sampo.storage.scheduling;

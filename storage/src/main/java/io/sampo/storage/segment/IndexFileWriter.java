@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -61,6 +62,7 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
           new IndexFileSectionWriter(
               bytes -> {
                 checkCancelled();
+                WritePool.offerTurn();
                 if (file.lengthBytes() + bytes.remaining() > MAX_UNMETERED_BYTES) {
                   meter.accept(bytes.remaining());
                 }

@@ -7,6 +7,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import java.util.List;
@@ -57,7 +58,7 @@ final class PayloadIndexFileBuilder {
   void run(Map<JsonPath, FieldSchema> schemas, MemoryBudget budget, Output output) {
     segment.rows().file().verify();
     try (var memory = budget.open(MemoryBudget.Use.BUILD)) {
-      long heapBytes = reserve(memory, budget.limitBytes() / BUDGET_DIVISOR);
+      long heapBytes = reserve(memory, maxHeapBytes(budget));
       int perPass = Math.clamp(heapBytes / MIN_INDEX_BYTES, 1, schemas.size());
       var all = List.copyOf(schemas.entrySet());
       for (int from = 0; from < all.size(); from += perPass) {
@@ -72,6 +73,15 @@ final class PayloadIndexFileBuilder {
         builds.forEach(build -> output.accept(build.field, build.schema, build::finish));
       }
     }
+  }
+
+  /**
+   * Paused builds keep their memory, so once builds hold three shares, a further one gets little.
+   */
+  private static long maxHeapBytes(MemoryBudget budget) {
+    long shareBytes = budget.limitBytes() / BUDGET_DIVISOR;
+    long leftBytes = 3 * shareBytes - budget.usedBytes(MemoryBudget.Use.BUILD);
+    return Math.min(shareBytes, Math.max(MIN_INDEX_BYTES, leftBytes));
   }
 
   /**
@@ -94,6 +104,7 @@ final class PayloadIndexFileBuilder {
       if (row % CHECK_EVERY == 0) {
         files.checkCancelled();
       }
+      WritePool.offerTurn();
       var payload = segment.payload(row, tally);
       for (var build : builds) {
         build.add(row, payload);

@@ -5,6 +5,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.row.PayloadFile;
 import io.sampo.storage.segment.row.RowMetadataFile;
@@ -120,6 +121,9 @@ public final class SegmentAppender {
     var row = segment.rowCount();
 
     for (var payload : pending) {
+      if (!payload.isEmpty()) {
+        WritePool.offerTurn();
+      }
       indexes.add(row, payload);
       added.accept(row);
       row++;

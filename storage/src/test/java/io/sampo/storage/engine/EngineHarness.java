@@ -77,6 +77,7 @@ public final class EngineHarness implements AutoCloseable {
   private Instant now = NOW;
   private Runnable duringRewrite = () -> {};
   private boolean isInRewriteHook;
+  private final Queue<Runnable> atClockRead = new ConcurrentLinkedQueue<>();
 
   public EngineHarness(Path folder, CollectionConfig config, Disk disk, long sealBytes) {
     this(folder, config, disk, sealBytes, MemoryBudget.unlimited());
@@ -101,6 +102,7 @@ public final class EngineHarness implements AutoCloseable {
               if (engine != null && !reopening && engine.stats().runningOptimizations() > 0) {
                 runRewriteHook();
               }
+              Optional.ofNullable(atClockRead.poll()).ifPresent(Runnable::run);
               return now;
             },
             () -> false,
@@ -158,6 +160,11 @@ public final class EngineHarness implements AutoCloseable {
    */
   public void duringRewrites(Runnable action) {
     duringRewrite = action;
+  }
+
+  /** Runs an action when the engine next reads the clock, as each operation does under the lock. */
+  void atNextClockRead(Runnable action) {
+    atClockRead.add(action);
   }
 
   /** The hook's own writes read the clock too, which must not run it again. */

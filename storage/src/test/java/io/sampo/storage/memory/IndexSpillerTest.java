@@ -57,13 +57,22 @@ class IndexSpillerTest {
 
   @Test
   void writersSpillOnlyWhenTheBackgroundFallsBehind() {
-    addIndex(80);
-    budget.spiller().throttle();
+    var writer = addIndex(80);
+    budget.spiller().throttle(writer);
     assertThat(budget.usedBytes(Use.INDEX)).isEqualTo(80 * MIB);
 
     addIndex(20);
-    budget.spiller().throttle();
+    budget.spiller().throttle(writer);
     assertThat(budget.usedBytes(Use.INDEX)).isEqualTo(20 * MIB);
+  }
+
+  @Test
+  void aWriterOfSmallIndexesDoesNotWaitForTheSpillOfLargeOnes() {
+    addIndex(100);
+
+    budget.spiller().throttle(addIndex(1));
+
+    assertThat(budget.usedBytes(Use.INDEX)).isEqualTo(101 * MIB);
   }
 
   @Test
@@ -100,9 +109,10 @@ class IndexSpillerTest {
     assertThat(spills).isEmpty();
   }
 
-  private void addIndex(long mebibytes) {
+  private Index addIndex(long mebibytes) {
     var index = new Index(budget.open(Use.INDEX));
     budget.spiller().register(index);
     index.memory.grow(mebibytes * MIB);
+    return index;
   }
 }

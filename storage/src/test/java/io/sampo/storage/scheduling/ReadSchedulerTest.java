@@ -276,6 +276,23 @@ class ReadSchedulerTest {
   }
 
   @Test
+  void stalledTasksLetOnlyOtherTenantsStartAndAtMostAsManyAsThereAreSlots() {
+    occupy();
+    admit(task(client(1, 0), Kind.FOLLOW_UP, MINUTE));
+    assertThat(scheduler.startIfStalled(MS, MS)).isNull();
+
+    for (int collection = 2; collection < 10; collection++) {
+      admit(task(client(collection, 0), Kind.FOLLOW_UP, MINUTE));
+    }
+    assertThat(scheduler.startIfStalled(MS, MS - 1)).isNull();
+    for (int stalls = 1; stalls < 10; stalls++) {
+      scheduler.startIfStalled(MS, stalls * MS);
+    }
+
+    assertThat(scheduler.running()).isEqualTo(2 * SLOTS);
+  }
+
+  @Test
   void aRunningTaskBecomesAReadOnlyIfItOvertakesNone() {
     var turn = occupy();
 

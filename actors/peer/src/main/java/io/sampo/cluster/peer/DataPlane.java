@@ -31,6 +31,7 @@ import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.LocalReplicaManager;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.shard.replication.ExpiredPointDeleter;
 import io.sampo.shard.replication.ReplicaClient;
@@ -45,6 +46,7 @@ import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.segment.EngineSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -174,8 +176,9 @@ final class DataPlane {
             readPolicy(sets),
             settings.get(StorageKeys.RECOVERY_MODE),
             executors.opens(),
+            id -> executors.opens().of(id.collection(), tenantOf(id)),
             idle.watching(executors.smallApplies()),
-            idle.watching(executors.applies()),
+            id -> idle.watching(executors.applies().of(id.collection(), tenantOf(id))),
             settings.residency(),
             settings.memory().spiller()::exceedsLowWatermark,
             probe::isReplaceable);
@@ -184,6 +187,16 @@ final class DataPlane {
         new DefaultLocalReplicaFileStore(
             settings.storagePath().resolve("frozen"), catalog, folders, self, space, host::tell);
     disk.delete(files.frozen());
+  }
+
+  /** The shards of one shard key share their turns. */
+  private Tenant tenantOf(ReplicaId id) {
+    return catalog
+        .state()
+        .collection(id.collection())
+        .flatMap(entry -> entry.keyOf(id.shard()))
+        .map(key -> new Tenant(key.hashCode(), 0))
+        .orElse(Tenant.NONE);
   }
 
   private ReplicationComponents newReplication(

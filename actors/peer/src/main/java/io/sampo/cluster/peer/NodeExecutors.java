@@ -2,6 +2,7 @@ package io.sampo.cluster.peer;
 
 import io.sampo.runtime.ChainedExecutor;
 import io.sampo.storage.scheduling.ReadPool;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.system.ThreadPriority;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +24,12 @@ record NodeExecutors(
     ReadPool reads,
     ExecutorService management,
     ExecutorService smallApplies,
-    ExecutorService applies,
+    WritePool applies,
     ExecutorService flushes,
     ExecutorService background,
     ExecutorService spare,
     ExecutorService chores,
-    ExecutorService opens,
+    WritePool opens,
     ExecutorService joins,
     ExecutorService gathers,
     ExecutorService copies,
@@ -82,13 +83,13 @@ record NodeExecutors(
     return new NodeExecutors(
         new ReadPool(readThreads, readWaits),
         pool("management", MANAGEMENT_THREADS),
-        new ChainedExecutor("sampo-small-applies", shardThreads),
-        pool("applies", shardThreads, ThreadPriority.BULK),
+        new ChainedExecutor("sampo-small-applies", shardThreads, WritePool.SMALL_SLICE),
+        new WritePool("sampo-applies", shardThreads, ThreadPriority.BULK::adopt),
         flushes,
         pool("background", backgroundThreads, ThreadPriority.BACKGROUND),
         pool("background-idle", Math.max(1, buildThreads - 1), ThreadPriority.BACKGROUND),
         pool("chores", 1, ThreadPriority.BULK),
-        pool("opens", Math.max(2, processors / 2)),
+        new WritePool("sampo-opens", Math.max(2, processors / 2), () -> {}),
         pool("joins", 1),
         Executors.newVirtualThreadPerTaskExecutor(),
         pool("copies", COPY_THREADS, ThreadPriority.BULK),
@@ -138,16 +139,16 @@ record NodeExecutors(
             backups,
             gathers,
             joins,
-            opens,
             chores,
             background,
             spare,
             smallApplies,
-            applies,
             flushes,
             management);
     all.forEach(ExecutorService::shutdownNow);
     try {
+      opens.stop(SHUTDOWN_TIMEOUT);
+      applies.stop(SHUTDOWN_TIMEOUT);
       reads.stop(SHUTDOWN_TIMEOUT);
       for (var pool : all) {
         pool.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

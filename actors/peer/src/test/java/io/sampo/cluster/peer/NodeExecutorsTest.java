@@ -44,7 +44,7 @@ class NodeExecutorsTest {
     var sized = NodeExecutors.start(processors, 1, 1, 1, _ -> {});
     sized.stop();
 
-    assertThat(((ThreadPoolExecutor) sized.applies()).getCorePoolSize()).isEqualTo(applies);
+    assertThat(sized.applies().slots()).isEqualTo(applies);
     assertThat(((ThreadPoolExecutor) sized.flushes()).getCorePoolSize()).isEqualTo(flushes);
   }
 

@@ -2,6 +2,7 @@ package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
+import io.sampo.storage.scheduling.WritePool;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -35,6 +36,7 @@ sealed interface PostingListReader permits PostingLists, MappedPostingLists {
   /** Checks that every term's posting list is well-formed and has only rows below {@code bound}. */
   default void validate(int terms, int bound) {
     for (int term = 0; term < terms; term++) {
+      WritePool.offerTurn();
       var rows = rows(term);
       RowBitmap.of(rows).validate(bound);
       require(rows.getCardinality() == count(term), "a posting list has the wrong size");

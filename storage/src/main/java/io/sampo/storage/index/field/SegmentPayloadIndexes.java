@@ -10,6 +10,7 @@ import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.PayloadPathEvaluator;
+import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.schema.FieldSchema;
 import java.lang.foreign.MemorySegment;
 import java.util.LinkedHashMap;
@@ -188,6 +189,9 @@ public final class SegmentPayloadIndexes {
       return new PayloadIndexState.Unloaded(schema, new Failure(e, memory.usedBytes()));
     }
     for (int row = 0; row < rows; row++) {
+      if (row > 0) { // not in the index of a single payload, which a filter builds for each row
+        WritePool.offerTurn();
+      }
       var payload = payloads.apply(row);
       var failure = payload.isEmpty() ? null : add(index, row, payload);
       if (failure != null) {
@@ -273,7 +277,7 @@ public final class SegmentPayloadIndexes {
       return;
     }
     var write = lock.writeLock();
-    write.lock();
+    WritePool.lock(write);
     try {
       for (var entry : all.entrySet()) {
         if (entry.getValue() instanceof PayloadIndexState.Growing(var schema, var index)) {
