@@ -10,6 +10,7 @@ from pathlib import Path
 
 from .catalog import KINDS, select
 from .filters import FILTERS
+from .heavy_work import PAIRS
 from .layouts import CLUSTER_LAYOUTS, NODE_LAYOUTS
 from .libraries import LIBRARIES
 from .neighbours import CASES
@@ -23,7 +24,7 @@ SELECTABLE: dict[str, Iterable[str]] = {
     "filters": FILTERS,
     "shards": NODE_LAYOUTS,
     "replicas": CLUSTER_LAYOUTS,
-    "neighbours": CASES,
+    "neighbours": [*CASES, *PAIRS],
 }
 
 

@@ -1,4 +1,4 @@
-"""What one client's searches of a few points suffer beside a flood of exact searches."""
+"""What one client's small requests suffer beside another tenant's floods and heavy writes."""
 
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from .catalog import select
 from .data import HITS, Dataset, rounded
+from .heavy_work import FLOOD_CLIENTS, PAIRS, SMALL_POINTS, heavy_work
 from .peers import form, layout
 from .phases import await_quiet, percentiles
 from .rest import Request
@@ -15,8 +16,6 @@ from .traffic import repeating
 from .workload import PATH, REQUEST_TIMEOUT_SECONDS, await_index, create, upload
 from .wrk import Wrk
 
-SMALL_POINTS = 2_000
-FLOOD_CLIENTS = 64
 PAUSE_SECONDS = 0.02
 WATCH_SECONDS = 10
 LEAD_SECONDS = 2  # The flood runs for that long before the small searches.
@@ -35,6 +34,16 @@ CASES = {
 
 
 def neighbours(server: Server, data: Dataset, options: Options) -> Steps:
+    floods, pairs = select(options.only, CASES), select(options.only, PAIRS)
+    if floods:
+        yield from flood_cases(server, data, options, floods)
+    else:
+        server.start()
+    if pairs:
+        yield from heavy_work(server, data, options, pairs)
+
+
+def flood_cases(server: Server, data: Dataset, options: Options, names: list[str]) -> Steps:
     """Of two peers, the first has all shards."""
     _, gateway = form(server, 2)
     load(server, data, options)
@@ -42,7 +51,7 @@ def neighbours(server: Server, data: Dataset, options: Options) -> Steps:
     searches = [{"query": rounded(query), "limit": HITS} for query in data.queries[:200]]
     small = [search | {"shard_key": "small"} for search in searches]
     exact = [search | {"shard_key": "large", "params": {"exact": True}} for search in searches]
-    for name in select(options.only, CASES):
+    for name in names:
         peer = gateway if CASES[name].is_remote else server
         path = f"/collections/{CASES[name].collection}/points/query"
         flood = Wrk(peer, f"{PATH}/points/query", exact, FLOOD_CLIENTS, allow_429=True)

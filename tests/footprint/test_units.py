@@ -16,6 +16,7 @@ from .conditions import Circle, Range, Search, Truth, make_fields
 from .curve import at_equal_recall, bracket, interpolate
 from .data import Dataset, normalized
 from .filters import DRAWS, FILTERS, SHARES, draw_range, far, new, shared
+from .heavy_work import with_skipped
 from .kinds import exactly
 from .limits import START_ANONYMOUS_MB, Cgroup, find_parent
 from .preloaded import kept
@@ -32,6 +33,11 @@ UNIT_VECTORS = normalized(DATA.vectors)
 def ranking(search: Search) -> list[int]:
     rows = search.matching(make_fields(DATA), ROWS)
     return list(rows[np.argsort(-UNIT_VECTORS[rows] @ DATA.queries[search.query])].tolist())
+
+
+class HeavyWorkTest(unittest.TestCase):
+    def test_a_stall_counts_for_each_request_that_was_due(self) -> None:
+        self.assertEqual(with_skipped([2, 160, 60], period_ms=50), [2, 160, 110, 60, 60])
 
 
 class ServerTest(unittest.TestCase):
