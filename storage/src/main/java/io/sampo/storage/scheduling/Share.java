@@ -163,7 +163,7 @@ final class Share {
     var keys = Objects.requireNonNull(parent);
     var collection = Objects.requireNonNull(keys.parent);
     var node = Objects.requireNonNull(collection.parent);
-    return (waiting + keys.waiting + 2L * collection.waiting + 2L * node.waiting) / 6;
+    return (waiting + keys.waiting + 2L * (collection.waiting + node.waiting)) / 6;
   }
 
   int children() {
