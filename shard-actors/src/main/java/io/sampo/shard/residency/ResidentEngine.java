@@ -147,8 +147,8 @@ public final class ResidentEngine {
   public LocalShardReader reader() {
     int before = closings.get();
     var open = readEngine;
-    return new LeasedReader(
-        this, open == null ? null : open.view(), before, UnaryOperator.identity());
+    var snapshot = new LeasedReader.Snapshot(open == null ? null : open.view(), before);
+    return new LeasedReader(this, snapshot, UnaryOperator.identity());
   }
 
   int closings() {

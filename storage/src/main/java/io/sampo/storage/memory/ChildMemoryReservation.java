@@ -137,6 +137,16 @@ public final class ChildMemoryReservation implements Reservation {
   }
 
   @Override
+  public boolean isClosed() {
+    synchronized (this) {
+      if (isClosed) {
+        return true;
+      }
+    }
+    return parent.isClosed();
+  }
+
+  @Override
   public void close() {
     long released;
     synchronized (this) {

@@ -386,6 +386,13 @@ public final class MemoryBudget {
     }
 
     @Override
+    public boolean isClosed() {
+      synchronized (ledger) {
+        return closed;
+      }
+    }
+
+    @Override
     public void force(long bytes) {
       synchronized (ledger) {
         if (!closed) {

@@ -36,6 +36,9 @@ public interface Reservation extends AutoCloseable {
 
   long bytes();
 
+  /** Returns true once this reservation, or one that it draws from, has been closed. */
+  boolean isClosed();
+
   /** Releases all bytes and closes the reservation. Idempotent. */
   @Override
   void close();
@@ -64,6 +67,11 @@ public interface Reservation extends AutoCloseable {
     @Override
     public long bytes() {
       return 0;
+    }
+
+    @Override
+    public boolean isClosed() {
+      return false;
     }
 
     @Override

@@ -444,7 +444,12 @@ public record ShardSearcher(
           && scroll.next((view, row) -> {
             view.segment().verify(row);
             if (after == null || view.segment().rows().compareId(row, after) > 0) {
-              states.add(PointConflictResolver.read(view.payloads(), row, schema, tally));
+              states.add(
+                  deadline.maxContentBytes() == 0
+                      ? ReplicatedPoint.of(
+                          view.id(row),
+                          PointConflictResolver.stamps(view.payloads(), row, schema, tally))
+                      : PointConflictResolver.read(view.payloads(), row, schema, tally));
             }
           })) {
         deadline.check();

@@ -103,8 +103,8 @@ public sealed interface ShardReadRequest<A> {
     }
 
     /**
-     * Returns a read for the write timestamps of these points. A remote replica omits their
-     * content.
+     * Returns a read for the write timestamps of these points. Their content is omitted by a remote
+     * replica, and if the deadline's {@code maxContentBytes} is 0.
      */
     public static ReadPointStates of(Collection<PointId> ids) {
       return new ReadPointStates(

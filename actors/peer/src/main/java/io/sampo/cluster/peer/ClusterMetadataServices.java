@@ -112,7 +112,7 @@ final class ClusterMetadataServices implements MetadataServices {
         new TransferRateLimiter(
             settings.get(ClusterKeys.TRANSFER_BYTES_PER_SECOND), settings.nanoTime());
     calls = new RemoteCallMetricsRecorder(settings.clock(), settings.nanoTime());
-    remote = new PeerShardRequestClient(network, metadata, calls);
+    remote = new PeerShardRequestClient(network, metadata, calls, settings.scheduler());
 
     control = new ControlPlaneWiring(parts, others);
     status = newStatusService();
@@ -244,7 +244,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public ReplicaClient client(PeerId self, Executor executor) {
-    return new PeerReplicationClient(network, metadata, self, executor, calls);
+    return new PeerReplicationClient(network, metadata, remote, self, executor, calls);
   }
 
   @Override

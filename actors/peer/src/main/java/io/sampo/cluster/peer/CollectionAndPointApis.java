@@ -26,7 +26,7 @@ import io.sampo.cluster.data.points.RestoredPointWriter;
 import io.sampo.cluster.data.points.RoutingPointsApi;
 import io.sampo.cluster.data.read.EditedPointsCheck;
 import io.sampo.cluster.data.read.ReadExecutor;
-import io.sampo.cluster.data.read.ReshardingReadRetrier;
+import io.sampo.cluster.data.read.ReadRetrier;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
@@ -138,7 +138,7 @@ record CollectionAndPointApis(
                 scheduler));
     var repetitions = new RepetitionFinder(routes, self, replicas, others);
     var searchTimeout = settings.get(StorageKeys.SEARCH_TIMEOUT);
-    var retrier = new ReshardingReadRetrier(routes, peers, scheduler);
+    var retrier = new ReadRetrier(routes, peers, scheduler);
     var points =
         new RoutingPointsApi(
             new ReadExecutor(

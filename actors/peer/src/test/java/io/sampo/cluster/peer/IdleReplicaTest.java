@@ -9,6 +9,7 @@ import static io.sampo.cluster.peer.TestNode.PATIENCE;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
@@ -25,6 +26,7 @@ import io.sampo.storage.segment.ShardHeapOverhead;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ViewLostException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +98,24 @@ class IdleReplicaTest {
     assertThat(count(peer)).isEqualTo(150);
     assertThat(replicas(peer).all().values())
         .allSatisfy(replica -> assertThat(replica.log().versionVector().clocks()).hasSize(1));
+  }
+
+  @Test
+  void theReadsOfOneViewSeeTheSamePointsWhileTheReplicaOpensAndCloses() {
+    var peer = startFilled();
+    var replica = replicas(peer).all().values().iterator().next();
+    var view = replica.reads().view().orElseThrow();
+    var count = new ShardReadRequest.Count(Filter.ALL, true);
+    var deadline = Deadline.in("Count", TestNode.PATIENCE);
+    long first = get(view.read(count, deadline));
+
+    peers.awaitClosed();
+    assertThat(get(view.read(count, deadline))).isEqualTo(first);
+
+    peers.awaitClosed();
+    upsert(peer, 100, 150);
+    assertThat(catchThrowable(() -> get(view.read(count, deadline))))
+        .matches(ViewLostException::matches);
   }
 
   private static List<String> openFiles() throws IOException {

@@ -1,6 +1,6 @@
 package io.sampo.cluster.replication;
 
-import io.sampo.cluster.data.read.ReshardingReadRetrier;
+import io.sampo.cluster.data.read.ReadRetrier;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.model.PeerUse;
@@ -141,8 +141,7 @@ final class CollectionClients {
       var found =
           cluster.lacks(SafetyMechanism.REREAD)
               ? scan(entry)
-              : new ReshardingReadRetrier(life.routes, life.view, life.process)
-                  .read("c", () -> scan(entry));
+              : new ReadRetrier(life.routes, life.view, life.process).read("c", () -> scan(entry));
       found.thenAccept(points -> {
         cluster.trace("peer", entry.id(), "reads by the metadata", entry.knows().index());
         if (receivesMetadataUpdates(entry)

@@ -15,7 +15,7 @@ import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ShardFolders;
-import io.sampo.cluster.data.read.ReshardingReadRetrier;
+import io.sampo.cluster.data.read.ReadRetrier;
 import io.sampo.cluster.data.remote.client.SimulatedShardTransport;
 import io.sampo.cluster.data.remote.server.SimulatedShardServer;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
@@ -191,7 +191,7 @@ final class SimulatedPeerProcess {
   /** Handles a client's read by id. */
   CompletionStage<List<PointRecord>> retrieve(PointId id) {
     var read = new ShardReadRequest.Retrieve(List.of(id), PayloadSelector.ALL, VectorSelector.NONE);
-    return new ReshardingReadRetrier(routes, view, process)
+    return new ReadRetrier(routes, view, process)
         .read(
             "c",
             () ->

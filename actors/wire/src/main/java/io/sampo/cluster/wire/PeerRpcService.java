@@ -46,7 +46,10 @@ public enum PeerRpcService {
   RECOVERY_DEMAND(22, Lane.SMALL),
 
   /** What peers know of each other's faults. Its call needs {@link PeerCall#since}. */
-  OBSERVATIONS(24, Lane.SMALL);
+  OBSERVATIONS(24, Lane.SMALL),
+
+  /** A one-way renewal of the views that a peer's reads hold. Releases before 0.6.0 lack it. */
+  VIEW_LEASES(25, Lane.BULK);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -102,7 +105,8 @@ public enum PeerRpcService {
           STANDBY,
           SURVEY,
           OBSERVATIONS,
-          RECOVERY_DEMAND ->
+          RECOVERY_DEMAND,
+          VIEW_LEASES ->
           false;
     };
   }

@@ -19,8 +19,7 @@ import java.util.concurrent.CompletionStage;
  * Finds the missing points of an edit by id that names several shard keys. No shard can report
  * them, because another key may have the point. Never blocks.
  */
-public record EditedPointsCheck(
-    RoutingTable routes, ReshardingReadRetrier retrier, Duration timeout) {
+public record EditedPointsCheck(RoutingTable routes, ReadRetrier retrier, Duration timeout) {
   /** Fails for the first id of the applied edit that none of its shard keys has. */
   public CompletionStage<Void> run(String collection, UpdateRequest edit) {
     var deadline = Deadline.in("Retrieve", timeout);

@@ -48,8 +48,13 @@ final class FacetAndDistanceMatrixExecutor {
   }
 
   CompletionStage<List<FacetHit>> facet(
-      String collection, FacetRequest request, ReadOptions options, Deadline deadline) {
-    var shards = ScatterGather.over(routes.of(collection).readers(request.shardKey()), options);
+      String collection,
+      FacetRequest request,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
+    var target = routes.of(collection);
+    var shards = read.pin(target, target.readers(request.shardKey()), options).all();
+    var deadline = read.deadline();
     var filter = filter(request.filter());
     if (shards.sources().size() == 1) {
       return read(
@@ -91,9 +96,7 @@ final class FacetAndDistanceMatrixExecutor {
     var using = request.using();
     RequestVectorValidator.configured(params, using);
     var deadline = read.deadline();
-    var shards =
-        new PerQueryShardReaders(
-            target, ScatterGather.over(target.readers(request.shardKey()), options), deadline);
+    var shards = read.pin(target, target.readers(request.shardKey()), options);
     var having = Filter.must(new Condition.HasVector(using)).and(filter(request.filter()));
     var vector =
         new PayloadAndVectorSelector(

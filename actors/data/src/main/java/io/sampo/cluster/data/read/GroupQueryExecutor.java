@@ -47,7 +47,7 @@ final class GroupQueryExecutor {
             deadline.memory());
     queries.checkGrouped(collection, query);
     return queries
-        .prepare(collection, query, options, deadline)
+        .prepare(collection, query, options, read)
         .thenCompose(prepared ->
             gather(grouping, prepared, request, deadline)
                 .thenCompose(groups -> pages(groups, prepared, request.lookup(), options, read)));
@@ -71,7 +71,7 @@ final class GroupQueryExecutor {
     return queries
         .rank(stage, 0, new RankedHits.Source(prepared.shards(), grouped), round)
         .thenCompose(ranking ->
-            HitPayloadAndVectorLoader.pages(ranking, () -> round)
+            HitPayloadAndVectorLoader.pages(ranking, round)
                 .thenCompose(page -> page.forEach(grouping::add))
                 .thenRun(() -> grouping.endRound(ranking.hits().size())))
         .whenComplete((_, _) -> scratch.close())
@@ -89,7 +89,7 @@ final class GroupQueryExecutor {
       ReadOptions options,
       StreamingReadResourceTracker read) {
     var source = new RankedHits.Source(prepared.shards(), prepared.selection());
-    return lookUp(groups, lookup, source, options, read.deadline())
+    return lookUp(groups, lookup, source, options, read)
         .thenCompose(found -> {
           var lookups = new GroupLookups(found.hits());
           var rankings = new ArrayList<RankedHits>(2 * groups.size());
@@ -97,7 +97,7 @@ final class GroupQueryExecutor {
             rankings.add(new RankedHits(group.hits(), source));
             rankings.add(new RankedHits(lookups.of(group).stream().toList(), found.source()));
           }
-          return HitPayloadAndVectorLoader.pages(rankings, read::deadline);
+          return HitPayloadAndVectorLoader.respond(rankings, read);
         })
         .thenApply(page -> page.map(slices -> parts(groups, slices)));
   }
@@ -107,13 +107,13 @@ final class GroupQueryExecutor {
       GroupRequest.@Nullable WithLookup lookup,
       RankedHits.Source hits,
       ReadOptions options,
-      Deadline deadline) {
+      StreamingReadResourceTracker read) {
     if (lookup == null) {
       return CompletableFuture.completedFuture(new RankedHits(List.of(), hits));
     }
     var ids = groups.stream().flatMap(group -> group.id().point().stream()).toList();
     var request = new PointRead.Retrieve(ids, lookup.payload(), lookup.vectors(), null);
-    return records.lookUp(lookup.collection(), request, options, deadline);
+    return records.lookUp(lookup.collection(), request, options, read);
   }
 
   /**

@@ -55,8 +55,8 @@ final class HitPayloadAndVectorLoader {
   private long reservedBytes;
 
   /**
-   * One page of hits, which may span several consecutive result lists. Points that were deleted
-   * after the search are omitted.
+   * One page of hits, which may span several consecutive result lists. It omits the hits of a shard
+   * that a partial read has lost, and retrieved points that have been deleted since.
    *
    * @param first the index of the result list that contains the page's first hit
    */
@@ -67,23 +67,58 @@ final class HitPayloadAndVectorLoader {
     this.deadlines = deadlines;
   }
 
-  /** Loads the first page of hits with payloads and vectors; each page gets a new deadline. */
-  static CompletionStage<ResultPage<Slices>> pages(
-      List<RankedHits> rankings, Supplier<Deadline> deadlines) {
-    return new HitPayloadAndVectorLoader(rankings, deadlines).nextPage();
+  /** Loads the first page of a response, with the payloads and vectors of its hits. */
+  static CompletionStage<ResultPage<Slices>> respond(
+      List<RankedHits> rankings, StreamingReadResourceTracker read) {
+    var loader = new HitPayloadAndVectorLoader(rankings, read::deadline);
+    return loader
+        .nextPage()
+        .thenCompose(first ->
+            first.next() != null && read.isStreamed()
+                ? loader.prepareFailover().thenApply(_ -> first)
+                : CompletableFuture.completedFuture(first));
   }
 
-  /** Loads payloads and vectors for the first page of one hit list. */
+  /** Loads the first page of a response that is one hit list. */
+  static CompletionStage<ResultPage<List<ScoredPoint>>> respond(
+      RankedHits ranking, StreamingReadResourceTracker read) {
+    return respond(List.of(ranking), read).thenApply(HitPayloadAndVectorLoader::onlyList);
+  }
+
+  /** Loads the first page of a hit list for a later stage of the read. */
   static CompletionStage<ResultPage<List<ScoredPoint>>> pages(
-      RankedHits ranking, Supplier<Deadline> deadlines) {
-    return pages(List.of(ranking), deadlines)
-        .thenApply(page -> page.map(slices -> slices.lists().items().getFirst()));
+      RankedHits ranking, Deadline deadline) {
+    return new HitPayloadAndVectorLoader(List.of(ranking), () -> deadline)
+        .nextPage()
+        .thenApply(HitPayloadAndVectorLoader::onlyList);
+  }
+
+  private static ResultPage<List<ScoredPoint>> onlyList(ResultPage<Slices> page) {
+    return page.map(slices -> slices.lists().items().getFirst());
   }
 
   /** Loads the payloads and vectors of all hits and returns them as one list. */
   static CompletionStage<List<ScoredPoint>> all(RankedHits ranking, Deadline deadline) {
-    return pages(ranking, () -> deadline)
+    return pages(ranking, deadline)
         .thenCompose(page -> ResultPageConcatenator.hits(page, deadline.memory()));
+  }
+
+  /** Once the client has the first page, the read cannot start again if a replica fails. */
+  private CompletionStage<Void> prepareFailover() {
+    var remaining = new IdentityHashMap<PerQueryShardReaders, List<ScoredPoint>>();
+    for (int i = ranking, from = position; i < rankings.size(); i++, from = 0) {
+      var hits = rankings.get(i).hits();
+      var source = rankings.get(i).source();
+      if (source.shards().mayFailOver()) {
+        hits.subList(from, hits.size()).stream()
+            .filter(source.selection()::isMissingIn)
+            .forEach(remaining.computeIfAbsent(source.shards(), _ -> new ArrayList<>())::add);
+      }
+    }
+    var parts = new ArrayList<CompletionStage<Void>>();
+    remaining.forEach(
+        (shards, hits) -> parts.add(shards.with(deadlines.get()).prepareFailover(hits)));
+    return Futures.all(parts);
   }
 
   private CompletionStage<ResultPage<Slices>> nextPage() {

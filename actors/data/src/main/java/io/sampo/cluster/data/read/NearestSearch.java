@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *       responses are merged.
  *   <li>A shard is <em>exhausted</em> if it has that many hits in the merged result, because it may
  *       have more that belong there. It is asked again with the full limit. The second response
- *       replaces the first, since a remote replica may have changed meanwhile.
+ *       replaces the first.
  *   <li>The responses are merged again, until no shard is exhausted.
  * </ol>
  *
@@ -102,7 +102,7 @@ final class NearestSearch {
       loaded += mayLoad(source) ? part(source).limit : 0;
     }
     boolean isEager = loaded <= (long) MAX_LOADED_PER_KEPT_HIT * (limit - skipped);
-    return ask(sources, isEager ? selection : PayloadAndVectorSelector.NONE);
+    return ask(sources, selection, isEager);
   }
 
   /** Several local shards load nothing, because the merged hits need no round trip to them. */
@@ -115,9 +115,9 @@ final class NearestSearch {
   }
 
   private CompletionStage<List<ScoredPoint>> ask(
-      List<Source> asked, PayloadAndVectorSelector selection) {
+      List<Source> asked, PayloadAndVectorSelector selection, boolean isEager) {
     return new ScatterGather(asked)
-        .ask(source -> request(source, selection), ShardReadTarget::keyedHits, deadline)
+        .ask(source -> request(source, selection, isEager), ShardReadTarget::keyedHits, deadline)
         .thenCompose(responses -> {
           for (int i = 0; i < asked.size(); i++) {
             part(asked.get(i)).hits = responses.get(i);
@@ -133,13 +133,15 @@ final class NearestSearch {
           }
           return exhausted.isEmpty()
               ? CompletableFuture.completedFuture(merged)
-              : ask(exhausted, PayloadAndVectorSelector.NONE);
+              : ask(exhausted, selection, false);
         });
   }
 
-  private ShardReadRequest.Search request(Source source, PayloadAndVectorSelector selection) {
+  private ShardReadRequest.Search request(
+      Source source, PayloadAndVectorSelector selection, boolean isEager) {
     var part = part(source);
-    var content = mayLoad(source) ? selection : PayloadAndVectorSelector.NONE;
+    boolean loads = (isEager && mayLoad(source)) || !source.keepsViews();
+    var content = loads ? selection : PayloadAndVectorSelector.NONE;
     return new ShardReadRequest.Search(
         query.forShard(filters.apply(source), part.limit, part.share),
         content.payload(),

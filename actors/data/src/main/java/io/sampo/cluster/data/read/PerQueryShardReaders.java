@@ -7,6 +7,7 @@ import io.sampo.cluster.data.query.ShardQuery;
 import io.sampo.cluster.data.query.ShardResultMerger;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.ShardReadTarget;
+import io.sampo.cluster.data.routing.read.PinnedShardReader;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -15,6 +16,7 @@ import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ViewLostException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,9 +31,9 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The shards that one query reads. Each local shard is read from a snapshot taken when the query
- * started. Use identity maps for instances of this record, because distinct instances are never
- * equal and hashCode is expensive.
+ * The shards that one query reads. All its steps see the same version of each point, because the
+ * shards are {@linkplain ScatterGather#pinned pinned}. Use identity maps for instances of this
+ * record, because distinct instances are never equal and hashCode is expensive.
  */
 record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Deadline deadline) {
 
@@ -206,6 +208,37 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
                   .toCompletableFuture());
         });
     return Futures.all(parts);
+  }
+
+  /** Lets later pages load these hits from other replicas, if their own ones fail. */
+  CompletionStage<Void> prepareFailover(List<ScoredPoint> hits) {
+    var parts = new ArrayList<CompletableFuture<?>>();
+    owners(hits)
+        .forEach((source, places) ->
+            PinnedShardReader.within(source.view())
+                .map(shard ->
+                    shard.prepareFailover(
+                        places.stream().map(at -> hits.get(at).id()).toList(), deadline))
+                .ifPresent(part -> parts.add(part.toCompletableFuture())));
+    // Any other failure is left to the page that needs the shard, since a partial read does not.
+    return Futures.all(parts)
+        .exceptionallyCompose(failure ->
+            ViewLostException.matches(failure)
+                ? CompletableFuture.failedFuture(failure)
+                : CompletableFuture.completedFuture(null));
+  }
+
+  /** Returns true if any shard is read through replicas that may fail. */
+  boolean mayFailOver() {
+    return all.sources().stream()
+        .anyMatch(source -> PinnedShardReader.within(source.view()).isPresent());
+  }
+
+  /** Lets the next query choose its replicas again. No earlier hit may be read after this. */
+  void unpin() {
+    all.sources()
+        .forEach(
+            source -> PinnedShardReader.within(source.view()).ifPresent(PinnedShardReader::unpin));
   }
 
   private static void match(

@@ -10,7 +10,6 @@ import io.sampo.cluster.data.query.QueryPlan;
 import io.sampo.cluster.data.query.QueryStage;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.runtime.Futures;
-import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ReadRound;
@@ -46,6 +45,8 @@ final class QueryBatch {
   private final QueryBatchErrorCollector errors;
   private final StreamingReadResourceTracker read;
   private final Executor reads;
+
+  private final Map<@Nullable ShardKeySelector, PerQueryShardReaders> shards = new HashMap<>();
 
   /**
    * Caches one source of payloads and vectors for each combination of shards and selector. Queries
@@ -95,17 +96,13 @@ final class QueryBatch {
 
   private CompletionStage<Void> plan(List<QueryRequest> requests, ReadOptions options) {
     var deadline = read.deadline();
-    var shards = new HashMap<@Nullable ShardKeySelector, PerQueryShardReaders>();
     var plans = new ArrayList<CompletionStage<Optional<Planned>>>();
     for (var request : requests) {
       deadline.check();
       Supplier<PerQueryShardReaders> queried =
           () ->
               shards.computeIfAbsent(
-                  request.shardKey(),
-                  key ->
-                      new PerQueryShardReaders(
-                          target, ScatterGather.over(target.readers(key), options), deadline));
+                  request.shardKey(), key -> read.pin(target, target.readers(key), options));
       plans.add(
           errors.attempt(
               plans.size(), () -> queries.prepare(target, request, queried).thenApply(this::plan)));
@@ -127,17 +124,17 @@ final class QueryBatch {
 
   private CompletionStage<ResultPage<GroupOrBatchResultPage<QueryResult>>> pages() {
     int start = next;
-    var memory = ChildMemoryReservation.within(read.deadline().memory());
-    Supplier<Deadline> deadlines = () -> read.deadline().reserving(memory);
-    return CompletableFuture.completedFuture(deadlines.get())
+    var part = read.part();
+    return CompletableFuture.completedFuture(part.deadline())
         .thenCompose(deadline -> rank(new ArrayList<>(), 0, deadline))
-        .thenCompose(rankings -> HitPayloadAndVectorLoader.pages(rankings, deadlines))
+        .thenCompose(rankings -> HitPayloadAndVectorLoader.respond(rankings, part))
         .thenApply(first -> {
           var page = first.map(slices -> errors.results(start + slices.first(), slices.lists()));
           return next == planned.size()
               ? page
               : page.followedBy(() -> {
-                memory.close();
+                part.close();
+                shards.values().forEach(PerQueryShardReaders::unpin);
                 return pages();
               });
         });

@@ -81,14 +81,14 @@ final class QueryExecutor {
       QueryRequest request,
       ReadOptions options,
       StreamingReadResourceTracker read) {
-    return prepare(collection, request, options, read.deadline())
+    return prepare(collection, request, options, read)
         .thenCompose(prepared ->
             rank(
                 plan(prepared),
                 QueryPlan.offset(request),
                 new RankedHits.Source(prepared.shards(), prepared.selection()),
                 read.deadline().loadingAtMost(HitPayloadAndVectorLoader.PAGE_BYTES)))
-        .thenCompose(ranking -> HitPayloadAndVectorLoader.pages(ranking, read::deadline));
+        .thenCompose(ranking -> HitPayloadAndVectorLoader.respond(ranking, read));
   }
 
   /** Runs several queries. The results are in the same order. */
@@ -111,16 +111,15 @@ final class QueryExecutor {
 
   /** Looks up the vectors that the query refers to. */
   CompletionStage<Prepared> prepare(
-      String collection, QueryRequest request, ReadOptions options, Deadline deadline) {
+      String collection,
+      QueryRequest request,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
     var target = routes.of(collection);
     return prepare(
         target,
         request,
-        () ->
-            new PerQueryShardReaders(
-                target,
-                ScatterGather.over(target.readers(request.shardKey(), options), options),
-                deadline));
+        () -> read.pin(target, target.readers(request.shardKey(), options), options));
   }
 
   /** Validates a query, opens its shards with {@code queried} and fetches its input vectors. */

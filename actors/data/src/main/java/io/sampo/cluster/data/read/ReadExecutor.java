@@ -32,7 +32,7 @@ public final class ReadExecutor {
   private static final int SCROLL_STEP = 500;
 
   private final RoutingTable routes;
-  private final ReshardingReadRetrier retrier;
+  private final ReadRetrier retrier;
   private final RetrieveAndScrollExecutor records;
   private final QueryExecutor queries;
   private final GroupQueryExecutor grouped;
@@ -43,7 +43,7 @@ public final class ReadExecutor {
    * How one read runs.
    *
    * @param operation its name in the error of a timeout
-   * @param retriesItself false if it has to be repeated from the start after a resharding
+   * @param retriesItself true if it repeats each of its steps with the {@link ReadRetrier}
    * @param start loads its first page
    * @param join loads the later pages and concatenates all
    */
@@ -62,7 +62,7 @@ public final class ReadExecutor {
    */
   public ReadExecutor(
       RoutingTable routes,
-      ReshardingReadRetrier retrier,
+      ReadRetrier retrier,
       LongSupplier seeds,
       Executor reads,
       Duration searchTimeout) {
@@ -75,27 +75,28 @@ public final class ReadExecutor {
     this.searchTimeout = searchTimeout;
   }
 
-  /** The client has seen no page yet, so a resharding during a later one can repeat the read. */
+  /** The client has seen no page yet, so the read can start again during a later one. */
   public <R> CompletionStage<R> read(String collection, PointRead<R> request, ReadOptions options) {
     var ticket = ticket(collection, request, options);
     var plan = plan(collection, request, options, Integer.MAX_VALUE);
-    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket));
+    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket), false);
     Supplier<CompletionStage<R>> whole =
-        () ->
+        read.attempts(attempt ->
             plan.start()
-                .apply(read)
-                .thenCompose(first -> plan.join().apply(first, options.context().memory()));
-    return plan.retriesItself() ? whole.get() : retrier.read(collection, whole);
+                .apply(attempt)
+                .thenCompose(first -> plan.join().apply(first, options.context().memory())));
+    return retrier.read(collection, whole).whenComplete((_, _) -> read.end());
   }
 
   public <R> CompletionStage<ResultPage<R>> readPages(
       String collection, PointRead<R> request, ReadOptions options) {
     var ticket = ticket(collection, request, options);
     var plan = plan(collection, request, options, SCROLL_STEP);
-    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket));
-    Supplier<CompletionStage<ResultPage<R>>> first = () -> plan.start().apply(read);
+    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket), true);
+    var first = read.attempts(plan.start());
     return (plan.retriesItself() ? first.get() : retrier.pages(collection, first))
-        .thenCompose(read::stream);
+        .thenCompose(read::stream)
+        .whenComplete((page, _) -> read.endIfLast(page));
   }
 
   @SuppressWarnings("unchecked") // the type of the request determines R
@@ -140,8 +141,7 @@ public final class ReadExecutor {
                   read -> aggregations.matrix(collection, matrix, options, read),
                   ResultPageConcatenator::matrix);
           case FacetRequest facet ->
-              onePage(
-                  "Facet", read -> aggregations.facet(collection, facet, options, read.deadline()));
+              onePage("Facet", read -> aggregations.facet(collection, facet, options, read));
           case PointRead.Count count ->
               onePage("Count", read -> count(collection, count, options, read.deadline().ticket()));
         };

@@ -9,7 +9,6 @@ import io.sampo.cluster.data.query.ShardResultMerger;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardReadTarget;
-import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
@@ -28,27 +27,29 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs retrieve and scroll requests across shards. Never blocks. */
-record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divided) {
+record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
   CompletionStage<ResultPage<List<PointRecord>>> retrieve(
       String collection,
       PointRead.Retrieve request,
       ReadOptions options,
       StreamingReadResourceTracker read) {
-    return divided.pages(
+    return retrier.pages(
         collection,
-        () ->
-            find(routes.of(collection), request, options.forReadById(), read.deadline())
-                .thenCompose(found -> pages(found, read::deadline)));
+        read.attempts(attempt ->
+            find(routes.of(collection), request, options.forReadById(), attempt)
+                .thenCompose(found -> pages(found, attempt))));
   }
 
   /** Retrieves the {@code with_lookup} points of a grouped query from {@code collection}. */
   CompletionStage<RankedHits> lookUp(
-      String collection, PointRead.Retrieve request, ReadOptions options, Deadline deadline) {
-    return divided.read(
+      String collection,
+      PointRead.Retrieve request,
+      ReadOptions options,
+      StreamingReadResourceTracker read) {
+    return retrier.read(
         collection,
         () -> {
           // Disallow partial results: the response cannot list missing shards of this collection.
@@ -56,7 +57,7 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
               InputVectorResolver.lookedUp(routes, collection),
               request,
               options.partial(null),
-              deadline);
+              read);
         });
   }
 
@@ -64,7 +65,8 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
       CollectionRouting target,
       PointRead.Retrieve request,
       ReadOptions options,
-      Deadline deadline) {
+      StreamingReadResourceTracker read) {
+    var deadline = read.deadline();
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     deadline.memory().grow(request.ids().size() * ResultHeapSizeEstimator.RANKED_HIT_BYTES);
     var ids = new LinkedHashSet<>(request.ids());
@@ -73,8 +75,12 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
         local == null
             ? target.holders(request.shardKey(), ids)
             : Map.of(target.localReader(local), List.copyOf(ids));
+    // Each point's content comes from one response, unless several replicas are compared.
     var shards =
-        new PerQueryShardReaders(target, ScatterGather.over(holders.keySet(), options), deadline);
+        options.consistency() == null
+            ? new PerQueryShardReaders(
+                target, ScatterGather.over(holders.keySet(), options), deadline)
+            : read.pin(target, holders.keySet(), options);
     var source =
         new RankedHits.Source(
             shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));
@@ -147,17 +153,17 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
       int step) {
     boolean hasSteps = request.orderBy() == null && request.limit() > step;
     var first = hasSteps ? request.from(request.offset(), step) : request;
-    var memory = ChildMemoryReservation.within(read.deadline().memory());
-    return divided
+    var part = read.part();
+    return retrier
         .pages(
             collection,
-            () -> {
+            part.attempts(attempt -> {
               var target = routes.of(collection);
               if (uuid != null && !uuid.equals(target.entry().uuid())) {
                 throw new RejectedException(Rejection.NotFound.collection(collection));
               }
-              return step(target, first, options, () -> read.deadline().reserving(memory));
-            })
+              return step(target, first, options, attempt);
+            }))
         .thenApply(done -> {
           var page = done.map(Step::page);
           var next = page.content().next();
@@ -166,7 +172,7 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
           return !hasSteps || left <= 0 || next == null
               ? page
               : page.followedBy(() -> {
-                memory.close();
+                part.close();
                 return scroll(
                     entry.name(), entry.uuid(), request.from(next, left), options, read, step);
               });
@@ -177,7 +183,7 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
       CollectionRouting target,
       PointRead.Scroll request,
       ReadOptions options,
-      Supplier<Deadline> deadlines) {
+      StreamingReadResourceTracker part) {
     RequestVectorValidator.selected(target.entry().config().params(), request.vectors());
     int limit = Math.min(request.limit(), Integer.MAX_VALUE - 1);
     var order = request.orderBy();
@@ -195,12 +201,8 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
                 request.offset(), limit + 1, filter, request.payload(), request.vectors())
             : new ShardReadRequest.OrderedScrollRead(
                 order, limit, filter, request.payload(), request.vectors());
-    var deadline = deadlines.get();
-    var shards =
-        new PerQueryShardReaders(
-            target,
-            ScatterGather.over(target.readers(request.shardKey(), options), options),
-            deadline);
+    var deadline = part.deadline();
+    var shards = part.pin(target, target.readers(request.shardKey(), options), options);
     var source =
         new RankedHits.Source(
             shards, new PayloadAndVectorSelector(request.payload(), request.vectors()));
@@ -218,7 +220,7 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
                       ShardResultMerger.ordered(lists, order.direction(), limit), null);
           var next = found.next();
           int listed = found.points().size();
-          return pages(RankedHits.ofRecords(found.points(), source), deadlines)
+          return pages(RankedHits.ofRecords(found.points(), source), part)
               .thenApply(page ->
                   page.map(
                       points -> new Step(new ScrollPage(points, next), listed, target.entry())));
@@ -226,8 +228,8 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReshardingReadRetrier divi
   }
 
   private static CompletionStage<ResultPage<List<PointRecord>>> pages(
-      RankedHits found, Supplier<Deadline> deadlines) {
-    return HitPayloadAndVectorLoader.pages(found, deadlines)
+      RankedHits found, StreamingReadResourceTracker read) {
+    return HitPayloadAndVectorLoader.respond(found, read)
         .thenApply(page -> page.map(hits -> hits.stream().map(ScoredPoint::toRecord).toList()));
   }
 }

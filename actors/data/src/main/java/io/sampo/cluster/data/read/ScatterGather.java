@@ -2,6 +2,9 @@ package io.sampo.cluster.data.read;
 
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.data.routing.ShardReadTarget;
+import io.sampo.cluster.data.routing.ShardRouter;
+import io.sampo.cluster.data.routing.read.PinnedShardReader;
+import io.sampo.cluster.data.routing.read.ReadScope;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.shard.Deadline;
@@ -20,7 +23,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Sends a read to several shards in parallel. Each local shard is read from a snapshot taken when
- * the read started.
+ * the read started. A remote one is read from a snapshot only if it is {@linkplain #pinned pinned}.
  */
 public record ScatterGather(List<Source> sources) {
 
@@ -45,17 +48,38 @@ public record ScatterGather(List<Source> sources) {
       }
       return step.endThen(view.read(request, deadline.within(step)), next);
     }
+
+    /** Returns false if the shard may be on a peer of 0.5.0, where later steps may have to fail. */
+    boolean keepsViews() {
+      return PinnedShardReader.within(view).map(PinnedShardReader::keepsViews).orElse(true);
+    }
   }
 
   public ScatterGather {
     sources = List.copyOf(sources);
   }
 
-  /** Opens a view of each shard. Fails if a shard has no available replica. */
+  /** Opens a view of each shard, for one step. Fails if a shard has no available replica. */
   public static ScatterGather over(Collection<ShardReadTarget> shards, ReadOptions options) {
+    return open(shards, options, router -> router.retryingView(options));
+  }
+
+  /**
+   * Like {@link #over}, for a read whose steps must all see the same version of each point. A step
+   * for which that is impossible fails with {@link io.sampo.storage.shard.ViewLostException}.
+   */
+  static ScatterGather pinned(
+      Collection<ShardReadTarget> shards, ReadOptions options, ReadScope scope) {
+    return open(shards, options, router -> router.pinnedView(options, scope));
+  }
+
+  private static ScatterGather open(
+      Collection<ShardReadTarget> shards,
+      ReadOptions options,
+      Function<ShardRouter, ShardReader> views) {
     var sources = new ArrayList<Source>();
     for (var shard : shards) {
-      sources.add(new Source(shard, shard.router().retryingView(options)));
+      sources.add(new Source(shard, views.apply(shard.router())));
       if (options.local() instanceof ReadOptions.LocalShard(_, _, var echo) && echo != null) {
         sources.add(new Source(shard, echo.get()));
       }

@@ -1,32 +1,108 @@
 package io.sampo.cluster.data.read;
 
+import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
+import io.sampo.cluster.data.routing.CollectionRouting;
+import io.sampo.cluster.data.routing.ShardReadTarget;
+import io.sampo.cluster.data.routing.read.ReadScope;
 import io.sampo.storage.memory.ChildMemoryReservation;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
+import java.util.Collection;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the timeout and memory of a streamed read. The timeout runs only while the node works on
- * the read, and pauses while a page waits for the client.
+ * Tracks the timeout, memory and views of a read, or of one part of it. The timeout runs only while
+ * the node works on the read, and pauses while a page waits for the client.
  */
 final class StreamingReadResourceTracker {
   /** Memory reserved before the response starts, so that later pages rarely wait for memory. */
   private static final long HEADROOM_BYTES = 2 * HitPayloadAndVectorLoader.PAGE_BYTES;
 
-  private volatile Deadline deadline;
-  private volatile long remainingNanos;
+  private final Progress progress;
+  private final Reservation memory;
 
-  StreamingReadResourceTracker(Deadline deadline) {
-    this.deadline = deadline.reserving(ChildMemoryReservation.buffered(deadline.memory()));
+  /** What all parts of a read share. */
+  private static final class Progress {
+    final boolean isStreamed;
+    final Set<PeerId> failedPeers = ConcurrentHashMap.newKeySet();
+    volatile Deadline deadline;
+    volatile long remainingNanos;
+    volatile boolean hasEnded;
+
+    Progress(Deadline deadline, boolean isStreamed) {
+      this.deadline = deadline;
+      this.isStreamed = isStreamed;
+    }
+  }
+
+  /**
+   * Starts a read.
+   *
+   * @param isStreamed true if the client gets each page before the next one is loaded
+   */
+  StreamingReadResourceTracker(Deadline deadline, boolean isStreamed) {
+    this(new Progress(deadline, isStreamed), ChildMemoryReservation.buffered(deadline.memory()));
+  }
+
+  private StreamingReadResourceTracker(Progress progress, Reservation memory) {
+    this.progress = progress;
+    this.memory = memory;
+  }
+
+  /** Starts a part of the read, whose memory and views {@link #close} releases. */
+  StreamingReadResourceTracker part() {
+    return new StreamingReadResourceTracker(progress, ChildMemoryReservation.within(memory));
+  }
+
+  void close() {
+    memory.close();
+  }
+
+  /** Returns a supplier that runs each attempt as a part, and closes that of the attempt before. */
+  <T> Supplier<T> attempts(Function<StreamingReadResourceTracker, T> attempt) {
+    var last = new AtomicReference<@Nullable StreamingReadResourceTracker>();
+    return () -> {
+      var part = part();
+      var failed = last.getAndSet(part);
+      if (failed != null) {
+        failed.close();
+      }
+      return attempt.apply(part);
+    };
   }
 
   /**
    * Returns the deadline for the next step of the read, based on the unused part of its timeout.
    */
   Deadline deadline() {
-    return deadline;
+    return progress.deadline.reserving(memory);
+  }
+
+  boolean isStreamed() {
+    return progress.isStreamed;
+  }
+
+  /** Opens views of the shards that last until this part is closed, or the read ends. */
+  PerQueryShardReaders pin(
+      CollectionRouting target, Collection<ShardReadTarget> shards, ReadOptions options) {
+    // A client that disconnects only closes the request's reservation.
+    var scope = new ReadScope(() -> progress.hasEnded || memory.isClosed(), progress.failedPeers);
+    return new PerQueryShardReaders(
+        target, ScatterGather.pinned(shards, options, scope), deadline());
+  }
+
+  /** Releases the views of all parts. The memory stays reserved for the response. */
+  void end() {
+    progress.hasEnded = true;
   }
 
   /**
@@ -37,18 +113,33 @@ final class StreamingReadResourceTracker {
     if (first.next() == null) {
       return CompletableFuture.completedFuture(first);
     }
-    var memory = deadline.memory();
     return memory
         .growAsync(HEADROOM_BYTES)
         .thenApply(_ -> {
           memory.shrink(HEADROOM_BYTES);
-          remainingNanos = deadline.remainingNanos();
+          pause();
           return first.intercept(this::resume);
         });
   }
 
-  private <T> CompletionStage<T> resume(Supplier<CompletionStage<T>> load) {
-    deadline = deadline.postponed(remainingNanos - deadline.remainingNanos());
-    return load.get().whenComplete((_, _) -> remainingNanos = deadline.remainingNanos());
+  /** Ends the read unless the step has succeeded with a page that is not the last. */
+  void endIfLast(@Nullable ResultPage<?> page) {
+    if (page == null || page.next() == null) {
+      end();
+    }
+  }
+
+  private void pause() {
+    progress.remainingNanos = progress.deadline.remainingNanos();
+  }
+
+  private <T> CompletionStage<ResultPage<T>> resume(Supplier<CompletionStage<ResultPage<T>>> load) {
+    var paused = progress.deadline;
+    progress.deadline = paused.postponed(progress.remainingNanos - paused.remainingNanos());
+    return load.get()
+        .whenComplete((page, _) -> {
+          pause();
+          endIfLast(page);
+        });
   }
 }

@@ -5,8 +5,11 @@ import io.sampo.cluster.data.routing.read.BestEffortShardReader;
 import io.sampo.cluster.data.routing.read.FailoverShardReader;
 import io.sampo.cluster.data.routing.read.InitializingReplicaReader;
 import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
+import io.sampo.cluster.data.routing.read.PinnedShardReader;
 import io.sampo.cluster.data.routing.read.QuorumShardReader;
 import io.sampo.cluster.data.routing.read.ReadQuorum;
+import io.sampo.cluster.data.routing.read.ReadScope;
+import io.sampo.cluster.data.routing.read.ReplicaPin;
 import io.sampo.cluster.data.routing.read.ReplicaSelector;
 import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
@@ -139,6 +142,16 @@ public final class ShardRouter {
    * are available.
    */
   public ShardReader view(ReadOptions options) {
+    return view(options, null, true);
+  }
+
+  /**
+   * Chooses replicas for a read.
+   *
+   * @param pin holds the snapshots of a read of several steps; {@code null} to read current data
+   * @param mayBeLocal false if the local replica must not serve without being pinned
+   */
+  private ShardReader view(ReadOptions options, @Nullable ReplicaPin pin, boolean mayBeLocal) {
     requireInService();
     var consistency = options.consistency();
     var affinity = options.context().headers().affinity();
@@ -146,23 +159,33 @@ public final class ShardRouter {
     var set = dependencies.sets().of(id);
     var own = dependencies.here().apply(id).filter(_ -> mayServe(set));
     var local = own.flatMap(found -> found.reads().view());
-    if (consistency == null && affinity == null && spread.more() == 0 && local.isPresent()) {
+    if (mayBeLocal
+        && consistency == null
+        && affinity == null
+        && spread.more() == 0
+        && local.isPresent()) {
       return local.get();
     }
     var need = ReadQuorum.of(consistency, set.regular().size());
     var views = new ArrayList<ShardReader>();
-    for (var peer :
-        ReplicaRoutingAndConsistencyRules.readers(
-            set, order(set, affinity), this::fitness, affinity == null)) {
+    var peers =
+        new ArrayList<>(
+            ReplicaRoutingAndConsistencyRules.readers(
+                set, order(set, affinity), this::fitness, affinity == null));
+    if (pin != null) {
+      peers.sort(Comparator.comparing(pin::avoids));
+    }
+    for (var peer : peers) {
       if (peer.equals(set.self())) {
         local
             .<ShardReader>map(view -> view)
             .or(() ->
                 own.filter(replica -> replica.damage().isEmpty())
                     .map(InitializingReplicaReader::new))
+            .map(view -> pin == null ? view : pin.snapshot(peer, () -> view))
             .ifPresent(views::add);
       } else {
-        views.add(selector.view(peer));
+        views.add(pin == null ? selector.view(peer) : snapshot(peer, pin));
       }
     }
     if (views.isEmpty()) {
@@ -185,7 +208,16 @@ public final class ShardRouter {
                   .formatted(id.shard(), set.self())));
     }
     return new QuorumShardReader(
-        views, new ReadQuorum(Math.min(need.responses(), views.size()), need.majority()), spread);
+        views,
+        new ReadQuorum(Math.min(need.responses(), views.size()), need.majority()),
+        spread,
+        pin);
+  }
+
+  private ShardReader snapshot(PeerId peer, ReplicaPin pin) {
+    return pin.snapshot(
+        peer,
+        () -> selector.measure(peer, dependencies.others().snapshot(peer, id, pin::hasEnded)));
   }
 
   /**
@@ -193,6 +225,25 @@ public final class ShardRouter {
    * creation. If the options allow partial results, an unavailable shard appears empty.
    */
   public ShardReader retryingView(ReadOptions options) {
+    return clientView(options, () -> requiredView(options, null));
+  }
+
+  /**
+   * Like {@link #retryingView}, for a read of several steps that must all see the same version of
+   * each point.
+   */
+  public ShardReader pinnedView(ReadOptions options, ReadScope scope) {
+    return clientView(
+        options,
+        () -> PinnedShardReader.open(pin -> requiredView(options, pin), scope, this::keepsViews));
+  }
+
+  private boolean keepsViews() {
+    return dependencies.sets().of(id).states().keySet().stream()
+        .allMatch(dependencies.others()::keepsViews);
+  }
+
+  private ShardReader clientView(ReadOptions options, Supplier<ShardReader> required) {
     requireInService();
     if (options.local() != null) {
       return localView();
@@ -202,12 +253,11 @@ public final class ShardRouter {
     }
     var missing = options.missing();
     if (missing == null) {
-      return requiredView(options);
+      return required.get();
     }
     return readers().isEmpty()
         ? BestEffortShardReader.skip(id.shard(), missing)
-        : BestEffortShardReader.open(
-            id.shard(), () -> requiredView(options), missing, dependencies.scheduler());
+        : BestEffortShardReader.open(id.shard(), required, missing, dependencies.scheduler());
   }
 
   private void requireInService() {
@@ -217,16 +267,17 @@ public final class ShardRouter {
     }
   }
 
-  private ShardReader requiredView(ReadOptions options) {
+  private ShardReader requiredView(ReadOptions options, @Nullable ReplicaPin pin) {
     if (!servesOrIsNew(dependencies.sets().of(id))) {
-      return view(options);
+      return view(options, pin, true);
     }
+    Supplier<ShardReader> next = () -> view(options, pin, pin == null);
     try {
-      var now = view(options);
-      return now instanceof LocalShardReader ? now : retrying(() -> now, options);
+      var now = view(options, pin, true);
+      return now instanceof LocalShardReader ? now : retrying(() -> now, next, options);
     } catch (RejectedException e) {
       if (e.rejection() instanceof Rejection.ShardUnavailable) {
-        return retrying(() -> view(options), options);
+        return retrying(next, next, options);
       }
       throw e;
     }
@@ -257,9 +308,10 @@ public final class ShardRouter {
                     "the local replica of shard " + id.shard() + " is not open yet")));
   }
 
-  private ShardReader retrying(Supplier<ShardReader> first, ReadOptions options) {
+  private ShardReader retrying(
+      Supplier<ShardReader> first, Supplier<ShardReader> next, ReadOptions options) {
     return new FailoverShardReader(
-        first, () -> view(options), options.missing() == null, dependencies.scheduler());
+        first, next, options.missing() == null, dependencies.scheduler());
   }
 
   /**

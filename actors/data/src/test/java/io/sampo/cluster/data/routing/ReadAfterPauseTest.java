@@ -6,7 +6,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
-import io.sampo.cluster.data.read.ReshardingReadRetrier;
+import io.sampo.cluster.data.read.ReadRetrier;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -56,8 +56,7 @@ class ReadAfterPauseTest {
                 new Class<?>[] {ClusterMembershipView.class},
                 (_, _, _) -> isInDoubt.getAndSet(false));
     var attempts = new AtomicInteger();
-    return new ReshardingReadRetrier(
-            CollectionRoutingTest.table(catalog), peers, SystemScheduler.INSTANCE)
+    return new ReadRetrier(CollectionRoutingTest.table(catalog), peers, SystemScheduler.INSTANCE)
         .read(
             "c",
             () -> {

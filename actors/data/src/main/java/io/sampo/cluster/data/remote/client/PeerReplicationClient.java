@@ -49,12 +49,13 @@ public final class PeerReplicationClient implements ReplicaClient {
   public PeerReplicationClient(
       PeerNetwork network,
       ClusterStateHolder metadata,
+      PeerShardRequestClient requests,
       PeerId self,
       Executor executor,
       RemoteCallMetricsRecorder calls) {
     this(
         new NetworkReplicationTransport(network, metadata, executor),
-        new PeerShardRequestClient(network, metadata, calls),
+        requests,
         () -> metadata.catalog().state().index(),
         self,
         calls);

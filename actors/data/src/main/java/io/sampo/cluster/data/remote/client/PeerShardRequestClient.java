@@ -24,6 +24,7 @@ import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
+import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
@@ -38,6 +39,7 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.ViewLostException;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -47,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 /** The client for reads and forwarded writes to replicas on other peers. */
@@ -65,15 +68,24 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   private final ClusterStateHolder metadata;
   private final RemoteCallMetricsRecorder calls;
   private final ReadBundler bundler;
+  private final LeaseKeeper leases;
 
   public PeerShardRequestClient(
-      PeerNetwork network, ClusterStateHolder metadata, RemoteCallMetricsRecorder calls) {
+      PeerNetwork network,
+      ClusterStateHolder metadata,
+      RemoteCallMetricsRecorder calls,
+      Scheduler scheduler) {
     this.network = network;
     this.metadata = metadata;
     this.calls = calls;
     bundler =
         new ReadBundler(
             (at, sent, wait) -> network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait));
+    leases =
+        new LeaseKeeper(
+            network.run().getLeastSignificantBits(),
+            (at, renewal) -> network.tell(at, PeerRpcService.VIEW_LEASES, renewal.encode()),
+            scheduler);
   }
 
   @Override
@@ -115,11 +127,32 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public ShardReader view(PeerId peer, ReplicaId replica) {
-    return new RemoteShardReader((request, operation, limit, limits) -> {
+    return new RemoteShardReader(sender(peer, replica));
+  }
+
+  @Override
+  public ShardReader snapshot(PeerId peer, ReplicaId replica, BooleanSupplier hasEnded) {
+    var at = metadata.state().peers().of(peer);
+    if (at.isEmpty() || !keepsViews(peer)) {
+      return new VersionCheckingReader(
+          view(peer, replica),
+          () -> visibility(peer, replica).thenApply(WriteVisibilityWatermark::applied));
+    }
+    return new RemoteShardReader(
+        new LeasedSender(sender(peer, replica), () -> leases.acquire(at.get().member(), hasEnded)));
+  }
+
+  @Override
+  public boolean keepsViews(PeerId peer) {
+    return protocolOf(peer) >= PeerProtocolVersions.RELEASE_0_6;
+  }
+
+  private RemoteShardReader.Sender sender(PeerId peer, ReplicaId replica) {
+    return (request, operation, limit, limits) -> {
       var running = calls.search(peer, replica);
       return send(peer, replica, request, operation, limit, limits)
           .whenComplete((_, failure) -> running.end(failure == null));
-    });
+    };
   }
 
   @Override
@@ -204,7 +237,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             operation,
             limit.toMillis(),
             request,
-            limits.contentLimit());
+            limits.contentLimit(),
+            limits.lease());
     return ShardCodec.write(envelope, RequestEnvelope.class);
   }
 
@@ -238,6 +272,9 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
               ShardCodec.read(ProfileCodec.readResponse(reply, step::attach), ShardResponse.class);
           if (read instanceof ShardResponse.Rejected(var rejection)) {
             throw new RejectedException(rejection);
+          }
+          if (read instanceof ShardResponse.ViewLost) {
+            throw new ViewLostException();
           }
           return read;
         });

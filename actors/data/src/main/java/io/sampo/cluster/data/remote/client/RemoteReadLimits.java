@@ -2,6 +2,7 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ViewLease;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.scheduling.Tenant;
@@ -17,12 +18,18 @@ import org.jspecify.annotations.Nullable;
  * @param memory the reservation that is charged for the request and the response
  * @param profile the step below which the call is recorded
  * @param tenant the tenant in whose turns the peer runs the read
+ * @param lease the view that the read must use; {@code null} for the current one
  */
 record RemoteReadLimits(
-    long maxContentBytes, int maxItems, Reservation memory, ProfileStep profile, Tenant tenant) {
+    long maxContentBytes,
+    int maxItems,
+    Reservation memory,
+    ProfileStep profile,
+    Tenant tenant,
+    @Nullable ViewLease lease) {
   static final RemoteReadLimits NONE =
       new RemoteReadLimits(
-          Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED, ProfileStep.NONE, Tenant.NONE);
+          Deadline.ALL_CONTENT, 0, Reservation.UNLIMITED, ProfileStep.NONE, Tenant.NONE, null);
 
   static RemoteReadLimits of(ShardReadRequest<?> read, Deadline deadline) {
     return new RemoteReadLimits(
@@ -30,13 +37,18 @@ record RemoteReadLimits(
         MessageHeapEstimator.maxItems(read),
         deadline.memory(),
         deadline.profile(),
-        deadline.ticket().tenant());
+        deadline.ticket().tenant(),
+        null);
   }
 
   /** Returns no limits, for a call that is recorded below {@code step}. */
   static RemoteReadLimits unlimited(ProfileStep step) {
     return new RemoteReadLimits(
-        NONE.maxContentBytes, NONE.maxItems, NONE.memory, step, NONE.tenant);
+        NONE.maxContentBytes, NONE.maxItems, NONE.memory, step, NONE.tenant, null);
+  }
+
+  RemoteReadLimits under(ViewLease view) {
+    return new RemoteReadLimits(maxContentBytes, maxItems, memory, profile, tenant, view);
   }
 
   /** Returns about the largest size of the response, or {@code Long.MAX_VALUE} if it has none. */

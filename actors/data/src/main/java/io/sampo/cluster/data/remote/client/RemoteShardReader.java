@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A view of a remote shard. Unlike a local view, it is not a snapshot: reads see current data. */
+/** Reads a remote replica. Each read sees the current data, unless the sender holds a lease. */
 record RemoteShardReader(Sender sender) implements ShardReader {
   /**
    * The minimum timeout sent with a remote read. If less time remains, this value is sent instead,

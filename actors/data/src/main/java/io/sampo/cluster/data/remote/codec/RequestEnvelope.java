@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param ask the request
  * @param maxContentBytes the limit on payload and vector bytes in the response; {@code null} means
  *     none.
+ * @param lease the view that a read must use; {@code null} for the current one
  */
 public record RequestEnvelope(
     UUID collection,
@@ -22,10 +23,11 @@ public record RequestEnvelope(
     String operation,
     long limitMillis,
     ShardRequest<?> ask,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long maxContentBytes) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long maxContentBytes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable ViewLease lease) {
   public RequestEnvelope(
       UUID collection, int shard, String operation, long limitMillis, ShardRequest<?> ask) {
-    this(collection, shard, operation, limitMillis, ask, null);
+    this(collection, shard, operation, limitMillis, ask, null, null);
   }
 
   public ReplicaId replica() {

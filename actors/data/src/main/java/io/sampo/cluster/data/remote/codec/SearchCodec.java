@@ -32,6 +32,9 @@ public final class SearchCodec {
   private static final byte REQUEST = 1;
   private static final byte HITS = 2;
 
+  /** A request that begins with a {@link ViewLease}. Releases before 0.6.0 cannot read it. */
+  private static final byte LEASED_REQUEST = 13;
+
   private static final byte NONE = 0;
   private static final byte ALL = 1;
   private static final byte OTHER = 2;
@@ -53,7 +56,7 @@ public final class SearchCodec {
 
   /** Returns whether the message is a search request. */
   public static boolean isRequest(byte[] bytes) {
-    return bytes.length > 0 && bytes[0] == REQUEST;
+    return bytes.length > 0 && (bytes[0] == REQUEST || bytes[0] == LEASED_REQUEST);
   }
 
   /** Returns whether the message is a search request or its hits. */
@@ -86,7 +89,12 @@ public final class SearchCodec {
   static Object read(byte[] bytes) {
     try {
       var in = ByteBuffer.wrap(bytes);
-      return in.get() == REQUEST ? request(in) : hits(in);
+      return switch (in.get()) {
+        case REQUEST -> request(in, null);
+        case LEASED_REQUEST ->
+            request(in, new ViewLease(in.getLong(), in.getLong(), in.get() == ALL));
+        default -> hits(in);
+      };
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException("truncated search message", e);
     }
@@ -98,13 +106,16 @@ public final class SearchCodec {
       PayloadSelector payload,
       VectorSelector vectors,
       boolean finds) {
-    var out =
-        new GrowableBuffer()
-            .put(REQUEST)
-            .putLong(request.collection().getMostSignificantBits())
-            .putLong(request.collection().getLeastSignificantBits())
-            .putInt(request.shard())
-            .putLong(request.limitMillis());
+    var out = new GrowableBuffer();
+    if (request.lease() instanceof ViewLease(var holder, var number, var isGranted)) {
+      out.put(LEASED_REQUEST).putLong(holder).putLong(number).put(isGranted ? ALL : NONE);
+    } else {
+      out.put(REQUEST);
+    }
+    out.putLong(request.collection().getMostSignificantBits())
+        .putLong(request.collection().getLeastSignificantBits())
+        .putInt(request.shard())
+        .putLong(request.limitMillis());
     text(out, request.operation());
     text(out, search.using());
     if (search.query() instanceof VectorValue.Dense(var values)) {
@@ -150,7 +161,7 @@ public final class SearchCodec {
     return out.toArray();
   }
 
-  private static RequestEnvelope request(ByteBuffer in) {
+  private static RequestEnvelope request(ByteBuffer in, @Nullable ViewLease lease) {
     var collection = new UUID(in.getLong(), in.getLong());
     int shard = in.getInt();
     long limitMillis = in.getLong();
@@ -184,7 +195,8 @@ public final class SearchCodec {
         operation,
         limitMillis,
         finds ? new ReadRequest.Find(search, payload, vectors) : new ReadRequest.Search(search),
-        contentBytes == Deadline.ALL_CONTENT ? null : contentBytes);
+        contentBytes == Deadline.ALL_CONTENT ? null : contentBytes,
+        lease);
   }
 
   private static void params(GrowableBuffer out, SearchParams params) {

@@ -29,6 +29,9 @@ public sealed interface ShardResponse {
   /** Nothing was written, because a resharding has moved the points to another shard. */
   record Moved() implements ShardResponse {}
 
+  /** The replica no longer has the view of the request's {@link ViewLease}. */
+  record ViewLost() implements ShardResponse {}
+
   record Stats(ReplicaStatusAndCounts figures) implements ShardResponse {}
 
   record Visible(WriteVisibilityWatermark visibility) implements ShardResponse {}

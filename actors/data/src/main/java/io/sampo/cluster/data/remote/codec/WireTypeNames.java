@@ -166,6 +166,7 @@ public final class WireTypeNames {
           Map.entry(ShardResponse.Facets.class, "Facets"),
           Map.entry(ShardResponse.Updated.class, "Updated"),
           Map.entry(ShardResponse.Moved.class, "Moved"),
+          Map.entry(ShardResponse.ViewLost.class, "ViewLost"),
           Map.entry(ShardResponse.Metered.class, "Metered"),
           Map.entry(ShardResponse.WalDelta.class, "Offered"),
           Map.entry(ShardResponse.Flag.class, "Reached"),

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.remote.server;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
+import io.sampo.cluster.data.remote.codec.ViewLease;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.routing.replica.ReplicaNotServingException;
 import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the {@link ReadRequest}s of other peers. Searches may start on any thread; all other reads
@@ -33,7 +35,10 @@ import java.util.concurrent.Executor;
  *
  * @param reads continues a read that had to wait for its replica
  */
-record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
+record ReadHandler(LocalReplicaLookup replicas, LeasedViews leases, Executor reads) {
+  /** The replica that a request reads, and the lease that names its view. */
+  private record Target(ReplicaHandle replica, @Nullable ViewLease lease) {}
+
   CompletionStage<ShardResponse> handle(
       RequestEnvelope envelope,
       ReadRequest<?> request,
@@ -49,7 +54,8 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
             .scheduledAs(ticket(envelope, request, tenant))
             .loadingAtMost(
                 Objects.requireNonNullElse(envelope.maxContentBytes(), Deadline.ALL_CONTENT));
-    return handle(replicas.get(envelope.replica()), request, deadline);
+    return handle(
+        new Target(replicas.get(envelope.replica()), envelope.lease()), request, deadline);
   }
 
   /** Updates, transfers and repairs must not fail because clients overload this peer. */
@@ -64,71 +70,72 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   }
 
   private CompletionStage<ShardResponse> handle(
-      ReplicaHandle replica, ReadRequest<?> request, Deadline deadline) {
+      Target target, ReadRequest<?> request, Deadline deadline) {
+    var replica = target.replica();
     return switch (request) {
       case ReadRequest.Search r ->
-          r.respond(read(replica, ShardReadRequest.Search.bare(r.search()), deadline));
+          r.respond(read(target, ShardReadRequest.Search.bare(r.search()), deadline));
       case ReadRequest.Find r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.Search(r.search(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Complete r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.LoadContent(r.hits(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Retrieve r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.Retrieve(r.ids(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Scroll r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.Scroll(
                       r.from(), r.limit(), r.filter(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Ordered r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.OrderedScrollRead(
                       r.order(), r.limit(), r.filter(), r.payload(), r.vectors()),
                   deadline));
       case ReadRequest.Sample r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.Sample(r.seed(), r.filter(), r.limit(), r.mayDraw()),
                   deadline));
       case ReadRequest.ByExamples r ->
-          r.respond(read(replica, new ShardReadRequest.ByExamples(r.search()), deadline));
+          r.respond(read(target, new ShardReadRequest.ByExamples(r.search()), deadline));
       case ReadRequest.Ranked r ->
-          r.respond(read(replica, new ShardReadRequest.SearchText(r.search()), deadline));
+          r.respond(read(target, new ShardReadRequest.SearchText(r.search()), deadline));
       case ReadRequest.Evaluate r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.EvaluateFormula(
                       r.formula(), r.defaults(), r.candidates(), r.scoreThreshold(), r.limit()),
                   deadline));
       case ReadRequest.Facet r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.Facet(r.key(), r.filter(), r.limit(), r.page()),
                   deadline));
       case ReadRequest.Count r ->
-          r.respond(read(replica, new ShardReadRequest.Count(r.filter(), r.exact()), deadline));
+          r.respond(read(target, new ShardReadRequest.Count(r.filter(), r.exact()), deadline));
       case ReadRequest.Matching r ->
-          r.respond(read(replica, new ShardReadRequest.MatchingIds(r.filter()), deadline));
+          r.respond(read(target, new ShardReadRequest.MatchingIds(r.filter()), deadline));
       case ReadRequest.States r when r.stampsOf() != null ->
-          r.respond(stamps(replica, Objects.requireNonNull(r.stampsOf()), deadline));
+          r.respond(stamps(target, Objects.requireNonNull(r.stampsOf()), deadline));
       case ReadRequest.States r -> {
         // Bypass the request memory budget, so that memory pressure cannot fail a shard transfer.
         var unreserved = deadline.reserving(Reservation.UNLIMITED);
@@ -138,7 +145,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       case ReadRequest.StatesAmong r ->
           r.respond(
               read(
-                  replica,
+                  target,
                   new ShardReadRequest.ReadPointStates(r.after(), r.limit(), r.among()),
                   deadline));
       case ReadRequest.GetDigest r ->
@@ -155,7 +162,7 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
       case ReadRequest.Metered r -> {
         var usage = new InMemoryHardwareUsageCounter();
         yield r.respond(
-            handle(replica, r.read(), deadline.chargedTo(usage))
+            handle(target, r.read(), deadline.chargedTo(usage))
                 .thenApply(response -> new ShardResponse.Metered(response, usage.sums())));
       }
     };
@@ -163,8 +170,8 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
 
   /** Returns a state without content for each id, even for those that the replica never saw. */
   private CompletionStage<List<ReplicatedPoint>> stamps(
-      ReplicaHandle replica, List<PointId> ids, Deadline deadline) {
-    return read(replica, ShardReadRequest.ReadPointStates.of(ids), deadline)
+      Target target, List<PointId> ids, Deadline deadline) {
+    return read(target, ShardReadRequest.ReadPointStates.of(ids), deadline.loadingAtMost(0))
         .thenApply(states -> {
           var stamps = new HashMap<PointId, PointWriteTimestamps>();
           states.forEach(state -> stamps.put(state.id(), state.stamps()));
@@ -176,32 +183,37 @@ record ReadHandler(LocalReplicaLookup replicas, Executor reads) {
   }
 
   /** Runs a client's read, which only an in-sync replica may serve. */
-  private <A> CompletionStage<A> read(
-      ReplicaHandle replica, ShardReadRequest<A> read, Deadline deadline) {
-    var arrival = replica.reads().arrival().toCompletableFuture();
+  private <A> CompletionStage<A> read(Target target, ShardReadRequest<A> read, Deadline deadline) {
+    var arrival = target.replica().reads().arrival().toCompletableFuture();
     if (arrival.isDone()) {
-      return readNow(replica, read, deadline);
+      return readNow(target, read, deadline);
     }
     // Wait for the new replica: the sender learned that it is Active before this peer did.
     return replicas
         .scheduler()
         .within(deadline.allowed(), arrival)
         .exceptionally(_ -> null)
-        .thenComposeAsync(_ -> readNow(replica, read, deadline), reads);
+        .thenComposeAsync(_ -> readNow(target, read, deadline), reads);
   }
 
-  private static <A> CompletionStage<A> readNow(
-      ReplicaHandle replica, ShardReadRequest<A> read, Deadline deadline) {
+  private <A> CompletionStage<A> readNow(
+      Target target, ShardReadRequest<A> read, Deadline deadline) {
+    var replica = target.replica();
+    var lease = target.lease();
     var view =
-        replica
-            .reads()
-            .view()
-            .or(() -> replica.damage().map(_ -> replica.reads().data()))
-            .orElseThrow(() -> ReplicaNotServingException.of(replica));
+        lease == null ? currentView(replica) : leases.view(lease, () -> currentView(replica));
     return read instanceof ShardReadRequest.SingleThreaded<A> direct
             && (replica.isResident() || replica.damage().isPresent())
         ? readInTurn(view, direct, deadline)
         : view.read(read, deadline);
+  }
+
+  private static LocalShardReader currentView(ReplicaHandle replica) {
+    return replica
+        .reads()
+        .view()
+        .or(() -> replica.damage().map(_ -> replica.reads().data()))
+        .orElseThrow(() -> ReplicaNotServingException.of(replica));
   }
 
   private static <A> CompletionStage<A> readInTurn(

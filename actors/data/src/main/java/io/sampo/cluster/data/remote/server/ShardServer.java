@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.codec.BundleCodec;
 import io.sampo.cluster.data.remote.codec.FeedRequest;
+import io.sampo.cluster.data.remote.codec.LeaseRenewal;
 import io.sampo.cluster.data.remote.codec.MessageHeapEstimator;
 import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
@@ -36,6 +37,7 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.shard.ProfileRecorder;
 import io.sampo.storage.shard.ReadRound;
+import io.sampo.storage.shard.ViewLostException;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.points.FilteredPointSender;
 import java.util.concurrent.CompletableFuture;
@@ -53,6 +55,10 @@ public final class ShardServer {
   private static final int MAX_INLINE_SEARCH_BYTES = 32 << 10;
 
   private static final int MAX_INLINE_WRITE_BYTES = 256 << 10;
+
+  /** A lease takes about 300 bytes, so all of them take at most 2 % of the heap. */
+  private static final int MAX_LEASES =
+      (int) Math.min(1 << 18, Runtime.getRuntime().maxMemory() >> 14);
 
   private final ReadHandler readHandler;
   private final ReplicationHandler replicationHandler;
@@ -95,9 +101,13 @@ public final class ShardServer {
       MemoryBudget budget,
       Scheduler scheduler) {
     var served = new LocalReplicaLookup(replicas, scheduler, management);
+    var leases = new LeasedViews(MAX_LEASES, scheduler);
+    network.onMessage(
+        PeerRpcService.VIEW_LEASES, renewal -> leases.renew(LeaseRenewal.decode(renewal)));
     var server =
         new ShardServer(
             served,
+            leases,
             new ReplicationHandler(served, catalog, replication, updates),
             moves,
             feed,
@@ -109,13 +119,14 @@ public final class ShardServer {
 
   private ShardServer(
       LocalReplicaLookup replicas,
+      LeasedViews leases,
       ReplicationHandler replicationHandler,
       TransferServices moves,
       FeedPeer feed,
       Executor reads,
       Executor management,
       MemoryBudget budget) {
-    this.readHandler = new ReadHandler(replicas, reads);
+    this.readHandler = new ReadHandler(replicas, leases, reads);
     this.replicationHandler = replicationHandler;
     this.transferHandler = new TransferHandler(replicas, moves);
     this.migrations = moves.executor();
@@ -240,6 +251,9 @@ public final class ShardServer {
 
   private static ShardResponse rejected(Throwable failure) {
     var cause = Futures.cause(failure);
+    if (cause instanceof ViewLostException) {
+      return new ShardResponse.ViewLost();
+    }
     if (cause instanceof RejectedException rejected) {
       return new ShardResponse.Rejected(rejected.rejection());
     }

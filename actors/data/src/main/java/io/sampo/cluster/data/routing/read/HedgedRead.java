@@ -7,6 +7,7 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.replication.ReadFanOutSettings;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.ViewLostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -110,9 +111,8 @@ public final class HedgedRead<T> {
       return;
     }
     var cause = Futures.cause(failure);
-    if (cause instanceof RejectedException rejected
-        && !rejected.rejection().isRetryableElsewhere()) {
-      result.completeExceptionally(rejected);
+    if (!mayFailOver(cause)) {
+      result.completeExceptionally(cause);
       return;
     }
     var text =
@@ -137,6 +137,12 @@ public final class HedgedRead<T> {
     } else {
       startNext();
     }
+  }
+
+  /** Returns true if another replica may serve a read that has failed on one. */
+  static boolean mayFailOver(Throwable cause) {
+    return !(cause instanceof RejectedException rejected)
+        || (rejected.rejection().isRetryableElsewhere() && !(cause instanceof ViewLostException));
   }
 
   private synchronized RejectedException allFailures() {

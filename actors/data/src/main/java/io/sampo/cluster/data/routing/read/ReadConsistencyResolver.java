@@ -8,6 +8,7 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.write.PointConflictResolver;
+import io.sampo.storage.shard.ViewLostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -67,7 +68,7 @@ final class ReadConsistencyResolver {
   /**
    * Returns the newest version of each point, unless that is deleted or does not match the read.
    */
-  static List<ScoredPoint> newest(List<StampedResponse> responses) {
+  static List<ScoredPoint> newest(List<StampedResponse> responses, VersionChoice choice) {
     var resolved = new ArrayList<ScoredPoint>();
     versionsById(responses.stream().map(StampedResponse::items).toList())
         .forEach((id, items) -> {
@@ -76,25 +77,43 @@ final class ReadConsistencyResolver {
             var stamp = responses.get(i).stamps().getOrDefault(id, PointWriteTimestamps.UNKNOWN);
             versions.add(new Version(stamp, items.get(i)));
           }
-          resolved.addAll(mergeNewest(versions));
+          resolved.addAll(resolve(id, versions, choice));
         });
     return resolved;
   }
 
-  /**
-   * Merges the versions that no other one supersedes. There are several if each replica has a write
-   * to a payload key or vector that the other lacks.
-   */
-  private static List<ScoredPoint> mergeNewest(List<Version> versions) {
+  /** Merges the versions that no other one supersedes, or takes one of them. */
+  private static List<ScoredPoint> resolve(
+      PointId id, List<Version> versions, VersionChoice choice) {
     var all =
         versions.stream().map(Version::stamps).reduce(PointWriteTimestamps::joined).orElseThrow();
-    return versions.stream()
-        .filter(version -> !version.items().isEmpty())
-        .filter(version -> !all.existence().isAfter(version.stamps().existence()))
-        .filter(version -> versions.stream().noneMatch(other -> supersedes(other, version)))
-        .reduce(ReadConsistencyResolver::merge)
+    var newest =
+        versions.stream()
+            .filter(version -> !all.existence().isAfter(version.stamps().existence()))
+            .filter(version -> versions.stream().noneMatch(other -> supersedes(other, version)))
+            .toList();
+    var found = newest.stream().filter(version -> !version.items().isEmpty()).toList();
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    if (choice.mayMerge()) {
+      return found.stream().reduce(ReadConsistencyResolver::merge).orElseThrow().items();
+    }
+    var chosen =
+        choice.choose(
+            id, found.stream().reduce(ReadConsistencyResolver::later).orElseThrow().stamps());
+    if (newest.stream().noneMatch(version -> version.stamps().equals(chosen))) {
+      throw new ViewLostException(); // a peer of 0.5.0 has applied a write since the earlier step
+    }
+    return found.stream()
+        .filter(version -> version.stamps().equals(chosen))
+        .findFirst()
         .map(Version::items)
         .orElse(List.of());
+  }
+
+  private static Version later(Version one, Version other) {
+    return other.stamps().latest().isAfter(one.stamps().latest()) ? other : one;
   }
 
   private static boolean supersedes(Version one, Version other) {
@@ -110,10 +129,10 @@ final class ReadConsistencyResolver {
             .anyMatch(name -> one.ofVector(name).isAfter(other.ofVector(name)));
   }
 
-  /** Merges two versions as their replicas will. The score is that of the later write. */
+  /** Merges two versions as their replicas will. */
   private static Version merge(Version one, Version other) {
     var stamps = one.stamps().joined(other.stamps());
-    var later = other.stamps().latest().isAfter(one.stamps().latest()) ? other : one;
+    var later = later(one, other);
     if (isBare(one.items()) || isBare(other.items())) {
       return new Version(stamps, bare(later.items()));
     }

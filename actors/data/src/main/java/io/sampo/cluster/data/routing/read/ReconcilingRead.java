@@ -31,8 +31,8 @@ import java.util.stream.Stream;
  * <p>A scroll's items are in order. A search can return more hits than its limit, in any order:
  * only the caller knows whether larger scores are better.
  */
-record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
-  /** Points per request for timestamps, for which a replica loads their content too. */
+record ReconcilingRead(QuorumShardReader quorum, VersionChoice choice, Deadline deadline) {
+  /** Points per request for timestamps, for which a peer of 0.5.0 loads their content too. */
   private static final int STAMP_BATCH = 256;
 
   /**
@@ -47,6 +47,7 @@ record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
   }
 
   CompletionStage<List<ScoredPoint>> run(PointListRead read) {
+    choice.begin(read.request());
     return fill(read, read.limit());
   }
 
@@ -108,7 +109,7 @@ record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
         .ask(replica -> readStamped(replica, read, List.copyOf(ids)), deadline)
         .thenApply(responses ->
             new Settled(
-                ReadConsistencyResolver.newest(responses),
+                ReadConsistencyResolver.newest(responses, choice),
                 read.horizon(responses.stream().map(StampedResponse::items).toList()).stream()
                     .toList()));
   }
@@ -120,7 +121,9 @@ record ReconcilingRead(QuorumShardReader quorum, Deadline deadline) {
     for (int from = 0; from < ids.size(); from += STAMP_BATCH) {
       var batch = ids.subList(from, Math.min(ids.size(), from + STAMP_BATCH));
       done =
-          done.thenCompose(_ -> replica.read(ShardReadRequest.ReadPointStates.of(batch), deadline))
+          done.thenCompose(_ ->
+                  replica.read(
+                      ShardReadRequest.ReadPointStates.of(batch), deadline.loadingAtMost(0)))
               .thenAccept(
                   states -> states.forEach(state -> stamps.put(state.id(), state.stamps())));
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,6 +148,25 @@ public final class ReplicaSelector {
     return measured == null ? views.apply(peer) : measured;
   }
 
+  /** Like {@link #view}, but reads the replica through {@code snapshot}. Probes do not use that. */
+  public synchronized ShardReader measure(PeerId peer, ShardReader snapshot) {
+    var measured = replicas.get(peer);
+    return measured == null ? snapshot : new MeasuredSnapshot(measured, snapshot);
+  }
+
+  private record MeasuredSnapshot(MeasuredView replica, ShardReader snapshot)
+      implements ShardReader {
+    @Override
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+      return replica.read(() -> snapshot, request, deadline);
+    }
+
+    @Override
+    public boolean isRemote() {
+      return true;
+    }
+  }
+
   /** Returns this peer's read latency to each remote replica that has responded recently. */
   public synchronized List<PeerReadLatencyReport> latencies() {
     long now = nanoTime.getAsLong();
@@ -202,26 +222,35 @@ public final class ReplicaSelector {
 
     @Override
     public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+      return read(this::current, request, deadline);
+    }
+
+    private ShardReader current() {
+      return views.apply(peer);
+    }
+
+    private <A> CompletionStage<A> read(
+        Supplier<ShardReader> view, ShardReadRequest<A> request, Deadline deadline) {
       var kind = ReadKind.of(request);
       var probed = nextProbe(this, kind);
-      var response = measure(request, kind, deadline);
+      var response = measure(view, request, kind, deadline);
       if (probed != null) {
         // No client's read may wait for a probe, or depend on its hits.
         var unobserved = deadline.chargedTo(null).within(ProfileStep.NONE);
-        var _ = ReadRound.exclude(() -> probed.measure(request, kind, unobserved));
+        var _ = ReadRound.exclude(() -> probed.measure(probed::current, request, kind, unobserved));
       }
       return response;
     }
 
     private <A> CompletionStage<A> measure(
-        ShardReadRequest<A> request, ReadKind kind, Deadline deadline) {
+        Supplier<ShardReader> view, ShardReadRequest<A> request, ReadKind kind, Deadline deadline) {
       long sentNanos = nanoTime.getAsLong();
       synchronized (ReplicaSelector.this) {
         inFlight++;
         latency.sent(sentNanos);
       }
       return CompletableFuture.completedFuture(peer)
-          .thenCompose(_ -> views.apply(peer).read(request, deadline))
+          .thenCompose(_ -> view.get().read(request, deadline))
           .whenComplete((_, failure) -> record(kind, sentNanos, failure, deadline));
     }
 
@@ -233,7 +262,7 @@ public final class ReplicaSelector {
               : null;
       // A response that arrives after its request has ended fails as Overloaded, because the
       // request's memory reservation is closed. It still counts as a latency sample.
-      boolean late = rejection instanceof Rejection.Overloaded && !deadline.memory().tryGrow(0);
+      boolean late = rejection instanceof Rejection.Overloaded && deadline.memory().isClosed();
       synchronized (ReplicaSelector.this) {
         inFlight--;
         if (failure == null || late) {

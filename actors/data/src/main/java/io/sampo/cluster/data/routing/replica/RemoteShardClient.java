@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 
 /** The client for remote replicas. Thread-safe; futures fail with {@code RejectedException}. */
 public interface RemoteShardClient {
@@ -43,7 +44,23 @@ public interface RemoteShardClient {
     throw new IllegalStateException("there are no other peers");
   }
 
+  /** Returns a reader whose reads each see the replica's current data. */
   ShardReader view(PeerId peer, ReplicaId replica);
+
+  /**
+   * Returns a reader whose reads all see the same version of a point, or else fail with {@link
+   * io.sampo.storage.shard.ViewLostException}.
+   *
+   * @param hasEnded tells on any thread that no further read will follow
+   */
+  default ShardReader snapshot(PeerId peer, ReplicaId replica, BooleanSupplier hasEnded) {
+    return view(peer, replica);
+  }
+
+  /** Returns false if a {@link #snapshot} on this peer is lost whenever its points change. */
+  default boolean keepsViews(PeerId peer) {
+    return true;
+  }
 
   /**
    * Forwards a write to {@code peer}, which acts as the leader: it applies the write and replicates

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.routing.replica;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.ViewLostException;
 
 /** A retryable failure: the replicas that received the request are not serving at the moment. */
 public final class ReplicaNotServingException extends RejectedException {
@@ -26,6 +27,7 @@ public final class ReplicaNotServingException extends RejectedException {
   public static boolean matches(Throwable cause) {
     return cause instanceof ReplicaNotServingException
         || (cause instanceof RejectedException rejected
+            && !(cause instanceof ViewLostException)
             && (rejected.rejection() instanceof Rejection.ShardUnavailable
                 || rejected.rejection() instanceof Rejection.Precondition));
   }

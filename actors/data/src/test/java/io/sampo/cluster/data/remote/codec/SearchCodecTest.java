@@ -99,6 +99,19 @@ class SearchCodecTest {
         .isEqualTo(request);
   }
 
+  @ParameterizedTest
+  @MethodSource("searches")
+  void aSearchKeepsItsLease(ShardRequest<?> ask) {
+    for (var lease : List.of(new ViewLease(-1, 2, true), new ViewLease(3, Long.MAX_VALUE, false))) {
+      var request = new RequestEnvelope(new UUID(-1, 2), 3, "Query", 4_000, ask, null, lease);
+
+      var bytes = ShardCodec.write(request, RequestEnvelope.class);
+
+      assertThat(SearchCodec.isRequest(bytes)).isTrue();
+      assertThat(SearchCodec.read(bytes)).usingRecursiveComparison().isEqualTo(request);
+    }
+  }
+
   /** A peer of 0.4.0 reads an optional byte limit after the search, and nothing after that. */
   @Test
   void aShareFollowsAllThatOlderPeersRead() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.points.MissingShards;
+import io.sampo.cluster.data.routing.VirtualScheduler;
 import io.sampo.cluster.raft.EventScheduler;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.Filter;
@@ -16,8 +17,6 @@ import io.sampo.storage.shard.ShardReader;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class BestEffortShardReaderTest {
@@ -27,7 +26,7 @@ class BestEffortShardReaderTest {
   private static final Deadline DEADLINE = new Deadline("Count", TIMEOUT, TIMEOUT.toNanos());
 
   private final EventScheduler time = new EventScheduler();
-  private final Scheduler scheduler = new VirtualScheduler();
+  private final Scheduler scheduler = new VirtualScheduler(time);
   private final MissingShards missing = MissingShards.create();
   private final CompletableFuture<Long> response = new CompletableFuture<>();
   private final ShardReader view =
@@ -42,29 +41,6 @@ class BestEffortShardReaderTest {
     @Override
     public boolean isRemote() {
       return true;
-    }
-  }
-
-  private final class VirtualScheduler implements Scheduler {
-    @Override
-    public long nanoTime() {
-      return time.nowNanos();
-    }
-
-    @Override
-    public void execute(Runnable task) {
-      time.after(0, task);
-    }
-
-    @Override
-    public void later(Duration delay, Executor executor, Runnable task) {
-      time.after(delay.toNanos(), task);
-    }
-
-    @Override
-    public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future) {
-      later(limit, () -> future.completeExceptionally(new TimeoutException()));
-      return future;
     }
   }
 

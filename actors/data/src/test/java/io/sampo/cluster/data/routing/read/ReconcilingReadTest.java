@@ -1,12 +1,12 @@
 package io.sampo.cluster.data.routing.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
 import io.sampo.cluster.data.query.ShardResultMerger;
+import io.sampo.cluster.data.routing.TestShards;
 import io.sampo.shard.replication.ReadFanOutSettings;
 import io.sampo.storage.digest.ContentHash;
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -25,32 +25,27 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
-import io.sampo.storage.schema.CollectionConfig;
-import io.sampo.storage.schema.CollectionParams;
-import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
-import io.sampo.storage.schema.HnswConfig;
-import io.sampo.storage.schema.OptimizersConfig;
-import io.sampo.storage.schema.VectorParams;
-import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.schema.WalConfig;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
+import io.sampo.storage.shard.ViewLostException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
-import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -64,31 +59,10 @@ class ReconcilingReadTest {
   private static final JsonPath RANK = JsonPath.of("rank");
   private static final ReadFanOutSettings NO_HEDGING =
       new ReadFanOutSettings(0, Duration.ofDays(1));
-  private static final CollectionConfig CONFIG =
-      new CollectionConfig(
-          new CollectionParams(
-              VectorsConfig.unnamed(VectorParams.of(2, Distance.EUCLID)),
-              Map.of(),
-              1,
-              null,
-              1,
-              1,
-              null,
-              null,
-              true,
-              null,
-              null,
-              null),
-          HnswConfig.DEFAULTS,
-          OptimizersConfig.DEFAULTS,
-          WalConfig.DEFAULTS,
-          null,
-          null,
-          null,
-          null);
 
   @TempDir Path folder;
   private final List<ShardEngine> engines = new ArrayList<>();
+  private final ReadScope scope = new ReadScope(() -> false, new HashSet<>());
   private long operation;
   private ShardEngine left;
   private ShardEngine right;
@@ -98,15 +72,8 @@ class ReconcilingReadTest {
 
   @BeforeEach
   void open() {
-    var factory =
-        new TemporaryShardEngineFactory(
-            Runnable::run,
-            InstantSource.system(),
-            MemoryBudget.unlimited(),
-            UUID::randomUUID,
-            (_, _) -> {});
     for (int i = 0; i < 3; i++) {
-      engines.add(factory.open(folder.resolve("replica-" + i), CONFIG));
+      engines.add(TestShards.open(folder.resolve("replica-" + i)));
     }
     left = engines.get(0);
     right = engines.get(1);
@@ -161,7 +128,17 @@ class ReconcilingReadTest {
   }
 
   private static ShardReader quorum(ShardReader... replicas) {
-    return new QuorumShardReader(List.of(replicas), new ReadQuorum(2, false), NO_HEDGING);
+    return new QuorumShardReader(List.of(replicas), new ReadQuorum(2, false), NO_HEDGING, null);
+  }
+
+  /** Starts an attempt of a read of several steps. */
+  private ShardReader pinned(ReadQuorum need, ShardReader... replicas) {
+    var pin = new ReplicaPin(scope);
+    var snapshots =
+        IntStream.range(0, replicas.length)
+            .mapToObj(i -> pin.snapshot(new PeerId(i), () -> replicas[i]))
+            .toList();
+    return new QuorumShardReader(snapshots, need, NO_HEDGING, pin);
   }
 
   private ShardReader both() {
@@ -264,11 +241,75 @@ class ReconcilingReadTest {
   }
 
   @Test
+  void aFilteredReadReturnsOneOfTwoConcurrentVersionsInAllItsSteps() {
+    write(set(1, "color", 5), left);
+    write(set(1, "size", 6), right);
+    var noSize = Filter.must(new Condition.IsEmpty(JsonPath.of("size")));
+    var noColor = Filter.must(new Condition.IsEmpty(JsonPath.of("color")));
+    var load =
+        new ShardReadRequest.LoadContent(
+            List.of(ScoredPoint.unscored(PointId.num(1))), PayloadSelector.ALL, VectorSelector.ALL);
+    var either =
+        new Filter(
+            List.of(new Condition.Sub(noSize), new Condition.Sub(noColor)), null, null, null);
+
+    Map.of(noSize, left, noColor, right, either, right)
+        .forEach((filter, matching) -> {
+          var reader = pinned(new ReadQuorum(2, false), left.view(), right.view());
+          var expected = contents(read(matching.view(), retrieve(1)));
+
+          assertThat(contents(read(reader, scroll(2, filter)).subList(1, 2))).isEqualTo(expected);
+          assertThat(contents(List.of(read(reader, load).getFirst().toRecord())))
+              .isEqualTo(expected);
+        });
+  }
+
+  @Test
+  void concurrentFirstStepsEndOnOneReplica() {
+    write(upsert(1, 100), right);
+    var slow = new CompletableFuture<Void>();
+    var calls = new AtomicInteger();
+    var failsOnce =
+        new ShardReader() {
+          @Override
+          public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+            return calls.incrementAndGet() == 1
+                ? slow.thenCompose(_ -> left.view().read(request, deadline))
+                : CompletableFuture.failedFuture(
+                    new RejectedException(new Rejection.Overloaded("busy")));
+          }
+        };
+    var reader = pinned(ReadQuorum.ONE, failsOnce, right.view());
+
+    var first = reader.read(retrieve(1), LATE).toCompletableFuture();
+    var second = read(reader, retrieve(1));
+    slow.complete(null);
+
+    assertThat(contents(first.join())).isEqualTo(contents(second));
+  }
+
+  @Test
+  void aPinnedReplicaThatFailsMakesTheReadStartAgainOnlyOnce() {
+    var stamps = ShardReadRequest.ReadPointStates.of(ids(0, 1));
+    var failing = withoutStamps(left, new Rejection.Internal("the file is damaged"));
+    var first = pinned(ReadQuorum.ONE, failing, right.view());
+    read(first, retrieve(1));
+
+    assertThatThrownBy(() -> read(first, stamps)).hasCauseInstanceOf(ViewLostException.class);
+    assertThat(new ReplicaPin(scope).avoids(new PeerId(0))).isTrue();
+
+    var second = pinned(ReadQuorum.ONE, failing, right.view());
+    read(second, retrieve(1));
+    assertThatThrownBy(() -> read(second, stamps)).hasMessageContaining("the file is damaged");
+  }
+
+  @Test
   void theMajorityDoesNotOutvoteANewerVersion() {
     write(upsert(1, 100));
     var replicas = List.<ShardReader>of(left.view(), right.view(), complete.view());
 
-    assertNewest(new QuorumShardReader(replicas, new ReadQuorum(3, true), NO_HEDGING), retrieve(1));
+    assertNewest(
+        new QuorumShardReader(replicas, new ReadQuorum(3, true), NO_HEDGING, null), retrieve(1));
   }
 
   @Test

@@ -91,7 +91,7 @@ class ReplicaSelectorTest {
       costNanos = random.nextDouble() < expensiveShare ? 20 * MILLIS : MILLIS;
       var memory = ChildMemoryReservation.within(Reservation.UNLIMITED);
       new QuorumShardReader(
-              order().stream().map(selector::view).toList(), ReadQuorum.ONE, NO_HEDGING)
+              order().stream().map(selector::view).toList(), ReadQuorum.ONE, NO_HEDGING, null)
           .read(
               new ShardReadRequest.Count(Filter.ALL, true),
               Deadline.in("Count", Duration.ofDays(1)).reserving(memory))

@@ -4,11 +4,13 @@ import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.cluster.data.routing.RoutingTable;
+import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.ViewLostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +20,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Retries a read if resharding changed the hash ring while it ran, because the shards that it
- * queried may have lost or gained points.
+ * Starts a read again if its steps may not fit together. That is the case if a resharding changed
+ * the hash ring while it ran, so that its shards may have lost or gained points, or if it has lost
+ * the view of a shard.
  */
-public record ReshardingReadRetrier(
-    RoutingTable routes, ClusterMembershipView peers, Scheduler scheduler) {
+public record ReadRetrier(RoutingTable routes, ClusterMembershipView peers, Scheduler scheduler) {
   private static final Duration POLL = Duration.ofMillis(20);
 
   /**
@@ -34,18 +36,33 @@ public record ReshardingReadRetrier(
   /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */
   private static final int MAX_ATTEMPTS = 4;
 
+  /** A view on a peer of 0.5.0 is lost whenever a hit changes, so a read may need many attempts. */
+  private static final int MAX_LOST_VIEWS = 500;
+
+  private static final Backoff BACKOFF = Backoff.ofMillis(1, 16);
+
   /**
-   * Runs a read and retries it if the hash ring changed meanwhile.
+   * Runs a read, and starts it again if necessary.
    *
    * @param read resolves its shards on each call; may throw a rejection
    */
   public <T> CompletionStage<T> read(String collection, Supplier<CompletionStage<T>> read) {
-    return read(collection, read, MAX_ATTEMPTS);
+    return readWithViews(collection, read, 1);
+  }
+
+  private <T> CompletionStage<T> readWithViews(
+      String collection, Supplier<CompletionStage<T>> read, int attempt) {
+    return read(collection, read, MAX_ATTEMPTS)
+        .exceptionallyCompose(failure ->
+            ViewLostException.matches(failure) && attempt < MAX_LOST_VIEWS
+                ? scheduler
+                    .pause(BACKOFF.after(attempt))
+                    .thenCompose(_ -> readWithViews(collection, read, attempt + 1))
+                : CompletableFuture.failedStage(failure));
   }
 
   /**
-   * Runs a paged read. If resharding changes the hash ring during the first page, the read is
-   * retried. If it does so during a later page, the read fails.
+   * Runs a paged read. It can start again only during its first page, and fails during a later one.
    */
   public <T> CompletionStage<ResultPage<T>> pages(
       String collection, Supplier<CompletionStage<ResultPage<T>>> read) {
@@ -102,8 +119,7 @@ public record ReshardingReadRetrier(
   private boolean hasOtherKeys(String collection, Optional<CollectionEntry> before) {
     var now = routes.find(collection);
     return !now.equals(before)
-        && !now.map(ReshardingReadRetrier::readableKeys)
-            .equals(before.map(ReshardingReadRetrier::readableKeys));
+        && !now.map(ReadRetrier::readableKeys).equals(before.map(ReadRetrier::readableKeys));
   }
 
   private static List<ShardKeyEntry> readableKeys(CollectionEntry entry) {

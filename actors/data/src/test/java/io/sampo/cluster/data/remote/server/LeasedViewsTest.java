@@ -1,0 +1,104 @@
+package io.sampo.cluster.data.remote.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.sampo.cluster.data.remote.codec.LeaseRenewal;
+import io.sampo.cluster.data.remote.codec.ViewLease;
+import io.sampo.cluster.data.routing.VirtualScheduler;
+import io.sampo.cluster.raft.EventScheduler;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LocalShardReader;
+import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ViewLostException;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class LeasedViewsTest {
+  private static final long HOLDER = 7;
+
+  private final EventScheduler time = new EventScheduler();
+  private final LeasedViews views = new LeasedViews(3, new VirtualScheduler(time));
+
+  /** A view that only has an identity. */
+  private static final class View implements LocalShardReader {
+    @Override
+    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
+      throw new AssertionError();
+    }
+
+    @Override
+    public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
+      throw new AssertionError();
+    }
+  }
+
+  private LocalShardReader first(long holder, long number) {
+    return views.view(new ViewLease(holder, number, false), View::new);
+  }
+
+  private LocalShardReader later(long holder, long number) {
+    return views.view(new ViewLease(holder, number, true), View::new);
+  }
+
+  private void assertLost(long number) {
+    assertThatThrownBy(() -> later(HOLDER, number)).isInstanceOf(ViewLostException.class);
+    assertThatThrownBy(() -> first(HOLDER, number)).isInstanceOf(ViewLostException.class);
+  }
+
+  private void renew(long lastNumber, Set<Long> numbers) {
+    views.renew(LeaseRenewal.decode(new LeaseRenewal(HOLDER, lastNumber, numbers).encode()));
+  }
+
+  @Test
+  void allReadsOfALeaseGetTheViewOfTheFirst() {
+    var view = first(HOLDER, 1);
+
+    assertThat(first(HOLDER, 1)).isSameAs(view);
+    assertThat(later(HOLDER, 1)).isSameAs(view);
+    assertThat(first(HOLDER, 2)).isNotSameAs(view);
+    assertThat(first(HOLDER + 1, 1)).isNotSameAs(view);
+  }
+
+  @Test
+  void aLeaseFromBeforeARestartIsLost() {
+    assertThatThrownBy(() -> later(HOLDER, 1)).isInstanceOf(ViewLostException.class);
+  }
+
+  @Test
+  void aRenewalReleasesOnlyTheEndedLeasesOfItsHolder() {
+    first(HOLDER, 1);
+    var newer = first(HOLDER, 2);
+    var foreign = first(HOLDER + 1, 1);
+
+    renew(1, Set.of());
+
+    assertThatThrownBy(() -> later(HOLDER, 1)).isInstanceOf(ViewLostException.class);
+    assertThat(later(HOLDER, 2)).isSameAs(newer);
+    assertThat(later(HOLDER + 1, 1)).isSameAs(foreign);
+  }
+
+  @Test
+  void aLeaseLastsAsLongAsItIsRenewed() {
+    var view = first(HOLDER, 1);
+    for (int i = 0; i < 10; i++) {
+      time.run(LeasedViews.TERM.toNanos() / 2, () -> false);
+      renew(1, Set.of(1L));
+    }
+    assertThat(later(HOLDER, 1)).isSameAs(view);
+
+    time.run(2 * LeasedViews.TERM.toNanos(), () -> false);
+
+    assertLost(1);
+  }
+
+  @Test
+  void theOldestLeaseMakesRoom() {
+    var all = LongStream.rangeClosed(1, 4).mapToObj(number -> first(HOLDER, number)).toList();
+
+    assertLost(1);
+    assertThat(later(HOLDER, 2)).isSameAs(all.get(1));
+  }
+}
