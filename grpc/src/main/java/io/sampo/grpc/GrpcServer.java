@@ -2,6 +2,7 @@ package io.sampo.grpc;
 
 import io.grpc.ServiceDescriptor;
 import io.sampo.cluster.api.NodeApi;
+import io.sampo.cluster.api.places.RequestPlaces;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.listener.ConnectionAges;
@@ -27,7 +28,6 @@ import io.sampo.proto.StorageReadGrpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -75,7 +75,7 @@ public final class GrpcServer {
                 settings.maxMessageBytes(),
                 nanoClock,
                 responses,
-                new Semaphore(settings.maxCalls()),
+                new RequestPlaces(settings.maxCalls()),
                 settings.memory()));
     var security = settings.clientSecurity();
     long headerBytes = settings.memory().limitBytes() / HEADER_MEMORY_DIVISOR;

@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param version the Qdrant API version, which official clients compare with their own
  * @param commit the 40-digit commit hash that HealthCheck returns
  * @param maxMessageBytes the request size limit, before and after decompression
- * @param maxCalls the limit on concurrent unary calls; further calls are rejected
+ * @param maxCalls the concurrent unary calls that one client may have; further ones are rejected
  * @param maxConnectionAge the age by which a client is asked to reconnect, or zero for none
  * @param memory the budget that calls reserve from
  * @param clientSecurity the TLS, authentication and audit settings

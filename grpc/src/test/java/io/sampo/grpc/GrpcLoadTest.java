@@ -22,6 +22,8 @@ import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
+import io.sampo.proto.HealthCheck.HealthCheckRequest;
+import io.sampo.proto.HealthGrpc;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.UpdateResult;
@@ -127,6 +129,19 @@ class GrpcLoadTest {
     assertFails(upsert(10), Status.Code.UNAVAILABLE, "Too many requests");
     responses.forEach(response -> response.complete(done()));
     assertResponded(upsert(10));
+  }
+
+  @Test
+  void aFloodKeepsOutNeitherHealthChecksNorOtherCollections() throws Exception {
+    for (int i = 0; i < MAX_CALLS; i++) {
+      var _ = PointsGrpc.newFutureStub(channel).upsert(upsert(10));
+      assertThat(waiting.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isNotNull();
+    }
+    assertFails(upsert(10), Status.Code.UNAVAILABLE, "Too many requests");
+
+    var health = HealthGrpc.newBlockingStub(channel).check(HealthCheckRequest.getDefaultInstance());
+    assertThat(health.getStatus().name()).isEqualTo("SERVING");
+    assertResponded(upsert(10).toBuilder().setCollectionName("other").build());
   }
 
   @Test

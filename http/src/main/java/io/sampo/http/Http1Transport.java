@@ -1,7 +1,9 @@
 package io.sampo.http;
 
 import io.sampo.cluster.listener.ClientListener;
+import io.sampo.cluster.listener.OpenConnection;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.impl.engine.server.GracefulTerminatorStage;
@@ -22,7 +24,7 @@ final class Http1Transport {
       ActorSystem<?> system,
       RestSettings rest,
       org.apache.pekko.http.javadsl.settings.ServerSettings server,
-      Flow<HttpRequest, HttpResponse, NotUsed> handler) {
+      Function<OpenConnection, Flow<HttpRequest, HttpResponse, NotUsed>> handler) {
     var classic = system.classicSystem();
     var settings = (ServerSettings) server;
     var tls = rest.clientSecurity().tls();
@@ -31,17 +33,27 @@ final class Http1Transport {
             .atop(
                 Http.apply(classic)
                     .serverLayer(settings, Option.empty(), classic.log(), tls.isPresent()));
-    var http =
-        Flow.<org.apache.pekko.http.scaladsl.model.HttpRequest, HttpRequest>fromFunction(
-                request -> request)
-            .via(handler)
-            .map(org.apache.pekko.http.scaladsl.model.HttpResponse.class::cast)
-            .joinMat(layer, Keep.right());
     return new ClientListener(system, settings, tls)
         .bind(
             rest.host(),
             rest.port(),
-            () -> Flow.fromGraph(new FramingStage()).viaMat(http, Keep.right()),
+            connection ->
+                Flow.fromGraph(new FramingStage())
+                    .viaMat(
+                        adapt(handler.apply(connection)).joinMat(layer, Keep.right()),
+                        Keep.right()),
             () -> {});
+  }
+
+  /** Gives the handler the Scala types of Pekko's layer. */
+  private static Flow<
+          org.apache.pekko.http.scaladsl.model.HttpRequest,
+          org.apache.pekko.http.scaladsl.model.HttpResponse,
+          NotUsed>
+      adapt(Flow<HttpRequest, HttpResponse, NotUsed> handler) {
+    return Flow.<org.apache.pekko.http.scaladsl.model.HttpRequest, HttpRequest>fromFunction(
+            request -> request)
+        .via(handler)
+        .map(org.apache.pekko.http.scaladsl.model.HttpResponse.class::cast);
   }
 }

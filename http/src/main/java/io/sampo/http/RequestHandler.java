@@ -1,10 +1,16 @@
 package io.sampo.http;
 
+import io.sampo.cluster.api.access.AccessLostException;
 import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.cluster.api.access.AuthResult;
+import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.places.Holder;
+import io.sampo.cluster.api.places.Place;
+import io.sampo.cluster.api.places.RequestPlaces;
+import io.sampo.cluster.api.places.TooBusyException;
 import io.sampo.cluster.api.points.InferenceContext;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
@@ -13,6 +19,7 @@ import io.sampo.cluster.api.requests.RequestProfile;
 import io.sampo.cluster.api.requests.RequestProfiler;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
+import io.sampo.cluster.listener.OpenConnection;
 import io.sampo.cluster.listener.ResponseMemoryReleaser;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
@@ -25,6 +32,7 @@ import io.sampo.http.routes.RestCall;
 import io.sampo.http.routes.RestResponse;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.ProfileStep;
@@ -35,7 +43,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
@@ -49,11 +56,12 @@ import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Sink;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Handles an HTTP request: routing, authentication, reading the body, calling the endpoint and
- * building the response. Thread-safe.
+ * building the response. It confirms the request's {@link Grant} on the way. Thread-safe.
  */
 final class RequestHandler {
   /** The lowest HTTP status that counts as a failure. */
@@ -67,7 +75,7 @@ final class RequestHandler {
   private final ResponseMetricsRecorder recorder;
   private final RequestBodyReader bodies;
   private final ActorSystem<?> system;
-  private final AtomicInteger inFlight = new AtomicInteger();
+  private final RequestPlaces places;
 
   RequestHandler(
       RestSettings settings,
@@ -84,9 +92,10 @@ final class RequestHandler {
     this.recorder = recorder;
     this.bodies = bodies;
     this.system = system;
+    this.places = new RequestPlaces(settings.maxRequests());
   }
 
-  CompletionStage<HttpResponse> handle(HttpRequest request) {
+  CompletionStage<HttpResponse> handle(HttpRequest request, OpenConnection connection) {
     long start = settings.nanoClock().getAsLong();
     var target = ParsedRequestUri.parse(rawTarget(request));
     if (files.isPresent() && StaticAssetResponder.handles(request, target.segments())) {
@@ -107,9 +116,10 @@ final class RequestHandler {
       return respond(
           new AuthenticatedRequest(
               request,
+              connection,
               target,
               match.get(),
-              Rights.ALL,
+              Grant.OPEN,
               null,
               reservation(),
               RequestAudit.NONE,
@@ -132,7 +142,15 @@ final class RequestHandler {
                     memory);
             return respond(
                 new AuthenticatedRequest(
-                    request, target, match.get(), rights, usage, memory, audit, inference),
+                    request,
+                    connection,
+                    target,
+                    match.get(),
+                    grant(request, rights),
+                    usage,
+                    memory,
+                    audit,
+                    inference),
                 start);
           }
           return done(request, name, null, audit, earlyError(request, result, start), start);
@@ -154,9 +172,10 @@ final class RequestHandler {
   /** An authenticated request with its route and memory reservation. */
   private record AuthenticatedRequest(
       HttpRequest request,
+      OpenConnection connection,
       ParsedRequestUri target,
       Route.Match match,
-      Rights rights,
+      Grant grant,
       @Nullable HardwareUsageCounter usage,
       Reservation memory,
       RequestAudit audit,
@@ -165,23 +184,35 @@ final class RequestHandler {
       return match.variables().get("collection_name");
     }
 
+    Rights rights() {
+      return grant.rights();
+    }
+
     private @Nullable String header(String name) {
       return request.getHeader(name).map(HttpHeader::value).orElse(null);
     }
 
-    CompletionStage<RestResponse> answer(byte[] body, MultipartUpload upload, ProfileStep step) {
+    CompletionStage<RestResponse> answer(
+        byte[] body, MultipartUpload upload, ProfileStep step, Place place) {
       var given = request.entity().getContentType();
       var contentType =
           given.equals(ContentTypes.NO_CONTENT_TYPE) ? "" : given.mediaType().toString();
       var context =
           new RequestContext(
-              rights, RequestHeaders.of(this::header), memory, usage, step, inference);
+              rights(), RequestHeaders.of(this::header), memory, usage, step, inference, place);
       return match
           .route()
           .endpoint()
           .handle(
               new RestCall(
-                  match.variables(), target.query(), contentType, body, upload, audit, context));
+                  match.variables(),
+                  target.query(),
+                  contentType,
+                  body,
+                  upload,
+                  audit,
+                  grant,
+                  context));
     }
   }
 
@@ -199,13 +230,18 @@ final class RequestHandler {
           error(call, failure, start),
           start);
     }
-    return serve(call)
-        .thenApply(reply ->
-            new ResponseBuilder(settings.nanoClock(), call.usage(), call.inference())
-                .success(request, reply, start))
-        .exceptionally(failure -> error(call, failure, start))
-        .thenApply(
-            response -> ResponseBuilder.framedFor(request, releasing(response, call.memory())))
+    var built =
+        serve(call)
+            .thenApply(reply ->
+                new ResponseBuilder(settings.nanoClock(), call.usage(), call.inference())
+                    .success(request, reply, start));
+    return (route.returnsData() ? call.grant().confirmAfter(built) : built)
+        .exceptionally(failure -> {
+          var _ = built.thenAccept(this::abandon);
+          return error(call, failure, start);
+        })
+        .thenApply(response -> guarded(releasing(response, call.memory()), call.grant()))
+        .thenApply(response -> ResponseBuilder.framedFor(request, response))
         .thenApply(response -> {
           record(route.name(), call.collection(), response, start);
           call.audit().finish(call.collection(), response.status().intValue());
@@ -215,7 +251,33 @@ final class RequestHandler {
 
   private HttpResponse error(AuthenticatedRequest call, Throwable failure, long start) {
     call.audit().fail(failure);
+    if (Futures.cause(failure) instanceof AccessLostException lost) {
+      return ResponseBuilder.plain(
+          lost.isForbidden() ? StatusCodes.FORBIDDEN : StatusCodes.UNAUTHORIZED,
+          String.valueOf(lost.getMessage()));
+    }
     return responses.error(call.request(), ErrorResponse.of(failure), start);
+  }
+
+  /** Closes the stream of a response that is not sent, which deletes a temporary snapshot. */
+  private void abandon(HttpResponse response) {
+    if (!response.entity().isStrict()) {
+      response.entity().getDataBytes().runWith(Sink.cancelled(), system);
+    }
+  }
+
+  /** Makes a streamed response break off once its grant is no longer valid. */
+  private static HttpResponse guarded(HttpResponse response, Grant grant) {
+    var entity = response.entity();
+    if (entity.isStrict() || grant.equals(Grant.OPEN)) {
+      return response;
+    }
+    var parts = entity.getDataBytes().mapAsync(1, grant::pass);
+    var length = entity.getContentLengthOption();
+    return response.withEntity(
+        length.isPresent()
+            ? HttpEntities.create(entity.getContentType(), length.getAsLong(), parts)
+            : HttpEntities.createChunked(entity.getContentType(), parts));
   }
 
   /** Sends an early response, such as an authentication error, and discards the request body. */
@@ -238,6 +300,16 @@ final class RequestHandler {
         .authenticate(
             request.getHeader("api-key").map(HttpHeader::value),
             request.getHeader("authorization").map(HttpHeader::value));
+  }
+
+  private Grant grant(HttpRequest request, Rights rights) {
+    return settings
+        .clientSecurity()
+        .grant(
+            rights,
+            request.getHeader("api-key").map(HttpHeader::value),
+            request.getHeader("authorization").map(HttpHeader::value),
+            settings.nanoClock());
   }
 
   private RequestAudit beginAudit(
@@ -263,66 +335,85 @@ final class RequestHandler {
   }
 
   private CompletionStage<RestResponse> serve(AuthenticatedRequest call) {
-    if (inFlight.incrementAndGet() > settings.maxRequests()) {
-      inFlight.decrementAndGet();
-      return reject(call, new RequestErrorException(new RequestError.TooBusy("requests")));
+    var route = call.match().route();
+    Place place;
+    try {
+      place =
+          route.access() == RequiredAccess.OPEN
+              ? Place.NONE
+              : places.take(Holder.of(call.grant(), call.collection()));
+    } catch (TooBusyException e) {
+      return reject(call, e);
     }
     CompletionStage<RestResponse> response;
     try {
       response =
-          switch (call.match().route().body()) {
-            case IGNORED -> bare(call);
-            case WHOLE -> withBody(call);
-            case STREAMED -> withForm(call);
+          switch (route.body()) {
+            case IGNORED -> bare(call, place);
+            case WHOLE -> withBody(call, place);
+            case STREAMED -> withForm(call, place);
           };
     } catch (RuntimeException e) {
       response = fail(e);
     }
-    return response.whenComplete((_, _) -> inFlight.decrementAndGet());
+    // Only a place protects a connection, so that the protected ones cannot fill the port.
+    return place.equals(Place.NONE)
+        ? response
+        : call.connection().keepFor(response).whenComplete((_, _) -> place.close());
   }
 
-  private CompletionStage<RestResponse> bare(AuthenticatedRequest call) {
+  private CompletionStage<RestResponse> bare(AuthenticatedRequest call, Place place) {
     var request = call.request();
     if (call.match().route().access() != RequiredAccess.OPEN) {
-      return bodies.discard(request, call.memory()).thenCompose(_ -> profiled(call, new byte[0]));
+      return bodies
+          .discard(request, call.memory())
+          .thenCompose(_ -> call.grant().confirm())
+          .thenCompose(_ -> profiled(call, new byte[0], place));
     }
     var discarded = discardUnadmitted(request);
     return request.entity().getContentLengthOption().orElse(0)
             > RequiredAccess.MAX_OPEN_REQUEST_BYTES
         ? discarded.thenCompose(
             _ -> fail(new RequestErrorException(new RequestError.BodyWithoutKey())))
-        : call.answer(new byte[0], MultipartUpload.NONE, ProfileStep.NONE);
+        : call.answer(new byte[0], MultipartUpload.NONE, ProfileStep.NONE, place);
   }
 
-  private CompletionStage<RestResponse> withForm(AuthenticatedRequest call) {
+  private CompletionStage<RestResponse> withForm(AuthenticatedRequest call, Place place) {
     var request = call.request();
     if (!request.entity().getContentType().mediaType().isMultipart()) {
-      return bare(call);
+      return bare(call, place);
     }
     var upload =
         new StreamingMultipartUpload(
             request, settings.keepAlive(), Materializer.matFromSystem(system));
     return once(
-        call.memory().growAsync(bodies.chunkAllowance(request)),
+        call.memory()
+            .growAsync(bodies.chunkAllowance(request))
+            .thenCompose(_ -> call.grant().confirm()),
         call,
-        () -> call.answer(new byte[0], upload, ProfileStep.NONE));
+        () -> call.answer(new byte[0], upload, ProfileStep.NONE, place));
   }
 
-  private CompletionStage<RestResponse> withBody(AuthenticatedRequest call) {
+  private CompletionStage<RestResponse> withBody(AuthenticatedRequest call, Place place) {
     return once(
         bodies.admit(call.request(), call.memory()),
         call,
         () -> {
-          var body = bodies.collect(call.request(), call.memory());
+          var body =
+              bodies
+                  .collect(call.request(), call.memory())
+                  .thenCompose(bytes -> call.grant().confirm().thenApply(_ -> bytes));
           // Without an explicit executor, a Scala-backed stage would use the JVM's common pool.
           return RequestBodyReader.isSmall(call.request())
-              ? body.thenCompose(bytes -> profiled(call, bytes))
-              : body.thenComposeAsync(bytes -> profiled(call, bytes), system.executionContext());
+              ? body.thenCompose(bytes -> profiled(call, bytes, place))
+              : body.thenComposeAsync(
+                  bytes -> profiled(call, bytes, place), system.executionContext());
         });
   }
 
   /** Calls the endpoint, and records the profile of the call. */
-  private CompletionStage<RestResponse> profiled(AuthenticatedRequest call, byte[] body) {
+  private CompletionStage<RestResponse> profiled(
+      AuthenticatedRequest call, byte[] body, Place place) {
     var clock = settings.nanoClock();
     long start = clock.getAsLong();
     var explain =
@@ -337,7 +428,7 @@ final class RequestHandler {
                 explain,
                 call::header);
     var response =
-        call.answer(body, MultipartUpload.NONE, profile.root())
+        call.answer(body, MultipartUpload.NONE, profile.root(), place)
             .whenComplete((_, failure) ->
                 profile.finish(
                     clock.getAsLong() - start, failure, body, JsonRequestLogAbbreviator::of));
@@ -365,11 +456,11 @@ final class RequestHandler {
   }
 
   /**
-   * Runs {@code work} when the memory reservation {@code admitted} completes. If the reservation
+   * Runs {@code work} when {@code admitted} completes, which reserves the request's memory. If that
    * fails, discards the request body and returns the failure.
    */
   private CompletionStage<RestResponse> once(
-      CompletableFuture<Void> admitted,
+      CompletableFuture<?> admitted,
       AuthenticatedRequest call,
       Supplier<CompletionStage<RestResponse>> work) {
     Executor executor = admitted.isDone() ? Runnable::run : system.executionContext();

@@ -143,9 +143,13 @@ public final class RestServer {
         system,
         settings,
         serverSettings(system, settings),
-        BidiFlow.fromGraph(
-                new IdleConnectionTimeout(settings.keepAlive(), settings.serving(), ages))
-            .join(Flow.of(HttpRequest.class).mapAsync(PIPELINED_REQUESTS, handler::handle)));
+        connection ->
+            BidiFlow.fromGraph(
+                    new IdleConnectionTimeout(settings.keepAlive(), settings.serving(), ages))
+                .join(
+                    Flow.of(HttpRequest.class)
+                        .mapAsync(
+                            PIPELINED_REQUESTS, request -> handler.handle(request, connection))));
   }
 
   private static String metricsPrefix(RestSettings settings) {

@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  *
  * @param port 0 selects a free port
  * @param maxBodyBytes maximum size of a request body, before and after decompression
- * @param maxRequests maximum number of concurrent requests; further ones get 503
+ * @param maxRequests the concurrent requests that one client may have; further ones get 503
  * @param memory the budget that requests reserve from
  * @param keepAlive idle timeout of a connection between requests, and while a body is being
  *     received

@@ -371,7 +371,7 @@ class RestServerTest {
   }
 
   @Test
-  void moreRequestsThanItBearsAreTurnedAway() throws Exception {
+  void aFloodIsTurnedAwayButHealthChecksAndOtherCollectionsAreNot() throws Exception {
     var response = new CompletableFuture<UpdateResult>();
     var arrived = new CountDownLatch(MAX_REQUESTS);
     ON_UPDATE.set(_ -> {
@@ -386,6 +386,13 @@ class RestServerTest {
     var turnedAway = put("{\"points\":[]}");
     assertThat(turnedAway.statusCode()).isEqualTo(503);
     assertThat(turnedAway.headers().firstValue("retry-after")).contains("1");
+    for (var check : List.of("/livez", "/healthz", "/")) {
+      assertThat(get(check).statusCode()).as(check).isEqualTo(200);
+    }
+    ON_UPDATE.set(_ -> CompletableFuture.completedFuture(DONE));
+    var other =
+        request("/collections/other/points").PUT(BodyPublishers.ofString("{\"points\":[]}"));
+    assertThat(send(other).statusCode()).isEqualTo(200);
     response.complete(DONE);
     for (var request : waiting) {
       assertThat(request.join().statusCode()).isEqualTo(200);

@@ -1,12 +1,12 @@
 package io.sampo.grpc.call;
 
+import io.sampo.cluster.api.places.RequestPlaces;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.grpc.error.GrpcStatusMapper;
 import io.sampo.storage.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.grpc.scaladsl.headers.Status$minusMessage;
@@ -28,7 +28,7 @@ import org.apache.pekko.util.ByteString;
  * @param maxMessageBytes the request size limit, before and after decompression
  * @param clock a monotonic clock in nanoseconds
  * @param responses records the status and latency of each response
- * @param calls one permit for each unary call that may be in flight
+ * @param places bounds the unary calls in flight
  * @param memory the budget that calls reserve from
  */
 public record GrpcHandlerDependencies(
@@ -36,7 +36,7 @@ public record GrpcHandlerDependencies(
     int maxMessageBytes,
     LongSupplier clock,
     ResponseMetricsRecorder responses,
-    Semaphore calls,
+    RequestPlaces places,
     MemoryBudget memory) {
 
   static final String STATUS = "grpc-status";

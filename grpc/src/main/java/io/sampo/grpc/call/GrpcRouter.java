@@ -3,6 +3,7 @@ package io.sampo.grpc.call;
 import io.grpc.Status;
 import io.sampo.cluster.api.access.AuthResult;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
+import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
 import java.util.HashMap;
@@ -41,7 +42,7 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
     String path = request.getUri().path();
     var method = methods.get(path);
     if (method != null && method.access() == RequiredAccess.OPEN) {
-      return dispatch(method, request, Rights.ALL);
+      return dispatch(method, request, Grant.OPEN);
     }
     return security
         .authenticate(
@@ -59,8 +60,17 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
       case AuthResult.Authenticated(var rights, var subject) ->
           method == null
               ? fail(request, Status.UNIMPLEMENTED, "there is no method " + request.getUri().path())
-              : dispatch(method, CallInference.withSubject(request, subject), rights);
+              : dispatch(
+                  method, CallInference.withSubject(request, subject), grant(request, rights));
     };
+  }
+
+  private Grant grant(HttpRequest request, Rights rights) {
+    return security.grant(
+        rights,
+        request.getHeader("api-key").map(HttpHeader::value),
+        request.getHeader("authorization").map(HttpHeader::value),
+        context.clock());
   }
 
   /**
@@ -68,10 +78,10 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
    * unsupported encoding, builds the error response.
    */
   private CompletionStage<HttpResponse> dispatch(
-      RegisteredMethod method, HttpRequest request, Rights rights) {
+      RegisteredMethod method, HttpRequest request, Grant grant) {
     return method
         .endpoint()
-        .handle(request, rights)
+        .handle(request, grant)
         .exceptionallyCompose(failure -> fail(request, failure));
   }
 

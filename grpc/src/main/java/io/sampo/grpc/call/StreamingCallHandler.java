@@ -1,8 +1,8 @@
 package io.sampo.grpc.call;
 
 import com.google.protobuf.MessageLite;
+import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.access.Rights;
 import io.sampo.grpc.error.GrpcStatusMapper;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.Reservation;
@@ -36,13 +36,13 @@ final class StreamingCallHandler<Q, A extends MessageLite> implements GrpcCallHa
   }
 
   @Override
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Rights rights) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Grant grant) {
     return GrpcMarshalling.<HttpResponse>negotiated(
             request,
             (reader, writer) ->
                 CompletableFuture.completedFuture(
                     GrpcMarshalling.marshalStream(
-                        responses(request, reader),
+                        responses(request, reader, grant),
                         new ResponseSerializer<>(),
                         writer,
                         context.system(),
@@ -51,12 +51,14 @@ final class StreamingCallHandler<Q, A extends MessageLite> implements GrpcCallHa
   }
 
   /** Runs the method. A failure is delayed until the rest of the request has been discarded. */
-  private Source<A, NotUsed> responses(HttpRequest request, GrpcProtocolReader reader) {
+  private Source<A, NotUsed> responses(
+      HttpRequest request, GrpcProtocolReader reader, Grant grant) {
     var drain = new UnreadRequestBodyDiscarder();
     var body = drain.attachTo(UnreadRequestBodyDiscarder.boundedBody(request, context));
     return method
         .handler()
         .apply(messages(body, reader))
+        .mapAsync(1, grant::pass)
         .recoverWithRetries(
             1,
             new PFBuilder<Throwable, Source<A, NotUsed>>()

@@ -3,8 +3,12 @@ package io.sampo.grpc.call;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Status;
+import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.places.Holder;
+import io.sampo.cluster.api.places.Place;
+import io.sampo.cluster.api.places.TooBusyException;
 import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
@@ -26,7 +30,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolReader;
 import org.apache.pekko.grpc.GrpcProtocol.GrpcProtocolWriter;
-import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.grpc.javadsl.GrpcMarshalling;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -40,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP/2 handler of a unary method. It decodes the request, checks access, calls the method's
- * handler and encodes the response.
+ * handler and encodes the response. It confirms the call's {@link Grant} on the way.
  */
 final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandler {
   private static final String GZIP = "gzip";
@@ -48,6 +51,9 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
 
   /** How long a client may stall in mid-request before the call fails and frees its memory. */
   private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(2);
+
+  /** The budget of health checks, which are small and must not wait for the node's memory. */
+  private static final MemoryBudget EXEMPT = MemoryBudget.unlimited();
 
   private final GrpcMethod.Unary<Q, A> method;
   private final GrpcHandlerDependencies context;
@@ -65,35 +71,50 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
   }
 
   @Override
-  public CompletionStage<HttpResponse> handle(HttpRequest request, Rights rights) {
+  public CompletionStage<HttpResponse> handle(HttpRequest request, Grant grant) {
     return GrpcMarshalling.<HttpResponse>negotiated(
-            request, (reader, writer) -> handle(request, rights, reader, writer))
+            request, (reader, writer) -> handle(request, grant, reader, writer))
         .orElseGet(() -> context.notGrpc(request));
   }
 
   private CompletionStage<HttpResponse> handle(
-      HttpRequest request, Rights rights, GrpcProtocolReader reader, GrpcProtocolWriter writer) {
+      HttpRequest request, Grant grant, GrpcProtocolReader reader, GrpcProtocolWriter writer) {
     long startedNanos = context.clock().getAsLong();
-    var memory = context.memory().open(MemoryBudget.Use.REQUEST);
+    // A health check whose message is still on its way may stall, so it needs a place until then.
+    boolean isExempt = method.access() == RequiredAccess.OPEN && request.entity().isStrict();
+    var memory = (isExempt ? EXEMPT : context.memory()).open(MemoryBudget.Use.REQUEST);
     var receiver = new GrpcFrameAssembler(maxMessageBytes, memory);
-    // A cancelled call counts against the concurrency limit until its work is done.
-    boolean admitted = context.calls().tryAcquire();
-    if (!admitted) {
-      receiver.reject(
-          new GrpcServiceException(
-              Status.UNAVAILABLE.withDescription(
-                  "Too many requests at a time, try again a little later")));
-    }
+    // A cancelled call keeps its place until its work is done.
+    var place = isExempt ? Place.NONE : takePlace(grant, receiver);
     boolean gzipIn = reader.messageEncoding().name().equals(GZIP);
     boolean gzipOut = writer.messageEncoding().name().equals(GZIP);
     var decoded = then(receive(request, receiver), frame -> decode(frame, gzipIn, memory));
     return then(
             decoded,
             message ->
-                handle(request, call(message, request, rights, startedNanos, memory), gzipOut))
+                handle(
+                    request,
+                    call(message, request, grant.rights(), startedNanos, memory, place),
+                    grant,
+                    gzipOut))
         .exceptionally(failure -> failed(request, failure, startedNanos, null))
-        .thenApply(response -> releasing(response, memory))
-        .whenComplete((_, _) -> context.calls().release(admitted ? 1 : 0));
+        .thenApply(response -> releasing(response, memory, grant))
+        .whenComplete((_, _) -> place.close());
+  }
+
+  /**
+   * Takes a place before the collection is known. Health checks have an account of their own.
+   * Without a place, the call fails once it has been read.
+   */
+  private Place takePlace(Grant grant, GrpcFrameAssembler receiver) {
+    try {
+      return context
+          .places()
+          .take(Holder.of(grant, method.access() == RequiredAccess.OPEN ? path : null));
+    } catch (TooBusyException e) {
+      receiver.reject(e);
+      return Place.NONE;
+    }
   }
 
   /**
@@ -108,26 +129,32 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
   }
 
   /** Runs the call and encodes its result or error. The returned stage never fails. */
-  private CompletionStage<HttpResponse> handle(HttpRequest request, Call<Q> call, boolean gzip) {
+  private CompletionStage<HttpResponse> handle(
+      HttpRequest request, Call<Q> call, Grant grant, boolean gzip) {
     var collection = method.collection().apply(call.message()).orElse(null);
-    return CompletableFuture.completedFuture(call)
-        .thenCompose(allowed -> serve(allowed, collection))
-        .thenApply(message -> {
-          var response =
-              response(CallInference.withUsage(message, call.context().inference()), gzip, call);
+    var built =
+        then(grant.confirm(), _ -> serve(call, grant, collection))
+            .thenApply(message ->
+                response(CallInference.withUsage(message, call.context().inference()), gzip, call));
+    return (method.access().changes() ? built : grant.confirmAfter(built))
+        .thenApply(response -> {
           record(request, Status.Code.OK.value(), call.startedNanos(), collection);
           return response;
         })
         .exceptionally(failure -> failed(request, failure, call.startedNanos(), collection));
   }
 
-  private CompletionStage<A> serve(Call<Q> call, @Nullable String collection) {
+  private CompletionStage<A> serve(Call<Q> call, Grant grant, @Nullable String collection) {
     var rejection = call.rights().rejection(method.access(), collection);
     if (rejection.isPresent()) {
       throw new RejectedException(new Rejection.Forbidden(rejection.get()));
     }
+    if (method.access() == RequiredAccess.OPEN) {
+      call.context().place().close();
+    } else {
+      call.context().place().moveTo(Holder.of(grant, collection));
+    }
     long start = context.clock().getAsLong();
-
     return method
         .handler()
         .apply(call)
@@ -240,7 +267,12 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
   }
 
   private Call<Q> call(
-      Q message, HttpRequest request, Rights rights, long startedNanos, Reservation memory) {
+      Q message,
+      HttpRequest request,
+      Rights rights,
+      long startedNanos,
+      Reservation memory,
+      Place place) {
     Function<String, @Nullable String> header = name -> header(request, name);
     var timeout = GrpcTimeoutHeader.of(request);
     var headers = RequestHeaders.of(header);
@@ -258,7 +290,13 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     return new Call<>(
         message,
         new RequestContext(
-            rights, headers, memory, null, profile.root(), CallInference.of(request, memory)),
+            rights,
+            headers,
+            memory,
+            null,
+            profile.root(),
+            CallInference.of(request, memory),
+            place),
         timeout,
         header.apply("user-agent"),
         isPartial ? MissingShards.create() : null,
@@ -287,8 +325,9 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
 
   /**
    * Releases the call's memory: at once if the response is small, otherwise once it has been sent.
+   * A large response breaks off if the grant is no longer valid.
    */
-  private static HttpResponse releasing(HttpResponse response, Reservation memory) {
+  private static HttpResponse releasing(HttpResponse response, Reservation memory, Grant grant) {
     var frame = ((HttpEntity.Strict) response.entity()).getData();
     if (frame.length() <= ResponseMemoryReleaser.MAX_UNTRACKED_BYTES) {
       memory.close();
@@ -296,6 +335,7 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     }
     return response.withEntity(
         HttpEntities.createChunked(
-            GrpcHandlerDependencies.GRPC, ResponseMemoryReleaser.sending(frame, memory)));
+            GrpcHandlerDependencies.GRPC,
+            ResponseMemoryReleaser.sending(frame, memory).mapAsync(1, grant::pass)));
   }
 }

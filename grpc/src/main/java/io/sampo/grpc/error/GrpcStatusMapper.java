@@ -2,6 +2,8 @@ package io.sampo.grpc.error;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Status;
+import io.sampo.cluster.api.access.AccessLostException;
+import io.sampo.cluster.api.places.TooBusyException;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -25,6 +27,12 @@ public final class GrpcStatusMapper {
       case RejectedException e -> new ErrorTrailers(status(e.rejection()), metadata(e.rejection()));
       case StorageException e when e.isDiskFull() ->
           of(new RejectedException(e.failure().rejection()));
+      case TooBusyException e ->
+          new ErrorTrailers(Status.UNAVAILABLE.withDescription(e.getMessage()));
+      case AccessLostException e ->
+          new ErrorTrailers(
+              (e.isForbidden() ? Status.PERMISSION_DENIED : Status.UNAUTHENTICATED)
+                  .withDescription(e.getMessage()));
       case InvalidArgumentException e ->
           new ErrorTrailers(Status.INVALID_ARGUMENT.withDescription(e.text()));
       case GrpcServiceException e -> new ErrorTrailers(e.status());

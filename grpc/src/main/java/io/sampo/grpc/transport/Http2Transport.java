@@ -2,6 +2,7 @@ package io.sampo.grpc.transport;
 
 import io.sampo.cluster.listener.ClientListener;
 import io.sampo.cluster.listener.ConnectionAges;
+import io.sampo.cluster.listener.OpenConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -113,10 +114,14 @@ public final class Http2Transport {
   public CompletionStage<ServerBinding> bind(
       String host, int port, Optional<Supplier<SSLEngine>> tls) {
     // The stages are created on the first bytes, which keeps accepting connections cheap.
-    var protocol =
-        Flow.lazyFlow(this::createProtocol).mapMaterializedValue(Http2Transport::deferTermination);
     return new ClientListener(system, settings, tls.map(engines -> () -> offerHttp2(engines.get())))
-        .bind(host, port, () -> protocol, shutdown::give);
+        .bind(
+            host,
+            port,
+            socket ->
+                Flow.lazyFlow(() -> createProtocol(socket))
+                    .mapMaterializedValue(Http2Transport::deferTermination),
+            shutdown::give);
   }
 
   /** Returns a terminator that does not wait for a connection that has sent nothing. */
@@ -131,7 +136,8 @@ public final class Http2Transport {
     };
   }
 
-  private Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> createProtocol() {
+  private Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> createProtocol(
+      OpenConnection socket) {
     var frameLimits = new FrameLimits();
     var connection =
         new Connection(
@@ -140,7 +146,7 @@ public final class Http2Transport {
             shutdown,
             ages,
             settings.http2Settings().maxConcurrentStreams(),
-            this::dispatch);
+            request -> socket.keepFor(dispatch(request)));
     // The connection bounds the calls. Backpressure would only fill an unbounded queue in Pekko.
     var calls =
         Flow.<org.apache.pekko.http.scaladsl.model.HttpRequest>create()

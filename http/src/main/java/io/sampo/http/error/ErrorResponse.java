@@ -1,5 +1,6 @@
 package io.sampo.http.error;
 
+import io.sampo.cluster.api.places.TooBusyException;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
@@ -35,6 +36,8 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
     return switch (failure) {
       case RejectedException rejected -> of(rejected.rejection());
       case RequestErrorException faulty -> of(faulty.fault());
+      case TooBusyException busy ->
+          new ErrorResponse(503, String.valueOf(busy.getMessage()), OptionalLong.of(1));
       case StorageException storage when storage.isDiskFull() -> of(storage.failure().rejection());
       case StorageException storage -> {
         LOG.error("A request failed with a storage error", storage);
@@ -66,11 +69,8 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           case RequestError.BodyWithoutKey _ -> 413;
           case RequestError.UnknownEncoding _, RequestError.CorruptEncoding _ -> 415;
           case RequestError.Invalid _ -> 422;
-          case RequestError.TooBusy _ -> 503;
         };
-    var retryAfter =
-        fault instanceof RequestError.TooBusy ? OptionalLong.of(1) : OptionalLong.empty();
-    return new ErrorResponse(status, fault.text(), retryAfter);
+    return new ErrorResponse(status, fault.text(), OptionalLong.empty());
   }
 
   public static ErrorResponse of(Rejection rejection) {

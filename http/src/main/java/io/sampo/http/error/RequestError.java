@@ -80,12 +80,4 @@ public sealed interface RequestError {
       return "The body is not encoded as its header says: content-encoding: " + encoding;
     }
   }
-
-  /** The server has reached a concurrency limit. */
-  record TooBusy(String what) implements RequestError {
-    @Override
-    public String text() {
-      return "Too many " + what + " at a time, try again a little later";
-    }
-  }
 }

@@ -31,7 +31,12 @@ public final class ChangeRoutes {
     var request =
         RequestBodyParser.read(call, (json, at) -> ChangesRequestReader.read(json, at, timeout));
     return changes
-        .read(collection, request, call.rights(), call.memory())
-        .thenApply(page -> new RestResponse.Pages(ChangesWriter.page(page), call.memory()));
+        .read(collection, request, call.context())
+        .thenApply(page -> {
+          if (page.waited()) {
+            call.grant().requireCheck();
+          }
+          return new RestResponse.Pages(ChangesWriter.page(page), call.memory());
+        });
   }
 }

@@ -44,7 +44,8 @@ public final class DiagnosticRoutes {
         Route.withoutBody(
             RequiredAccess.MANAGE, "GET", "/profiler/slow_requests", routes::slowRequests),
         Route.withoutBody(RequiredAccess.MANAGE, "GET", "/stacktrace", _ -> stackTraces()),
-        Route.withBody(RequiredAccess.MANAGE, "POST", "/audit/logs", routes::auditEntries),
+        Route.withBody(RequiredAccess.MANAGE, "POST", "/audit/logs", routes::auditEntries)
+            .returningData(),
         Route.withoutBody(RequiredAccess.MANAGE, "GET", "/debugger", _ -> debugger()),
         Route.withoutBody(RequiredAccess.MANAGE, "PATCH", "/debugger", _ -> debugger()));
   }

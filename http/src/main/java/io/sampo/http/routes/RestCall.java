@@ -1,5 +1,6 @@
 package io.sampo.http.routes;
 
+import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.RequestContext;
@@ -23,6 +24,7 @@ public record RestCall(
     byte[] body,
     MultipartUpload upload,
     RequestAudit audit,
+    Grant grant,
     RequestContext context) {
   Rights rights() {
     return context.rights();

@@ -13,6 +13,7 @@ import java.util.Optional;
  * @param segments path segments of the template; those in braces are variables
  * @param name method and template, under which telemetry counts the requests
  * @param body how the request body is read
+ * @param returnsData false if the response only acknowledges a change
  */
 public record Route(
     RequiredAccess access,
@@ -20,6 +21,7 @@ public record Route(
     List<String> segments,
     String name,
     Body body,
+    boolean returnsData,
     Endpoint endpoint) {
   public Route {
     segments = List.copyOf(segments);
@@ -56,7 +58,13 @@ public record Route(
         ParsedRequestUri.segments(template),
         method + ' ' + template,
         body,
+        !access.changes() || method.equals("GET"),
         endpoint);
+  }
+
+  /** Marks a route that returns data, although its method and permission are those of a change. */
+  Route returningData() {
+    return new Route(access, method, segments, name, body, true, endpoint);
   }
 
   /** A matched route and the values of its path variables. */

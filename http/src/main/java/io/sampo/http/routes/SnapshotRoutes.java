@@ -51,8 +51,8 @@ public final class SnapshotRoutes {
   private List<Route> partial(String path) {
     return List.of(
         Route.withoutBody(RequiredAccess.READ_ALL, "GET", path + "/manifest", this::manifest),
-        Route.withBody(
-            RequiredAccess.CHANGE_COLLECTION, "POST", path + "/create", this::passOthers),
+        Route.withBody(RequiredAccess.CHANGE_COLLECTION, "POST", path + "/create", this::passOthers)
+            .returningData(),
         Route.withForm(
             RequiredAccess.MANAGE, "POST", path + "/recover", call -> upload(shard(call), call)),
         Route.withBody(RequiredAccess.MANAGE, "POST", path + "/recover_from", this::follow));

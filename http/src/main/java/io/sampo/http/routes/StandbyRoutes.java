@@ -43,7 +43,8 @@ public final class StandbyRoutes {
         Route.withBody(
             RequiredAccess.READ_ALL, "POST", "/standby/feed", call -> routes.serve(call, false)),
         Route.withBody(
-            RequiredAccess.MANAGE, "POST", "/standby/control", call -> routes.serve(call, true)),
+                RequiredAccess.MANAGE, "POST", "/standby/control", call -> routes.serve(call, true))
+            .returningData(),
         Route.withoutBody(
             RequiredAccess.MANAGE,
             "POST",

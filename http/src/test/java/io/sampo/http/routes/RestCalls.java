@@ -2,6 +2,7 @@ package io.sampo.http.routes;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sampo.cluster.api.access.Grant;
 import io.sampo.cluster.api.access.RequestAudit;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.RequestContext;
@@ -27,6 +28,7 @@ final class RestCalls {
         body.getBytes(UTF_8),
         MultipartUpload.NONE,
         RequestAudit.NONE,
+        Grant.OPEN,
         context);
   }
 

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.NotUsed;
@@ -59,14 +60,14 @@ public final class ClientListener {
   public CompletionStage<ServerBinding> bind(
       String host,
       int port,
-      Supplier<Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator>> protocol,
+      Function<OpenConnection, Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator>> protocol,
       Runnable onUnbound) {
     try {
       var acceptor =
           SocketAcceptor.bind(
               new InetSocketAddress(host, port),
               settings,
-              (socket, client) -> serve(socket, client, protocol.get()));
+              (socket, client) -> serve(socket, client, protocol.apply(socket.connection())));
       var _ = system.getWhenTerminated().thenRun(acceptor::unbind);
       return CompletableFuture.completedFuture(toServerBinding(acceptor, onUnbound));
     } catch (IOException e) {

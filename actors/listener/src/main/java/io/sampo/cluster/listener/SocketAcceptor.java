@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
@@ -18,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A thread that accepts the connections of a port, up to a limit. Further clients wait in the
- * operating system's queue. The pollers run until the port and its last connection are closed.
+ * A thread that accepts the connections of a port, while {@link ConnectionSlots} has room. Further
+ * clients wait in the operating system's queue. The pollers run until the port and its last
+ * connection are closed.
  */
 final class SocketAcceptor {
   private static final Logger LOG = LoggerFactory.getLogger(SocketAcceptor.class);
@@ -35,7 +35,7 @@ final class SocketAcceptor {
   private final ServerSettings settings;
   private final BiConsumer<SocketStage, InetSocketAddress> handler;
   private final List<SocketPoller> pollers = new ArrayList<>();
-  private final Semaphore freeSlots;
+  private final ConnectionSlots slots;
   private final Thread thread;
   private final CompletableFuture<Void> unbound = new CompletableFuture<>();
 
@@ -51,7 +51,7 @@ final class SocketAcceptor {
     this.settings = settings;
     this.handler = handler;
     address = (InetSocketAddress) server.getLocalAddress();
-    freeSlots = new Semaphore(settings.getMaxConnections());
+    slots = new ConnectionSlots(settings.getMaxConnections());
     int count = Math.ceilDiv(Runtime.getRuntime().availableProcessors(), PROCESSORS_PER_POLLER);
     for (int i = 0; i < count; i++) {
       pollers.add(SocketPoller.start("sampo-sockets-" + address.getPort() + "-" + i));
@@ -97,7 +97,6 @@ final class SocketAcceptor {
   private void run() {
     try (server) {
       for (int next = 0; server.isOpen(); next = (next + 1) % pollers.size()) {
-        freeSlots.acquire();
         accept(pollers.get(next));
       }
     } catch (InterruptedException | IOException _) {
@@ -112,7 +111,6 @@ final class SocketAcceptor {
     try {
       serve(server.accept(), poller);
     } catch (IOException e) {
-      freeSlots.release();
       if (server.isOpen()) {
         LOG.warn("Cannot accept a connection on port {}: {}", address.getPort(), e.getMessage());
         Thread.sleep(RETRY_DELAY);
@@ -120,25 +118,33 @@ final class SocketAcceptor {
     }
   }
 
-  private void serve(SocketChannel channel, SocketPoller poller) throws IOException {
+  private void serve(SocketChannel channel, SocketPoller poller)
+      throws IOException, InterruptedException {
+    OpenConnection connection;
+    try {
+      connection = slots.acquire();
+    } catch (InterruptedException e) {
+      channel.close();
+      throw e;
+    }
     users.incrementAndGet();
     try {
       channel.configureBlocking(false);
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       settings.getSocketOptions().forEach(option -> option.afterConnect(channel.socket()));
       handler.accept(
-          new SocketStage(channel, poller, this::onClosed),
+          new SocketStage(channel, poller, connection, () -> onClosed(connection)),
           (InetSocketAddress) channel.getRemoteAddress());
     } catch (IOException | RuntimeException e) {
       // The client has already left, or the actor system is stopping.
       LOG.debug("Dropping a new connection on port {}", address.getPort(), e);
       channel.close();
-      onClosed();
+      onClosed(connection);
     }
   }
 
-  private void onClosed() {
-    freeSlots.release();
+  private void onClosed(OpenConnection connection) {
+    slots.release(connection);
     release();
   }
 

@@ -45,13 +45,20 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final Outlet<ByteString> fromClient = Outlet.create("from-client");
   private final SocketChannel channel;
   private final SocketPoller poller;
+  private final OpenConnection connection;
   private final Runnable onClosed;
 
   /** Creates the stage, which must be materialized once. It then owns the non-blocking channel. */
-  SocketStage(SocketChannel channel, SocketPoller poller, Runnable onClosed) {
+  SocketStage(
+      SocketChannel channel, SocketPoller poller, OpenConnection connection, Runnable onClosed) {
     this.channel = channel;
     this.poller = poller;
+    this.connection = connection;
     this.onClosed = onClosed;
+  }
+
+  OpenConnection connection() {
+    return connection;
   }
 
   @Override
@@ -68,6 +75,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private final AsyncCallback<ByteString> received = createAsyncCallback(this::receive);
     private final AsyncCallback<IOException> broken = createAsyncCallback(this::failWith);
     private final AsyncCallback<Done> writable = createAsyncCallback(_ -> flush());
+    private final AsyncCallback<Done> evicted = createAsyncCallback(_ -> giveWay());
 
     /** The chunks that wait for demand. An empty one stands for the end of the client's data. */
     private final Queue<ByteString> unread = new ArrayDeque<>();
@@ -116,6 +124,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     @Override
     public void preStart() {
       setKeepGoing(true);
+      var _ = connection.whenEvicted().thenRun(() -> evicted.invoke(Done.done()));
       try {
         key = poller.register(channel, this);
         pull(toClient);
@@ -157,6 +166,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void receive(ByteString chunk) {
+      connection.noteUse();
       unread.add(chunk);
       deliver();
     }
@@ -197,6 +207,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void flush() {
+      connection.noteUse();
       var buffer = WRITE_BUFFER.get();
       try {
         do {
@@ -234,6 +245,12 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
       } catch (CancelledKeyException _) {
         // A read has failed, and its error is on its way to this stage.
       }
+    }
+
+    /** Closes the socket for a new client. It is reset only if that cuts a response short. */
+    private void giveWay() {
+      finished = unwritten.isEmpty();
+      failStage(new StreamTcpException("The idle connection was closed to make room for another"));
     }
 
     private void failWith(IOException cause) {

@@ -37,6 +37,9 @@ class SocketAcceptorTest {
   private final List<SocketAcceptor> acceptors = new ArrayList<>();
   private final AtomicInteger accepted = new AtomicInteger();
 
+  /** The request that the first connection runs. */
+  private final CompletableFuture<Void> request = new CompletableFuture<>();
+
   @AfterEach
   void unbind() {
     acceptors.forEach(acceptor -> acceptor.unbind().toCompletableFuture().join());
@@ -77,6 +80,23 @@ class SocketAcceptorTest {
       first.shutdownOutput();
 
       assertThat(second.getInputStream().read()).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aFullPortClosesTheConnectionThatHasBeenIdleLongest() throws IOException {
+    var acceptor = bind(0, 3, ECHO);
+    try (var busy = connect(acceptor);
+        var idle = connect(acceptor);
+        var recent = connect(acceptor)) {
+      assertEchoes(recent);
+      try (var newcomer = connect(acceptor)) {
+        assertEchoes(newcomer);
+      }
+
+      assertThat(idle.getInputStream().read()).isEqualTo(-1);
+      assertEchoes(busy);
+      assertEchoes(recent);
     }
   }
 
@@ -129,7 +149,9 @@ class SocketAcceptorTest {
             new InetSocketAddress(LOOPBACK, port),
             ServerSettings.create(SYSTEM).withMaxConnections(maxConnections),
             (socket, _) -> {
-              accepted.incrementAndGet();
+              if (accepted.incrementAndGet() == 1) {
+                var _ = socket.connection().keepFor(request);
+              }
               var _ = protocol.join(socket).run(SYSTEM);
             });
     acceptors.add(acceptor);

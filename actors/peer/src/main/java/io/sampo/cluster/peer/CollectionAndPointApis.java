@@ -10,6 +10,7 @@ import io.sampo.cluster.data.admission.AdmittingPointsApi;
 import io.sampo.cluster.data.admission.CollectionSizeCache;
 import io.sampo.cluster.data.admission.EmbeddingStep;
 import io.sampo.cluster.data.admission.IndexAdviceStep;
+import io.sampo.cluster.data.admission.PlaceStep;
 import io.sampo.cluster.data.admission.QuotaStep;
 import io.sampo.cluster.data.admission.RateLimitStep;
 import io.sampo.cluster.data.admission.SizeLimitStep;
@@ -161,6 +162,7 @@ record CollectionAndPointApis(
     var admission =
         new Admission(
             List.of(
+                new PlaceStep(),
                 new IndexAdviceStep(),
                 new StrictModeStep(),
                 new RateLimitStep(points, new RateLimits(settings.nanoTime())),

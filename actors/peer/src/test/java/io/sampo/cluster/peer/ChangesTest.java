@@ -14,6 +14,8 @@ import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
+import io.sampo.cluster.api.points.RequestContext;
+import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.feed.ChangeStream;
@@ -35,6 +37,7 @@ import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointSelector;
+import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.Reservation;
@@ -185,7 +188,12 @@ class ChangesTest {
     var request =
         new ChangesApi.Request(
             cursor, start, limit, timeout, PayloadSelector.ALL, VectorSelector.ALL, null);
-    return changes.apply(peer.node()).read("c", request, rights, Reservation.UNLIMITED);
+    return changes.apply(peer.node()).read("c", request, context());
+  }
+
+  private RequestContext context() {
+    return new RequestContext(
+        rights, RequestHeaders.NONE, Reservation.UNLIMITED, null, ProfileStep.NONE, null);
   }
 
   private ChangesApi.Page apply(ChangesApi.Page page) {
@@ -362,8 +370,7 @@ class ChangesTest {
             PayloadSelector.ALL,
             VectorSelector.ALL,
             null);
-    assertThatThrownBy(
-            () -> get(peer.node().changes().read("other", request, rights, Reservation.UNLIMITED)))
+    assertThatThrownBy(() -> get(peer.node().changes().read("other", request, context())))
         .hasMessageContaining("belongs to another collection");
 
     configure("sampo_changes", Map.of());

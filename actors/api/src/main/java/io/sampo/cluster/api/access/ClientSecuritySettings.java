@@ -6,6 +6,7 @@ import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,21 @@ public record ClientSecuritySettings(
         .get()
         .thenCompose(_ -> keys.authenticate(apiKey, authorization, existence))
         .exceptionally(failure -> new AuthResult.LookupFailed(Futures.cause(failure)));
+  }
+
+  /** Returns the grant of a request that has just been authenticated with these headers. */
+  public Grant grant(
+      Rights rights,
+      Optional<String> apiKey,
+      Optional<String> authorization,
+      LongSupplier nanoClock) {
+    return keys.areRequired()
+        ? new Grant(
+            rights,
+            Credentials.of(apiKey, authorization).hashCode(),
+            () -> authenticate(apiKey, authorization),
+            nanoClock)
+        : Grant.OPEN;
   }
 
   /** Returns new hardware usage counters for a request; {@code null} if reporting is off. */

@@ -86,10 +86,15 @@ public final class RequestAudit {
     }
   }
 
-  /** Notes the request's failure, which counts as a denial only if the request was forbidden. */
+  /** Notes the request's failure, which counts as a denial only if access was refused. */
   public void fail(Throwable failure) {
-    if (client != null
-        && Futures.cause(failure) instanceof RejectedException rejected
+    if (client == null) {
+      return;
+    }
+    var cause = Futures.cause(failure);
+    if (cause instanceof AccessLostException) {
+      denial = cause.getMessage();
+    } else if (cause instanceof RejectedException rejected
         && rejected.rejection() instanceof Rejection.Forbidden forbidden) {
       denial = forbidden.text();
     }

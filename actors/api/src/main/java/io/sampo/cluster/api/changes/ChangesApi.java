@@ -1,9 +1,8 @@
 package io.sampo.cluster.api.changes;
 
-import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
 import java.time.Duration;
@@ -49,9 +48,13 @@ public interface ChangesApi {
    *
    * @param more false if the reader then has all that was written before its request
    * @param pending the number of operations that it then still lacks
+   * @param waited true if the request has waited, so that its rights may have changed since
    */
-  record Page(List<Change> changes, String cursor, boolean more, long pending) {}
+  record Page(List<Change> changes, String cursor, boolean more, long pending, boolean waited) {}
 
-  /** Fails with {@link Rejection.Gone} if changes after the cursor can no longer be read. */
-  CompletionStage<Page> read(String collection, Request request, Rights rights, Reservation memory);
+  /**
+   * Fails with {@link Rejection.Gone} if changes after the cursor can no longer be read. Readers
+   * have places of their own, so the request gives back that of its context.
+   */
+  CompletionStage<Page> read(String collection, Request request, RequestContext context);
 }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.api.points;
 
 import io.sampo.cluster.api.access.Rights;
+import io.sampo.cluster.api.places.Place;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.HardwareUsageCounter;
 import io.sampo.storage.model.ProfileStep;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param usage the account to charge for I/O, or {@code null} if usage is not reported
  * @param profile the step below which the request records its work
  * @param inference the context for embedding and reranking, or {@code null} without a client
+ * @param place the request's place among those that its server works on
  */
 public record RequestContext(
     Rights rights,
@@ -23,14 +25,26 @@ public record RequestContext(
     Reservation memory,
     @Nullable HardwareUsageCounter usage,
     ProfileStep profile,
-    @Nullable InferenceContext inference) {
+    @Nullable InferenceContext inference,
+    Place place) {
   /** The context of the node's own requests. */
   public static final RequestContext INTERNAL =
       new RequestContext(
           Rights.ALL, RequestHeaders.NONE, Reservation.UNLIMITED, null, ProfileStep.NONE, null);
 
+  /** Creates the context of a request that needs no place. */
+  public RequestContext(
+      Rights rights,
+      RequestHeaders headers,
+      Reservation memory,
+      @Nullable HardwareUsageCounter usage,
+      ProfileStep profile,
+      @Nullable InferenceContext inference) {
+    this(rights, headers, memory, usage, profile, inference, Place.NONE);
+  }
+
   public RequestContext chargedTo(HardwareUsageCounter account) {
-    return new RequestContext(rights, headers, memory, account, profile, inference);
+    return new RequestContext(rights, headers, memory, account, profile, inference, place);
   }
 
   /** Returns the options of the request's read, and has the response report its usage. */

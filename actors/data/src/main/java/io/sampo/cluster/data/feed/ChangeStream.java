@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.feed;
 
-import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.changes.ChangesApi;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.admission.Admission;
 import io.sampo.storage.model.RejectedException;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,7 +49,7 @@ public final class ChangeStream implements ChangesApi {
   private final ChangesAdmission admission;
   private final ClusterFeed feed;
   private final Executor executor;
-  private final Semaphore readers = new Semaphore(MAX_READERS);
+  private final ReaderPlaces readers = new ReaderPlaces(MAX_READERS);
 
   /**
    * Hashes of the requests whose gaps have been logged. Each is logged once, because a client may
@@ -67,17 +67,10 @@ public final class ChangeStream implements ChangesApi {
   }
 
   @Override
-  public CompletionStage<Page> read(
-      String collection, Request request, Rights rights, Reservation memory) {
-    if (!readers.tryAcquire()) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.Overloaded("too many requests are waiting for changes")));
-    }
-    return CompletableFuture.supplyAsync(
-            () -> respond(collection, request, rights, memory), executor)
+  public CompletionStage<Page> read(String collection, Request request, RequestContext context) {
+    return CompletableFuture.completedFuture(request)
+        .thenCompose(_ -> start(collection, request, context))
         .whenComplete((_, failure) -> {
-          readers.release();
           if (failure != null
               && failure.getCause() instanceof RejectedException rejected
               && rejected.rejection() instanceof Rejection.Gone(var reason)) {
@@ -111,29 +104,62 @@ public final class ChangeStream implements ChangesApi {
     feed.waiter().wakeAll();
   }
 
-  private Page respond(String collection, Request given, Rights rights, Reservation memory) {
+  /** Exchanges the request's place for a reader's, before the request waits for a thread. */
+  private CompletionStage<Page> start(String collection, Request request, RequestContext context) {
     var entry = admission.resolve(collection);
-    var text = given.cursor();
-    if (text != null) {
-      memory.grow(CURSOR_BYTES_PER_CHAR * text.length());
-      var cursor = admission.checkCursor(collection, text, given, rights);
-      var request = admission.admit(admission.resolve(collection), given);
-      return poll(cursor, request, request.timeout(), memory);
+    var cursor = decode(request.cursor(), context.memory());
+    var keys = cursor == null ? request.keys() : cursor.feed().keys();
+    var selected = keys == null ? Set.of() : Set.copyOf(keys);
+    var reader = readers.take(context.place().holder().selecting(entry.name(), selected));
+    context.place().close();
+    return CompletableFuture.completedFuture(reader)
+        .thenApplyAsync(_ -> respond(collection, cursor, request, context, reader), executor)
+        .whenComplete((_, _) -> reader.close());
+  }
+
+  private static @Nullable StreamCursor decode(@Nullable String text, Reservation memory) {
+    if (text == null) {
+      return null;
     }
-    var keys = admission.selectKeys(collection, given, rights);
+    memory.grow(CURSOR_BYTES_PER_CHAR * text.length());
+    return StreamCursor.decode(text);
+  }
+
+  private Page respond(
+      String collection,
+      @Nullable StreamCursor from,
+      Request given,
+      RequestContext context,
+      ReaderPlaces.Reader reader) {
+    if (from != null) {
+      var cursor = admission.checkCursor(collection, from, given, context.rights());
+      var request = admission.admit(admission.resolve(collection), given);
+      var page = poll(cursor, request, request.timeout(), context.memory(), reader);
+      // Rights follow names, and an alias may have passed to another collection meanwhile.
+      admission.checkCollection(collection, cursor);
+      return page;
+    }
+    var entry = admission.resolve(collection);
+    var keys = admission.selectKeys(collection, given, context.rights());
     var request = admission.admit(entry, given);
     var scan = request.start() == Start.SCAN ? StreamCursor.Scan.START : null;
     var cursor = StreamCursor.at(collection, feed.head(entry.uuid(), keys), scan);
     return scan == null
-        ? new Page(List.of(), cursor.encode(), false, 0)
-        : poll(cursor, request, Duration.ZERO, memory);
+        ? new Page(List.of(), cursor.encode(), false, 0, false)
+        : poll(cursor, request, Duration.ZERO, context.memory(), reader);
   }
 
-  private Page poll(StreamCursor start, Request request, Duration timeout, Reservation memory) {
+  private Page poll(
+      StreamCursor start,
+      Request request,
+      Duration timeout,
+      Reservation memory,
+      ReaderPlaces.Reader reader) {
     var deadline = Deadline.in("Changes", timeout);
     var patience =
         Deadline.in("Changes", timeout.compareTo(MIN_PATIENCE) > 0 ? timeout : MIN_PATIENCE);
     var cursor = start;
+    boolean waited = false;
     while (true) {
       var round = feed.begin(cursor.feed(), cursor::required);
       checkContinuous(round, cursor);
@@ -144,11 +170,12 @@ public final class ChangeStream implements ChangesApi {
       cursor = result.next();
       var failure = result.failure();
       var limit = result.hasMore() ? patience : deadline;
-      if (!result.changes().isEmpty()
-          || (limit.remainingNanos() <= 0 && (failure == null || hasAdvanced))) {
-        return new Page(result.changes(), cursor.encode(), result.hasMore(), result.pending());
+      boolean isOver = limit.remainingNanos() <= 0 || reader.displaced().isDone();
+      if (!result.changes().isEmpty() || (isOver && (failure == null || hasAdvanced))) {
+        return new Page(
+            result.changes(), cursor.encode(), result.hasMore(), result.pending(), waited);
       }
-      if (failure != null && limit.remainingNanos() <= 0) {
+      if (failure != null && isOver) {
         throw new RejectedException(
             failure instanceof Rejection.Internal(var what)
                 ? new Rejection.ShardUnavailable(what)
@@ -158,7 +185,8 @@ public final class ChangeStream implements ChangesApi {
         if (stopping) {
           throw LocalFeed.unavailable("this peer is shutting down");
         }
-        feed.waiter().await(round, result.hasMore(), limit);
+        feed.waiter().await(round, result.hasMore(), limit, reader.displaced());
+        waited = true;
       }
     }
   }

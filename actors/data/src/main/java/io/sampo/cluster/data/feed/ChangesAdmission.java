@@ -18,12 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 record ChangesAdmission(Catalog catalog, Admission limits) {
   /**
-   * Decodes a request's cursor. Throws unless it belongs to this collection, and the client may
-   * read its shard keys.
+   * Returns a request's cursor under the collection's name. Throws unless it belongs to this
+   * collection, and the client may read its shard keys.
    */
   StreamCursor checkCursor(
-      String collection, String text, ChangesApi.Request request, Rights rights) {
-    var cursor = StreamCursor.decode(text);
+      String collection, StreamCursor cursor, ChangesApi.Request request, Rights rights) {
     checkKeys(cursor, request);
     checkRights(collection, cursor.feed().keys(), rights);
     checkCollection(collection, cursor);
@@ -115,7 +114,7 @@ record ChangesAdmission(Catalog catalog, Admission limits) {
    * Throws if the cursor belongs to another collection. That is a gap if the name may have passed
    * from the cursor's collection to this one, and otherwise the client's mistake.
    */
-  private void checkCollection(String collection, StreamCursor cursor) {
+  void checkCollection(String collection, StreamCursor cursor) {
     var uuid = cursor.feed().collection();
     if (!resolve(collection).uuid().equals(uuid)) {
       // This peer's catalog may be older than the cursor, so wait for it. The wait times out if the

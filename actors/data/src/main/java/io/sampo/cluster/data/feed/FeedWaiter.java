@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Lets a reader wait for new operations, with a long poll to each peer that has one of its sources.
@@ -44,6 +45,11 @@ final class FeedWaiter {
    * @param retries true if a shard was unavailable, which limits the wait to {@link #RETRY_DELAY}
    */
   void await(FeedRound round, boolean retries, Deadline deadline) {
+    await(round, retries, deadline, new CompletableFuture<>());
+  }
+
+  /** Also stops waiting when {@code stop} completes. */
+  void await(FeedRound round, boolean retries, Deadline deadline, CompletableFuture<?> stop) {
     var cursor = round.plan().cursor();
     var byPeer = new HashMap<PeerId, Map<ShardId, VersionVector>>();
     // This peer is always polled, because it reports changes of the catalog.
@@ -55,13 +61,13 @@ final class FeedWaiter {
             byPeer
                 .computeIfAbsent(source.peer(), _ -> new HashMap<>())
                 .put(log.shard(), source.head().versions()));
-    var requests =
+    var polls =
         byPeer.entrySet().stream()
             .map(heads ->
                 request(
                     new Wait(
-                        heads.getKey(), cursor.collection(), cursor.index(), heads.getValue())))
-            .toArray(CompletableFuture<?>[]::new);
+                        heads.getKey(), cursor.collection(), cursor.index(), heads.getValue())));
+    var requests = Stream.concat(polls, Stream.of(stop)).toArray(CompletableFuture<?>[]::new);
     long nanos =
         Math.min(deadline.remainingNanos(), (retries ? RETRY_DELAY : FeedPeer.MAX_WAIT).toNanos());
     CompletableFuture.anyOf(requests).completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS).join();

@@ -3,9 +3,9 @@ package io.sampo.cluster.data.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.changes.Change;
 import io.sampo.cluster.api.changes.ChangesApi;
+import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogFixtures;
@@ -27,7 +27,6 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.ReplicatedPoint;
-import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.VectorSelector;
@@ -131,7 +130,7 @@ class ChangeOrderTest {
     var request =
         new ChangesApi.Request(
             cursor, start, limit, Duration.ZERO, PayloadSelector.ALL, VectorSelector.ALL, null);
-    var page = FeedPeers.join(stream.read("c", request, Rights.ALL, Reservation.UNLIMITED));
+    var page = FeedPeers.join(stream.read("c", request, RequestContext.INTERNAL));
     cursor = page.cursor();
     return page;
   }
