@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Charges a request's place to its tenant, which only the body tells: the shard keys that it
- * selects, and the values that a read requires of {@code is_tenant} fields. Tenants that share an
- * API key thus cannot take each other's places.
+ * selects, and the values that a read asks of {@code is_tenant} fields. Tenants that share an API
+ * key thus cannot take each other's places.
  */
 public final class PlaceStep implements AdmissionStep {
   @Override
@@ -70,10 +70,16 @@ public final class PlaceStep implements AdmissionStep {
   }
 
   private static void addValues(Filter filter, JsonPath path, Set<Object> selected) {
-    if (filter.must() == null) {
+    addValues(filter.must(), path, selected);
+    addValues(filter.should(), path, selected);
+  }
+
+  private static void addValues(
+      @Nullable List<Condition> conditions, JsonPath path, Set<Object> selected) {
+    if (conditions == null) {
       return;
     }
-    for (var condition : filter.must()) {
+    for (var condition : conditions) {
       if (condition instanceof Condition.Sub(var inner)) {
         addValues(inner, path, selected);
       } else if (condition instanceof Condition.Field field
