@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * filters confine {@code is_tenant} fields. A read of many keys or values so gets one share, not
  * one for each.
  */
-final class ReadTenant {
+public final class ReadTenant {
   private ReadTenant() {}
 
   /** Returns the tenant of a read that names the collection as {@code name}. */
@@ -49,7 +49,8 @@ final class ReadTenant {
     return sum;
   }
 
-  private static Set<ShardKey> selectedKeys(PointRead<?> request) {
+  /** Returns the shard keys that a read names. */
+  public static Set<ShardKey> selectedKeys(PointRead<?> request) {
     var keys = new HashSet<ShardKey>();
     switch (request) {
       case PointRead.Retrieve retrieve -> keys.addAll(keys(retrieve.shardKey()));
@@ -67,7 +68,8 @@ final class ReadTenant {
     return selector == null ? List.of() : selector.keys();
   }
 
-  static long hashValues(Map<String, FieldSchema> indexes, PointRead<?> request) {
+  /** Returns a hash of the values that a read asks of tenant fields, or 0 if there are none. */
+  public static long hashValues(Map<String, FieldSchema> indexes, PointRead<?> request) {
     var fields = new HashSet<JsonPath>();
     indexes.forEach((field, schema) -> {
       if (Boolean.TRUE.equals(schema.params().isTenant())) {
