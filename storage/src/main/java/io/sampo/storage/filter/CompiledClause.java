@@ -85,7 +85,11 @@ record CompiledClause(
     if (cheapestFirst.size() == 1) {
       return cheapestFirst.getFirst();
     }
-    var candidates = bitmaps(cheapestFirst, false);
+    var bitmaps = bitmaps(cheapestFirst, false);
+    var candidates = bitmaps.isEmpty() ? null : intersection(bitmaps);
+    if (candidates != null && candidates.isEmpty()) {
+      return exactly(candidates);
+    }
     var tests = tests(cheapestFirst);
     return new CompiledClause(
         row -> {
@@ -97,7 +101,7 @@ record CompiledClause(
           return true;
         },
         cost(cheapestFirst),
-        candidates.isEmpty() ? null : intersection(candidates),
+        candidates,
         false,
         cardinalityOfAnd(cheapestFirst, rows));
   }

@@ -136,6 +136,9 @@ record FilterCompiler(
   }
 
   private CompiledClause condition(Condition condition) {
+    if (condition instanceof Condition.Field field && field.ignoresIndex()) {
+      return field(field);
+    }
     if (condition instanceof Condition.Field field && prefersTests(field, PAYLOAD_COST)) {
       if (field.valuesCount() != null) {
         return payload(field, FieldPredicates.field(field), PAYLOAD_COST);

@@ -19,6 +19,20 @@ public sealed interface Condition {
       @Nullable Boolean isEmpty,
       @Nullable Boolean isNull)
       implements Condition {
+    /** No value is in this range. As a clause beside a match, it only marks the condition. */
+    private static final Range UNINDEXED = new Range(Double.NEGATIVE_INFINITY, null, null, null);
+
+    /**
+     * Returns a match that means the same with every index, because it is tested on the payload.
+     * Internal: grouping uses it. A peer of 0.5.0 takes it for an ordinary match.
+     */
+    public static Field unindexed(JsonPath key, Match match) {
+      return new Field(key, match, UNINDEXED, null, null, null, null, null, null, null);
+    }
+
+    public static Field valuesCount(JsonPath key, ValuesCount count) {
+      return new Field(key, null, null, null, null, null, null, count, null, null);
+    }
 
     public static Field match(String key, Match match) {
       return new Field(JsonPath.of(key), match, null, null, null, null, null, null, null, null);
@@ -26,6 +40,11 @@ public sealed interface Condition {
 
     public static Field range(String key, Range range) {
       return new Field(JsonPath.of(key), null, range, null, null, null, null, null, null, null);
+    }
+
+    /** Returns true if this is an {@link #unindexed} match. */
+    public boolean ignoresIndex() {
+      return match != null && UNINDEXED.equals(range);
     }
   }
 

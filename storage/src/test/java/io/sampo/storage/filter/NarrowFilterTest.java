@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -239,5 +240,21 @@ class NarrowFilterTest {
             .expected();
     assertThat(expected).isBetween(10_000L / period - 50, 25_000L / period + 50);
     assertThat(rows.fetches).isLessThanOrEqualTo(512);
+  }
+
+  @Test
+  void aTestOfRowsWithSeveralValuesReadsNoPayloadIfThereAreNone() {
+    var rows = SEGMENTS.getLast();
+    var owner = JsonPath.of("owner");
+    var filter =
+        Filter.must(
+            Condition.Field.match("owner", new Condition.Match.AnyInt(Set.of(7L))),
+            Condition.Field.valuesCount(owner, new Condition.ValuesCount(null, null, 2L, null)),
+            Condition.Field.unindexed(owner, new Condition.Match.ExceptInt(Set.of(7L))));
+
+    var plan = FilterPlan.of(filter, rows, FilterAccess.BEST_ROWS, TestRows.NO_TIMEOUT);
+
+    assertThat(plan.exact()).isTrue();
+    assertThat(plan.estimate().max()).isZero();
   }
 }

@@ -119,10 +119,11 @@ record FieldIndex(
 
   long lookupNanos(Condition.Field condition, int bound) {
     int numbers = numbersBelow(bound);
+    var count = condition.valuesCount();
     long nanos =
-        condition.valuesCount() == null
+        count == null
             ? values.lookupNanos(condition, numbers)
-            : numbers * ValueToRowsIndex.ROW_NANOS;
+            : (counts == null ? numbers : counts.cost(count, numbers)) * ValueToRowsIndex.ROW_NANOS;
     return elements == null ? nanos : NESTED_COST_FACTOR * nanos;
   }
 

@@ -30,6 +30,13 @@ record ValuesCountIndex(RowBitmap none, RowBitmap one, SortedKeyToRowIndex sever
     return rows(low(asked), high(asked), bound);
   }
 
+  /** Estimates the number of rows that a lookup of this range visits. */
+  long cost(ValuesCount asked, int bound) {
+    return low(asked) < 2 || high(asked) < low(asked)
+        ? bound
+        : several.cost(low(asked), high(asked));
+  }
+
   /** Returns the rows before {@code bound} that have any value, including null. */
   RoaringBitmap all(int bound) {
     return rows(0, Long.MAX_VALUE, bound);

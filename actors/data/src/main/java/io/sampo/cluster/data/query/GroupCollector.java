@@ -2,8 +2,6 @@ package io.sampo.cluster.data.query;
 
 import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.cluster.api.points.PointGroup;
-import io.sampo.storage.model.Condition;
-import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -11,7 +9,6 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -49,7 +46,7 @@ public final class GroupCollector {
    */
   private static final long GROUP_BYTES = 400;
 
-  private final JsonPath groupBy;
+  private final GroupFilters filters;
   private final GroupIdExtractor ids;
   private final int wanted;
   private final int size;
@@ -77,11 +74,11 @@ public final class GroupCollector {
    */
   public GroupCollector(
       JsonPath groupBy, int wanted, int size, boolean overPrefetch, Reservation memory) {
-    this.groupBy = groupBy;
     this.wanted = wanted;
     this.size = size;
     this.overPrefetch = overPrefetch;
     this.memory = memory;
+    filters = new GroupFilters(groupBy, overPrefetch);
     ids = new GroupIdExtractor(groupBy);
     limit = overPrefetch ? MAX_LIMIT : times(wanted, size);
   }
@@ -107,16 +104,13 @@ public final class GroupCollector {
 
   /** Returns the next query's extra filter, which skips hits that cannot improve the groups. */
   public Filter filter() {
-    if (isFilling) {
-      return new Filter(matches(unfilled()), null, null, null);
-    }
     if (rounds == 0 && !overPrefetch) {
       return Filter.ALL;
     }
-    var others = others(full());
-    return others.isEmpty()
-        ? Filter.mustNot(new Condition.IsEmpty(groupBy))
-        : new Filter(null, others, null, null);
+    var unfilled = unfilled();
+    return isFilling && GroupFilters.canList(unfilled)
+        ? filters.inAny(unfilled)
+        : filters.inOtherThan(full());
   }
 
   /** Adds hits to their groups. They must be best first and include the {@code group_by} field. */
@@ -191,54 +185,5 @@ public final class GroupCollector {
         .filter(group -> group.getValue().size() < size)
         .map(Map.Entry::getKey)
         .toList();
-  }
-
-  /**
-   * Returns filter conditions that match points with a group-by value that is not in {@code known}.
-   */
-  private List<Condition> others(Set<PointGroup.Id> known) {
-    var conditions = new ArrayList<Condition>();
-    var texts = texts(known);
-    var numbers = numbers(known);
-    if (!texts.isEmpty()) {
-      conditions.add(Condition.Field.match(groupBy.text(), new Match.ExceptKeyword(texts)));
-    }
-    if (!numbers.isEmpty()) {
-      conditions.add(Condition.Field.match(groupBy.text(), new Match.ExceptInt(numbers)));
-    }
-    return conditions;
-  }
-
-  private List<Condition> matches(Collection<PointGroup.Id> wanted) {
-    var conditions = new ArrayList<Condition>();
-    var texts = texts(wanted);
-    var numbers = numbers(wanted);
-    if (!texts.isEmpty()) {
-      conditions.add(Condition.Field.match(groupBy.text(), new Match.AnyKeyword(texts)));
-    }
-    if (!numbers.isEmpty()) {
-      conditions.add(Condition.Field.match(groupBy.text(), new Match.AnyInt(numbers)));
-    }
-    return conditions;
-  }
-
-  private static Set<String> texts(Collection<PointGroup.Id> ids) {
-    var texts = new HashSet<String>();
-    for (var id : ids) {
-      if (id instanceof PointGroup.Id.Text(var value)) {
-        texts.add(value);
-      }
-    }
-    return texts;
-  }
-
-  private static Set<Long> numbers(Collection<PointGroup.Id> ids) {
-    var numbers = new HashSet<Long>();
-    for (var id : ids) {
-      if (id instanceof PointGroup.Id.Int(var value)) {
-        numbers.add(value);
-      }
-    }
-    return numbers;
   }
 }

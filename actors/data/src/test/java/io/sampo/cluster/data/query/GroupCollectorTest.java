@@ -83,7 +83,7 @@ class GroupCollectorTest {
     assertThat(grouping.isDone()).isFalse();
     assertThat(grouping.limit()).isEqualTo(16);
     assertThat(grouping.filter())
-        .isEqualTo(Filter.must(Condition.Field.match("k", new Match.ExceptKeyword(Set.of("a")))));
+        .isEqualTo(new GroupFilters(KEY, false).inOtherThan(Set.of(new PointGroup.Id.Text("a"))));
 
     var others = new ArrayList<ScoredPoint>(List.of(hit(5, "b")));
     for (long id = 10; id < 25; id++) {
@@ -171,9 +171,11 @@ class GroupCollectorTest {
 
   /** Evaluates the two kinds of filter that grouping sends to shards. */
   private static boolean matches(Filter filter, Set<String> words) {
-    if (filter.must() != null
-        && filter.must().getFirst() instanceof Condition.Field field
-        && field.match() instanceof Match.ExceptKeyword(var unwanted)) {
+    if (filter.mustNot() != null
+        && filter.mustNot().getFirst() instanceof Condition.Sub(var full)
+        && full.must() != null
+        && full.must().getFirst() instanceof Condition.Field field
+        && field.match() instanceof Match.AnyKeyword(var unwanted)) {
       return !unwanted.containsAll(words);
     }
     if (filter.should() != null
