@@ -77,6 +77,12 @@ public record NearestQuery(
         : this;
   }
 
+  /** Returns this query as if all hits of the merge had to come from this shard. */
+  NearestQuery unshared() {
+    var whole = search.withLimit(search.mergedLimit()).withShare(null);
+    return new NearestQuery(field, whole, vector, minScore, deadline);
+  }
+
   /** Returns this query with its limit capped at {@code rows}, for sizing allocations. */
   NearestQuery limitedTo(int rows) {
     return search.limit() <= rows

@@ -63,6 +63,9 @@ import org.roaringbitmap.RoaringBitmap;
 /// - `0 < limit <= wanted <= rows of the segment`.
 /// - The segments' shares of the matches add up to 1. Each narrows the beam of its graph, as the
 ///   shard's share of the collection does for the default beam ({@link HnswSearchBeamWidth}).
+/// - A search of quantized vectors is planned for the merged limit and the full beam, whatever the
+///   shard's share. Their errors can put a hit far behind the shard's limit, and the coordinator
+///   cannot notice a hit that was never rescored. Only the response is cut to that limit.
 /// - An exact search has no cold segment, and uses no graph.
 public final class SearchPlan {
   /** Error margin for quantized scans, in standard errors; see {@link BinaryQuantizedScan}. */
@@ -170,6 +173,25 @@ public final class SearchPlan {
     return slot >= 0 && view.bound() > 0 && view.segment().vectors(slot).graph() != null;
   }
 
+  private static boolean usesQuantized(List<SegmentView> views, NearestQuery query) {
+    var params = query.search().params();
+    return !params.exact()
+        && !QuantizationPolicy.areIgnored(params)
+        && views.stream().anyMatch(view -> hasQuantized(view, query.field()));
+  }
+
+  private static boolean hasQuantized(SegmentView view, VectorField field) {
+    return hasGraph(view, field)
+        && switch (view.segment().vectors(view.slot(field))) {
+          case DenseFieldStorage dense -> {
+            var graph = dense.graph();
+            yield graph != null && graph.compact() != null;
+          }
+          case MultivectorFieldStorage multi -> multi.quantized() != null;
+          case SparseFieldStorage _ -> false;
+        };
+  }
+
   /**
    * Returns a searcher for each segment that may contain hits. Earlier hits raise the score
    * threshold, which prunes later searches. Segments without a graph gain the most from that and
@@ -181,7 +203,7 @@ public final class SearchPlan {
 
   static List<SegmentSearchStrategy> of(
       List<SegmentView> views, NearestQuery given, PlanOption.Policy policy) {
-    var query = given.withIdf(views).pruned();
+    var query = (usesQuantized(views, given) ? given.unshared() : given).withIdf(views).pruned();
     boolean isApproximate = views.stream().anyMatch(view -> hasGraph(view, query.field()));
     var plans = new ArrayList<SearchPlan>();
     for (int i : searchOrder(views, query.field())) {

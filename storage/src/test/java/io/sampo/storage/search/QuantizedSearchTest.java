@@ -27,6 +27,7 @@ import io.sampo.storage.schema.QuantizationConfig.Encoding;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the recall and the scores of searches with quantization. */
 class QuantizedSearchTest {
@@ -191,9 +193,8 @@ class QuantizedSearchTest {
   }
 
   private long bytesPerSearch(SearchParams params) {
-    long before = rig.engine().stats().usage().vectorBytesCompared();
-    search(vector(random), Filter.ALL, params);
-    return rig.engine().stats().usage().vectorBytesCompared() - before;
+    return bytesOf(
+        new ShardVectorSearchRequest("", vector(random), Filter.ALL, params, null, LIMIT));
   }
 
   static Stream<Arguments> kinds() {
@@ -221,6 +222,60 @@ class QuantizedSearchTest {
     var rescored = found(Filter.ALL, params(false, true, oversampling));
     assertThat(rescored.recall()).isGreaterThan(0.95);
     assertThat(rescored.error()).isCloseTo(0, within(1e-5));
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
+  void aShardsShareOfTheLimitLosesNoneOfItsBestHits(QuantizationConfig kind) {
+    quantize(kind);
+    var few = LongStream.range(0, 900).mapToObj(PointId::num).collect(Collectors.toSet());
+    var settings =
+        List.of(SearchParams.DEFAULT, params(false, false, null), params(false, true, 2.0));
+    for (int limit : List.of(10, 100, 1_000)) {
+      var share = new ShardShare(1.0 / 12, limit, ShardShare.ALONE);
+      for (var filter : List.of(Filter.ALL, Filter.must(new Condition.HasId(few)))) {
+        for (var params : settings) {
+          var whole = new ShardVectorSearchRequest("", vector(random), filter, params, null, limit);
+          var shared = whole.withLimit(share.shardLimit()).withShare(share);
+
+          assertThat(rig.searching(shared).join())
+              .as("top %d, %s", limit, params)
+              .isEqualTo(rig.searching(whole).join().subList(0, share.shardLimit()));
+        }
+      }
+    }
+  }
+
+  @Test
+  void aShardThatBypassesQuantizationSearchesOnlyForItsShare() {
+    quantize(new QuantizationConfig.Binary(null, null, null, null));
+    var share = new ShardShare(1.0 / 12, 1_000, ShardShare.ALONE);
+    var whole =
+        new ShardVectorSearchRequest(
+            "", vector(random), Filter.ALL, params(true, null, null), null, share.mergedLimit());
+
+    assertThat(bytesOf(whole.withLimit(share.shardLimit()).withShare(share)))
+        .isLessThan(bytesOf(whole) / 2);
+  }
+
+  private long bytesOf(ShardVectorSearchRequest search) {
+    long before = rig.engine().stats().usage().vectorBytesCompared();
+    var _ = rig.searching(search).join();
+    return rig.engine().stats().usage().vectorBytesCompared() - before;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aShardWithBinaryCodesFindsItsShareOfTheTopHundred(boolean isMultivector) {
+    var params = new VectorParams(64, Distance.DOT, null, null, null, null, null, isMultivector);
+    try (var shard =
+        new RecallHarness(folder.resolve("other"), VectorDistribution.ORDINARY, params, 1_000)) {
+      shard.fill();
+      shard.index(new QuantizationConfig.Binary(null, null, null, null));
+      var share = new ShardShare(1.0 / 12, 100, ShardShare.ALONE);
+
+      assertThat(shard.recall(SearchParams.DEFAULT, 1, share)).isGreaterThan(0.97);
+    }
   }
 
   @Test
