@@ -14,6 +14,7 @@ from .heavy_work import PAIRS
 from .layouts import CLUSTER_LAYOUTS, NODE_LAYOUTS
 from .libraries import LIBRARIES
 from .neighbours import CASES
+from .quantized import SHARD_COUNTS
 from .rest import Json
 from .scenario import PARTS
 
@@ -22,6 +23,7 @@ SELECTABLE: dict[str, Iterable[str]] = {
     "kinds": KINDS,
     "growth": KINDS,
     "filters": FILTERS,
+    "quantized": SHARD_COUNTS,
     "shards": NODE_LAYOUTS,
     "replicas": CLUSTER_LAYOUTS,
     "neighbours": [*CASES, *PAIRS],

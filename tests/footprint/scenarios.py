@@ -22,6 +22,7 @@ from .narrow import narrow
 from .neighbours import neighbours
 from .phases import REST_SECONDS, SETTLE_SECONDS, cost, idle, load, memory, rest
 from .preloaded import start_loaded
+from .quantized import quantized
 from .recall import recall
 from .reshard import reshard
 from .scarce import scarce
@@ -236,7 +237,7 @@ SCENARIOS: dict[str, Scenario] = {
     scenario.__name__: scenario
     for scenario in (
         *(life, kinds, growth, mixed, build, ingest, inline, wide, ondisk, small_heap),
-        *(curve, saturate, filters, scarce),
+        *(curve, saturate, filters, scarce, quantized),
         *(many, fields, bm25, narrow, churn, multivectors),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),

@@ -63,6 +63,7 @@ class FootprintTest {
         "reshard",
         "shards",
         "replicas",
+        "quantized",
         "neighbours",
         "trickle",
         "sparse"
