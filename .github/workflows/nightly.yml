@@ -27,6 +27,8 @@ jobs:
             command: ./dev lifetime --from "$SEED" --seeds 200
           - name: lifetime-cluster
             command: ./dev lifetime --from "$SEED" --seeds 50 --peers 3
+          - name: lifetime-reads
+            command: ./dev lifetime --kind reads --from "$SEED" --seeds 100 --peers 3
           - name: lifetime-listener
             command: ./dev lifetime --from "$SEED" --seeds 50 --peers 3 --listeners 1
           - name: soak

@@ -46,7 +46,7 @@ public final class GrpcTarget implements OracleTarget {
     return call(step.service(), step.rpc(), step.request());
   }
 
-  OracleResponse call(String service, String rpc, JsonNode request) throws IOException {
+  public OracleResponse call(String service, String rpc, JsonNode request) throws IOException {
     var method = Objects.requireNonNull(services.get(service), service).findMethodByName(rpc);
     var message = DynamicMessage.newBuilder(method.getInputType());
     JsonFormat.parser().merge(request.toString(), message);

@@ -43,7 +43,7 @@ public final class MockModelServer implements AutoCloseable {
   /** A call to the model {@code held} waits for a permit. */
   final Semaphore gate = new Semaphore(0);
 
-  record Call(String path, Headers headers, JsonNode body) {}
+  public record Call(String path, Headers headers, JsonNode body) {}
 
   public MockModelServer() throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -57,7 +57,7 @@ public final class MockModelServer implements AutoCloseable {
   }
 
   /** Returns the calls since the last time. */
-  List<Call> drainCalls() {
+  public List<Call> drainCalls() {
     return Stream.generate(calls::poll).takeWhile(Objects::nonNull).toList();
   }
 

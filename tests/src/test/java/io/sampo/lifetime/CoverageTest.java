@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.cluster.api.points.PointRead;
+import io.sampo.cluster.api.points.Query;
 import io.sampo.storage.schema.CollectionSetting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -17,16 +21,17 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Fails if the API gains a way to change a collection that no step of a life uses. */
+/** Fails if the API gains a way to change or read a collection that no step uses. */
 class CoverageTest {
   private static final JsonNode API = description();
 
   /** Patterns of the routes that need no step, each with the reason. */
   private static final Map<String, String> EXEMPT_ROUTES =
       Map.of(
-          "POST /collections/\\{}/(points/(query|search|recommend|discover)(/.*)?|changes"
-              + "|shards/\\{}/points.*)|POST /(inference/describe|audit/logs)",
-          "they only read",
+          "POST /collections/\\{}/changes|POST /(inference/describe|audit/logs)",
+          "they read no current points",
+          "POST /collections/\\{}/shards/\\{}/points.*",
+          "they show one replica as it is, even if it is outdated or being filled",
           "\\w+ /(issues|quotas|logger|debugger|cluster/.*|backups/schedules/\\{}|snapshots.*)",
           "they concern the whole node or cluster, which the lives share",
           "\\w+ (/collections/\\{})?/standby.*",
@@ -48,7 +53,7 @@ class CoverageTest {
           "the transfer of a tiny shard ends first; `./dev sim replicas` has them");
 
   @Test
-  void everyUpdateRouteHasAStep() {
+  void everyRouteHasAStep() {
     var described = new TreeSet<String>();
     for (var path : API.path("paths").properties()) {
       var template = path.getKey().replaceAll("\\{\\w+}", "{}");
@@ -60,6 +65,30 @@ class CoverageTest {
     assertThat(described).containsAll(used);
     described.removeIf(route -> route.startsWith("GET "));
     assertCovered(described, used, EXEMPT_ROUTES);
+  }
+
+  @Test
+  void everyKindOfReadRacesWrites() {
+    var deck = Reads.deck(new Dice(1));
+    var steps = deck.stream().map(card -> card.step().name()).toList();
+    var queries =
+        deck.stream().filter(card -> card.step() == ReadStep.QUERY).map(card -> card.kind().name());
+    var reads = EnumSet.range(Route.RETRIEVE, Collections.max(List.of(Route.values())));
+
+    assertCovered(kinds(PointRead.class), steps, Map.of());
+    assertCovered(kinds(Query.class), queries.toList(), Map.of());
+    assertThat(deck).map(card -> card.step().route).containsAll(reads);
+  }
+
+  /**
+   * Returns the records of a sealed type, with {@code QueryBatchRequest} as {@code QUERY_BATCH}.
+   */
+  private static List<String> kinds(Class<?> type) {
+    if (type.isSealed()) {
+      return Stream.of(type.getPermittedSubclasses()).flatMap(one -> kinds(one).stream()).toList();
+    }
+    var name = type.getSimpleName().replaceAll("Request$", "").replaceAll("(?<=.)(?=[A-Z])", "_");
+    return List.of(name.toUpperCase(Locale.ROOT));
   }
 
   @Test

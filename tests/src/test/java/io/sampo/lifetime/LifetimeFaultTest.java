@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +48,9 @@ class LifetimeFaultTest {
     plans.set(0, append(plans.get(0), List.of(Step.EXPORT_AND_LOAD)));
     plans.set(1, append(plans.get(1), List.of(Step.EXPIRE_WHILE_IDLE)));
 
-    var changes = Arrays.stream(Route.values()).filter(route -> !route.method().equals("GET"));
+    var changes =
+        EnumSet.range(Route.CREATE_COLLECTION, Route.QUERY).stream()
+            .filter(route -> !route.method().equals("GET"));
     assertThat(run(options, plans)).containsAll(changes.toList());
   }
 

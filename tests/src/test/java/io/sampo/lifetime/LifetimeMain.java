@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +36,10 @@ public final class LifetimeMain {
     }
     var folder = Files.createTempDirectory("sampo-lifetime");
     System.out.println("The servers' files and the failures' requests are in " + folder);
-    boolean passed = options.sites() == 1 ? run(folder, options) : runOnSites(folder, options);
+    boolean passed =
+        options.races()
+            ? race(folder, options)
+            : options.sites() == 1 ? run(folder, options) : runOnSites(folder, options);
     if (passed) {
       LocalCluster.delete(folder);
     }
@@ -91,6 +95,40 @@ public final class LifetimeMain {
     return failures.isEmpty() && errors.isEmpty();
   }
 
+  /** A race depends on timing, so it is not shrunk. Each finding is a single request anyway. */
+  private static boolean race(Path folder, Options options) throws IOException {
+    long began = System.nanoTime();
+    try (var runner = new RaceRunner(folder, options)) {
+      var reports = runner.run(report -> print(folder, report));
+      var failed = reports.stream().filter(report -> !report.findings().isEmpty()).toList();
+      System.out.printf(
+          "%n%d of %d seeds failed in %d s%n", failed.size(), options.seeds(), secondsSince(began));
+      var seeds = new TreeMap<String, List<Long>>();
+      for (var report : failed) {
+        report
+            .findings()
+            .forEach(
+                one -> seeds.computeIfAbsent(one.kind(), _ -> new ArrayList<>()).add(one.seed()));
+      }
+      seeds.forEach((kind, same) -> System.out.println(cut(kind + ": seeds " + same)));
+      var errors = runner.loggedErrors();
+      printErrors(errors);
+      return failed.isEmpty() && errors.isEmpty();
+    }
+  }
+
+  private static void print(Path folder, RaceReport report) {
+    System.out.println(report);
+    var text = new StringBuilder();
+    for (var finding : report.findings()) {
+      System.out.println("  " + cut(finding.message()));
+      text.append(finding.message()).append('\n').append(finding.exchange()).append("\n\n");
+    }
+    if (!text.isEmpty()) {
+      write(folder, "seed-" + report.plan.seed(), text.toString());
+    }
+  }
+
   /** Prints the failures by kind, which it returns, and the errors in the servers' logs. */
   private static Map<String, List<Failure>> printKinds(
       List<Failure> failures, List<String> errors) {
@@ -100,10 +138,14 @@ public final class LifetimeMain {
     kinds.forEach((kind, same) ->
         System.out.println(
             cut(kind + ": seeds " + same.stream().map(one -> one.plan().seed()).toList())));
+    printErrors(errors);
+    return kinds;
+  }
+
+  private static void printErrors(List<String> errors) {
     errors.stream()
         .limit(MAX_PRINTED_LINES)
         .forEach(line -> System.out.println("Logged: " + cut(line)));
-    return kinds;
   }
 
   private static void shrink(Path folder, Options options, Runner runner, Failure failure) {
@@ -118,9 +160,12 @@ public final class LifetimeMain {
   }
 
   private static Path write(Path folder, String suffix, Failure failure) {
+    return write(folder, "seed-" + failure.plan().seed() + suffix, failure.report());
+  }
+
+  private static Path write(Path folder, String name, String text) {
     try {
-      var file = folder.resolve("seed-" + failure.plan().seed() + suffix + ".txt");
-      return Files.writeString(file, failure.report());
+      return Files.writeString(folder.resolve(name + ".txt"), text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -15,6 +15,8 @@ import java.util.stream.LongStream;
 /**
  * The options of {@code ./dev lifetime}.
  *
+ * @param races whether the seeds are {@link Race}s instead of lives
+ * @param steps the steps of a life, or the reads of a race
  * @param listener whether the cluster has one more peer, which is a listener
  * @param parallel the number of seeds that run side by side
  * @param shrinkRounds the most rounds that shrinking may take for one failure
@@ -22,6 +24,7 @@ import java.util.stream.LongStream;
  * @param cold whether the peers have no page cache, and vectors are long enough for cold searches
  */
 record Options(
+    boolean races,
     int seeds,
     long from,
     int steps,
@@ -36,7 +39,7 @@ record Options(
     List<SiteStep> siteSteps,
     boolean cold) {
   static final String USAGE =
-      "dev lifetime [--seeds N] [--from S] [--steps N] [--peers 1|3] [--sites 1|2]"
+      "dev lifetime [--kind lives|reads] [--seeds N] [--from S] [--steps N] [--peers 1|3] [--sites 1|2]"
           + " [--listeners 0|1] [--parallel N] [--shrink ROUNDS] [--without kills,cluster,cache,STEP...]";
 
   static Options parse(String... arguments) {
@@ -47,6 +50,11 @@ record Options(
       }
       given.put(arguments[i], arguments[i + 1]);
     }
+    var kind = Objects.requireNonNullElse(given.remove("--kind"), "lives");
+    if (!List.of("lives", "reads").contains(kind)) {
+      throw new IllegalArgumentException("the kinds are lives and reads");
+    }
+    boolean races = kind.equals("reads");
     int peers = number(given, "--peers", 1, 1);
     int listeners = number(given, "--listeners", 0, 0);
     if (listeners > (peers > 1 ? 1 : 0)) {
@@ -63,12 +71,13 @@ record Options(
     boolean cold = names.remove("CACHE");
     var options =
         new Options(
+            races,
             number(given, "--seeds", 100, 1),
             number(given, "--from", 1, 0),
-            number(given, "--steps", 100, 1),
+            number(given, "--steps", races ? 140 : 100, 1),
             peers,
             listeners == 1,
-            number(given, "--parallel", peers == 1 ? 50 : 20, 1),
+            number(given, "--parallel", races ? 2 : peers == 1 ? 50 : 20, 1),
             number(given, "--shrink", 8, 0),
             !names.remove("KILLS"),
             names.remove("CLUSTER"),
@@ -79,6 +88,10 @@ record Options(
     if (sites > 2 || (sites == 2 && (peers > 1 || options.standalone() || cold))) {
       throw new IllegalArgumentException(
           "there are one or two sites, and two start with one ordinary peer each");
+    }
+    if (races && (sites > 1 || options.listener() || cold || !options.without().isEmpty())) {
+      throw new IllegalArgumentException(
+          "reads have one site and no listener, and can only be without kills or cluster");
     }
     if (options.standalone() && peers > 1) {
       throw new IllegalArgumentException("several peers need a cluster");
@@ -116,6 +129,7 @@ record Options(
       omitted.add("cache");
     }
     return "./dev lifetime --from %d --seeds 1 --steps %d --peers %d".formatted(seed, steps, peers)
+        + (races ? " --kind reads" : "")
         + (listener ? " --listeners 1" : "")
         + (omitted.isEmpty() ? "" : " --without " + String.join(",", omitted));
   }

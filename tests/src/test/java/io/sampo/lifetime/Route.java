@@ -49,11 +49,28 @@ enum Route {
   LIST_ALIASES("GET /collections/{}/aliases"),
   LAST_RESTORE("GET /collections/{}/restore"),
   ARCHIVES("GET /archives"),
+
+  // The rest read points, and each needs a ReadStep.
   RETRIEVE("POST /collections/{}/points"),
   SCROLL("POST /collections/{}/points/scroll"),
   COUNT("POST /collections/{}/points/count"),
   FACET("POST /collections/{}/facet"),
-  QUERY("POST /collections/{}/points/query");
+  QUERY("POST /collections/{}/points/query"),
+
+  // Lives do not use the rest.
+  GET_POINT("GET /collections/{}/points/{}"),
+  QUERY_BATCH("POST /collections/{}/points/query/batch"),
+  QUERY_GROUPS("POST /collections/{}/points/query/groups"),
+  MATRIX_PAIRS("POST /collections/{}/points/search/matrix/pairs"),
+  MATRIX_OFFSETS("POST /collections/{}/points/search/matrix/offsets"),
+  SEARCH("POST /collections/{}/points/search"),
+  SEARCH_BATCH("POST /collections/{}/points/search/batch"),
+  SEARCH_GROUPS("POST /collections/{}/points/search/groups"),
+  RECOMMEND("POST /collections/{}/points/recommend"),
+  RECOMMEND_BATCH("POST /collections/{}/points/recommend/batch"),
+  RECOMMEND_GROUPS("POST /collections/{}/points/recommend/groups"),
+  DISCOVER("POST /collections/{}/points/discover"),
+  DISCOVER_BATCH("POST /collections/{}/points/discover/batch");
 
   private final String template;
 

@@ -161,6 +161,10 @@ final class Servers implements AutoCloseable {
     return peers.get(peer).process().url();
   }
 
+  int grpcPort(int peer) {
+    return peers.get(peer).process().grpcPort();
+  }
+
   Path folder(int peer) {
     return peers.get(peer).process().folder();
   }
@@ -168,6 +172,14 @@ final class Servers implements AutoCloseable {
   /** Returns the routes on which a request has succeeded. */
   Set<Route> usedRoutes() {
     return Set.copyOf(used);
+  }
+
+  /** Like {@link #send}, for a caller that judges errors itself. */
+  Response ask(int peer, Request request) {
+    var outcome = send(peer, request);
+    return outcome instanceof RequestOutcome.Responded(int status, var text)
+        ? new Response(request, status, text, false)
+        : new Response(request, 0, outcome.toString(), false);
   }
 
   RequestOutcome send(int peer, Request request) {

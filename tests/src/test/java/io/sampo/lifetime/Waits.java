@@ -60,6 +60,10 @@ final class Waits {
     return CompletableFuture.supplyAsync(action, task -> Thread.ofVirtual().start(task));
   }
 
+  static CompletableFuture<Void> run(Runnable action) {
+    return CompletableFuture.runAsync(action, task -> Thread.ofVirtual().start(task));
+  }
+
   /** Returns the result of an action, or throws what it threw. */
   static <T> T join(CompletableFuture<T> action) {
     try {

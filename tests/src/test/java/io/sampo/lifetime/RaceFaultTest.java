@@ -1,0 +1,52 @@
+package io.sampo.lifetime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.lifetime.RaceReport.Tally;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs {@code ./dev lifetime --kind reads} on three peers with fixed seeds. */
+@Tag("extended")
+class RaceFaultTest {
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path folder = Path.of(".");
+
+  @Test
+  void readsAreRightBesideWritesAndAResharding() throws IOException {
+    assertThat(run(4, 1)).containsExactly(RacePlan.Event.RESHARD);
+  }
+
+  @Test
+  @Tag("long")
+  void readsAreRightThroughEveryEvent() throws IOException {
+    assertThat(run(20, 4)).contains(RacePlan.Event.values());
+  }
+
+  /** Runs the seeds, and returns their events. */
+  private List<RacePlan.Event> run(int from, int seeds) throws IOException {
+    var options =
+        Options.parse(
+            "--kind", "reads", "--peers", "3", "--from", "" + from, "--seeds", "" + seeds);
+    try (var runner = new RaceRunner(folder, options)) {
+      var reports = runner.run(System.out::println);
+
+      assertThat(reports)
+          .flatMap(RaceReport::findings)
+          .as("%s; the servers' logs are in %s", options.commandFor(from), folder)
+          .isEmpty();
+      assertThat(runner.loggedErrors()).isEmpty();
+      assertThat(runner.usedRoutes())
+          .containsAll(Arrays.stream(ReadStep.values()).map(step -> step.route).toList());
+      assertThat(reports).anyMatch(report -> report.count(Tally.OVER_GRPC) > 0);
+      assertThat(reports).anyMatch(report -> report.count(Tally.OVER_ONE_MIB) > 0);
+      return reports.stream().map(report -> report.plan.event()).toList();
+    }
+  }
+}
