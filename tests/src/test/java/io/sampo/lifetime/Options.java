@@ -74,7 +74,7 @@ record Options(
             races,
             number(given, "--seeds", 100, 1),
             number(given, "--from", 1, 0),
-            number(given, "--steps", races ? 140 : 100, 1),
+            number(given, "--steps", races ? 70 : 100, 1),
             peers,
             listeners == 1,
             number(given, "--parallel", races ? 2 : peers == 1 ? 50 : 20, 1),

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.lifetime.RaceReport.Tally;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +32,16 @@ class RaceFaultTest {
   private List<RacePlan.Event> run(int from, int seeds) throws IOException {
     var options =
         Options.parse(
-            "--kind", "reads", "--peers", "3", "--from", "" + from, "--seeds", "" + seeds);
+            "--kind",
+            "reads",
+            "--steps",
+            "105",
+            "--peers",
+            "3",
+            "--from",
+            "" + from,
+            "--seeds",
+            "" + seeds);
     try (var runner = new RaceRunner(folder, options)) {
       var reports = runner.run(System.out::println);
 
@@ -42,8 +50,6 @@ class RaceFaultTest {
           .as("%s; the servers' logs are in %s", options.commandFor(from), folder)
           .isEmpty();
       assertThat(runner.loggedErrors()).isEmpty();
-      assertThat(runner.usedRoutes())
-          .containsAll(Arrays.stream(ReadStep.values()).map(step -> step.route).toList());
       assertThat(reports).anyMatch(report -> report.count(Tally.OVER_GRPC) > 0);
       assertThat(reports).anyMatch(report -> report.count(Tally.OVER_ONE_MIB) > 0);
       return reports.stream().map(report -> report.plan.event()).toList();

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -51,10 +50,6 @@ final class RaceRunner implements AutoCloseable {
           }));
     }
     return reports.stream().map(Waits::join).toList();
-  }
-
-  Set<Route> usedRoutes() {
-    return servers.usedRoutes();
   }
 
   List<String> loggedErrors() {
