@@ -50,8 +50,18 @@ record GroupFilters(JsonPath groupBy, boolean overPrefetch) {
     // With a nested index, IsEmpty would hold as soon as one element of the array has no value.
     var hasValue =
         new Condition.Field(groupBy, null, null, null, null, null, null, null, false, null);
-    var excluded = byType(ids).stream().map(this::hasOnly).toList();
-    return new Filter(null, List.of(hasValue), excluded.isEmpty() ? null : excluded, null);
+    var lists = byType(ids);
+    if (lists.isEmpty()) {
+      return Filter.must(hasValue);
+    }
+    var excluded = lists.stream().map(this::hasOnly).toList();
+    var complete = new Condition.Sub(new Filter(null, List.of(hasValue), excluded, null));
+    // The shortcut adds no point. Without an index, it accepts most points with fewer tests.
+    var shortcut =
+        lists.stream()
+            .map(listed -> Condition.Field.match(groupBy.text(), listed.except))
+            .toArray(Condition[]::new);
+    return new Filter(List.of(all(shortcut), complete), null, null, null);
   }
 
   private Condition hasAny(Listed listed) {

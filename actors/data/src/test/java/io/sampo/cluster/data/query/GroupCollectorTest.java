@@ -171,11 +171,11 @@ class GroupCollectorTest {
 
   /** Evaluates the two kinds of filter that grouping sends to shards. */
   private static boolean matches(Filter filter, Set<String> words) {
-    if (filter.mustNot() != null
-        && filter.mustNot().getFirst() instanceof Condition.Sub(var full)
-        && full.must() != null
-        && full.must().getFirst() instanceof Condition.Field field
-        && field.match() instanceof Match.AnyKeyword(var unwanted)) {
+    if (filter.should() != null
+        && filter.should().getFirst() instanceof Condition.Sub(var shortcut)
+        && shortcut.must() != null
+        && shortcut.must().getFirst() instanceof Condition.Field field
+        && field.match() instanceof Match.ExceptKeyword(var unwanted)) {
       return !unwanted.containsAll(words);
     }
     if (filter.should() != null
