@@ -25,6 +25,9 @@ final class Queries {
    */
   record Needs(boolean plain, boolean reconciled) {}
 
+  /** Two prefetches of about this size stay below the 1,000 candidates that a reranker takes. */
+  private static final int MAX_RERANKED = 400;
+
   private static final int MAX_DEPTH = 2;
   private static final List<QueryKind> PREFETCHED =
       List.of(
@@ -103,7 +106,7 @@ final class Queries {
       case DBSF -> fuse(Json.quoted("{'dbsf': {'weights': [1, 3]}}"), wanted);
       case FORMULA -> formula(wanted);
       case RERANK -> {
-        prefetch(dice.between(1, 2), wanted);
+        prefetch(dice.between(1, 2), Math.min(wanted, MAX_RERANKED));
         var options = Json.object("field", "text");
         body.set(
             "query", Json.object("text", "q", "model", RaceRunner.RERANKER, "options", options));

@@ -179,7 +179,8 @@ final class Reads {
 
   private BiConsumer<Judge, JsonNode> groups(String collection) {
     var query = query(0, large ? Version.GROUPS : dice.between(1, Version.GROUPS + 1));
-    int size = large ? versions.count() : dice.between(1, 5);
+    // The group size multiplies the limits of prefetches, and a reranker takes few candidates.
+    int size = large && card.kind() != QueryKind.RERANK ? versions.count() : dice.between(1, 5);
     boolean looksUp = dice.oneIn(2);
     body.setAll(query.body());
     body.put("group_by", "group").put("group_size", size).remove("with_prefetch_scores");
