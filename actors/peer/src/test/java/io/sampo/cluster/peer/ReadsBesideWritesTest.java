@@ -276,32 +276,49 @@ class ReadsBesideWritesTest {
     return records(get(hits));
   }
 
-  private static void moveShardsAndStop(TestNode peer) {
+  @Test
+  @Order(3)
+  void laterPagesComeFromAReplicaThatHasMovedAway() {
+    create(3, 1);
+    var reads = startEveryKind(ReadOptions.DEFAULT);
+    var source = PEERS.getLast();
+
+    moveShards(source, PEERS.get(1));
+    Polling.await(() -> source.node().dataPlane().registry().all().isEmpty());
+    changeAll();
+
+    reads.forEach(Started::assertHasAllOfAnn);
+  }
+
+  private static void moveShards(TestNode peer, TestNode to) {
     var first = PEERS.getFirst().node();
     Supplier<CollectionEntry> entry =
         () -> first.metadataPlane().metadata().catalog().state().require("c");
     for (var shard : entry.get().shardIds()) {
       if (entry.get().stateAt(peer.id(), shard).isPresent()) {
-        var route =
-            new ReplicaChangeRequest.TransferRoute(shard, null, peer.id(), PEERS.getLast().id());
+        var route = new ReplicaChangeRequest.TransferRoute(shard, null, peer.id(), to.id());
         var move = new ReplicaChangeRequest.Transfer(route, false, TransferMethod.STREAM_RECORDS);
         get(first.collections().changeShards("c", move, TestNode.PATIENCE));
         Polling.await(() -> entry.get().stateAt(peer.id(), shard).isEmpty());
       }
     }
-    peer.close();
   }
 
   /** Stops a peer for good, and so runs last. */
   @Test
-  @Order(3)
+  @Order(4)
   void readsFailOverBetweenTheirSteps() {
     create(3, 1);
     var streamed = startEveryKind(ReadOptions.DEFAULT);
     var outdated =
         Started.of("outdated", query(NEAREST), ReadOptions.DEFAULT, ReadsBesideWritesTest::records);
 
-    assertAllOfAnn("rerank", rerankDuring(() -> moveShardsAndStop(PEERS.removeLast())));
+    assertAllOfAnn(
+        "rerank",
+        rerankDuring(() -> {
+          moveShards(PEERS.getLast(), PEERS.get(1));
+          PEERS.removeLast().close();
+        }));
     streamed.forEach(Started::assertHasAllOfAnn);
 
     writeAll("bob");

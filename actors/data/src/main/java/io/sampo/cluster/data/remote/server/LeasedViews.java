@@ -3,12 +3,10 @@ package io.sampo.cluster.data.remote.server;
 import io.sampo.cluster.data.remote.codec.LeaseRenewal;
 import io.sampo.cluster.data.remote.codec.ViewLease;
 import io.sampo.runtime.Scheduler;
-import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ViewLostException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * The views of local replicas that this peer keeps for the reads of other peers. Thread-safe.
@@ -21,9 +19,12 @@ import java.util.function.Supplier;
  * </ol>
  *
  * <p><b>Invariant.</b> A lease that is in use never gets two views: after a revocation or a restart
- * of this peer, its reads fail with {@link ViewLostException}.
+ * of this peer, its reads fail with {@link ViewLostException}. A lease outlasts the removal of its
+ * replica, whose files stay mapped, so that a move disturbs no read.
+ *
+ * @param <V> a view
  */
-final class LeasedViews {
+final class LeasedViews<V> {
   /** A view keeps the files of replaced segments, so it must not outlast a dead holder for long. */
   static final Duration TERM = Duration.ofSeconds(30);
 
@@ -43,11 +44,11 @@ final class LeasedViews {
 
   private record Key(long holder, long number) {}
 
-  private static final class Lease {
-    final LocalShardReader view;
+  private final class Lease {
+    final V view;
     long renewedNanos;
 
-    Lease(LocalShardReader view, long nowNanos) {
+    Lease(V view, long nowNanos) {
       this.view = view;
       renewedNanos = nowNanos;
     }
@@ -58,23 +59,21 @@ final class LeasedViews {
     this.scheduler = scheduler;
   }
 
-  /** Returns the view of a lease. A new lease takes it from {@code current}, which may throw. */
-  LocalShardReader view(ViewLease lease, Supplier<LocalShardReader> current) {
-    var key = new Key(lease.holder(), lease.number());
-    if (!lease.isGranted()) {
-      return grant(key, current.get());
+  /** Returns the view of a lease that has been granted. */
+  synchronized V get(ViewLease lease) {
+    var held = leases.get(new Key(lease.holder(), lease.number()));
+    if (held == null) {
+      throw new ViewLostException();
     }
-    synchronized (this) {
-      var held = leases.get(key);
-      if (held == null) {
-        throw new ViewLostException();
-      }
-      return held.view;
-    }
+    return held.view;
   }
 
-  /** The first reads of a query's prefetches arrive together, and share the earliest view. */
-  private synchronized LocalShardReader grant(Key key, LocalShardReader view) {
+  /**
+   * Keeps a view for a lease, and returns it. The first reads of a query's prefetches arrive
+   * together, and all get the earliest view.
+   */
+  synchronized V grant(ViewLease lease, V view) {
+    var key = new Key(lease.holder(), lease.number());
     var held = leases.get(key);
     if (held != null) {
       return held.view;

@@ -35,9 +35,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reads continues a read that had to wait for its replica
  */
-record ReadHandler(LocalReplicaLookup replicas, LeasedViews leases, Executor reads) {
+record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Executor reads) {
   /** The replica that a request reads, and the lease that names its view. */
   private record Target(ReplicaHandle replica, @Nullable ViewLease lease) {}
+
+  /** What a lease keeps. The replica may no longer be registered. */
+  record View(ReplicaHandle replica, LocalShardReader reader) {}
 
   CompletionStage<ShardResponse> handle(
       RequestEnvelope envelope,
@@ -54,8 +57,12 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews leases, Executor rea
             .scheduledAs(ticket(envelope, request, tenant))
             .loadingAtMost(
                 Objects.requireNonNullElse(envelope.maxContentBytes(), Deadline.ALL_CONTENT));
-    return handle(
-        new Target(replicas.get(envelope.replica()), envelope.lease()), request, deadline);
+    var lease = envelope.lease();
+    var replica =
+        lease != null && lease.isGranted()
+            ? leases.get(lease).replica()
+            : replicas.get(envelope.replica());
+    return handle(new Target(replica, lease), request, deadline);
   }
 
   /** Updates, transfers and repairs must not fail because clients overload this peer. */
@@ -199,13 +206,22 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews leases, Executor rea
   private <A> CompletionStage<A> readNow(
       Target target, ShardReadRequest<A> read, Deadline deadline) {
     var replica = target.replica();
-    var lease = target.lease();
-    var view =
-        lease == null ? currentView(replica) : leases.view(lease, () -> currentView(replica));
+    var view = view(target);
     return read instanceof ShardReadRequest.SingleThreaded<A> direct
             && (replica.isResident() || replica.damage().isPresent())
         ? readInTurn(view, direct, deadline)
         : view.read(read, deadline);
+  }
+
+  private LocalShardReader view(Target target) {
+    var replica = target.replica();
+    var lease = target.lease();
+    if (lease == null) {
+      return currentView(replica);
+    }
+    return lease.isGranted()
+        ? leases.get(lease).reader()
+        : leases.grant(lease, new View(replica, currentView(replica))).reader();
   }
 
   private static LocalShardReader currentView(ReplicaHandle replica) {

@@ -101,7 +101,7 @@ public final class ShardServer {
       MemoryBudget budget,
       Scheduler scheduler) {
     var served = new LocalReplicaLookup(replicas, scheduler, management);
-    var leases = new LeasedViews(MAX_LEASES, scheduler);
+    var leases = new LeasedViews<ReadHandler.View>(MAX_LEASES, scheduler);
     network.onMessage(
         PeerRpcService.VIEW_LEASES, renewal -> leases.renew(LeaseRenewal.decode(renewal)));
     var server =
@@ -119,7 +119,7 @@ public final class ShardServer {
 
   private ShardServer(
       LocalReplicaLookup replicas,
-      LeasedViews leases,
+      LeasedViews<ReadHandler.View> leases,
       ReplicationHandler replicationHandler,
       TransferServices moves,
       FeedPeer feed,

@@ -7,12 +7,8 @@ import io.sampo.cluster.data.remote.codec.LeaseRenewal;
 import io.sampo.cluster.data.remote.codec.ViewLease;
 import io.sampo.cluster.data.routing.VirtualScheduler;
 import io.sampo.cluster.raft.EventScheduler;
-import io.sampo.storage.shard.Deadline;
-import io.sampo.storage.shard.LocalShardReader;
-import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ViewLostException;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -20,27 +16,14 @@ class LeasedViewsTest {
   private static final long HOLDER = 7;
 
   private final EventScheduler time = new EventScheduler();
-  private final LeasedViews views = new LeasedViews(3, new VirtualScheduler(time));
+  private final LeasedViews<Object> views = new LeasedViews<>(3, new VirtualScheduler(time));
 
-  /** A view that only has an identity. */
-  private static final class View implements LocalShardReader {
-    @Override
-    public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
-      throw new AssertionError();
-    }
-
-    @Override
-    public <A> A readSync(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {
-      throw new AssertionError();
-    }
+  private Object first(long holder, long number) {
+    return views.grant(new ViewLease(holder, number, false), new Object());
   }
 
-  private LocalShardReader first(long holder, long number) {
-    return views.view(new ViewLease(holder, number, false), View::new);
-  }
-
-  private LocalShardReader later(long holder, long number) {
-    return views.view(new ViewLease(holder, number, true), View::new);
+  private Object later(long holder, long number) {
+    return views.get(new ViewLease(holder, number, true));
   }
 
   private void assertLost(long number) {
