@@ -19,12 +19,17 @@ record LocalReplicaReads(
 
   @Override
   public Optional<LocalShardReader> view() {
-    listener.used();
-    engine.touch();
+    touch();
     status.markNeeded();
     return status.servesReads() && policy.readable().test(id)
         ? Optional.of(policy.clientView().apply(id, hideExpired(data())))
         : Optional.empty();
+  }
+
+  @Override
+  public void touch() {
+    listener.used();
+    engine.touch();
   }
 
   @Override

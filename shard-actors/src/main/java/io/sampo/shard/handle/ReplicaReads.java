@@ -17,6 +17,9 @@ public interface ReplicaReads {
    */
   Optional<LocalShardReader> view();
 
+  /** Restarts the idle time, for a client's read that still uses an earlier {@link #view}. */
+  default void touch() {}
+
   /**
    * Completes when a new replica can serve reads, or when it is certain that it never will. Reads
    * can arrive early, because other peers may learn that the replica is Active before this peer

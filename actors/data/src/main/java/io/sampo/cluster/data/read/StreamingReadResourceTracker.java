@@ -5,10 +5,12 @@ import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.cluster.data.routing.read.ReadScope;
+import io.sampo.cluster.wire.CoarseTimeoutScheduler;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class StreamingReadResourceTracker {
   /** Memory reserved before the response starts, so that later pages rarely wait for memory. */
   private static final long HEADROOM_BYTES = 2 * HitPayloadAndVectorLoader.PAGE_BYTES;
+
+  /** Below the shortest idle time of a replica, which is a second. */
+  private static final Duration TOUCH_INTERVAL = Duration.ofMillis(500);
 
   private final Progress progress;
   private final Reservation memory;
@@ -96,8 +101,22 @@ final class StreamingReadResourceTracker {
       CollectionRouting target, Collection<ShardReadTarget> shards, ReadOptions options) {
     // A client that disconnects only closes the request's reservation.
     var scope = new ReadScope(() -> progress.hasEnded || memory.isClosed(), progress.failedPeers);
+    if (progress.isStreamed) {
+      keepOpen(shards, scope);
+    }
     return new PerQueryShardReaders(
         target, ScatterGather.pinned(shards, options, scope), deadline());
+  }
+
+  /** A replica that closes loses its views, so local ones must not fall idle between two pages. */
+  private static void keepOpen(Collection<ShardReadTarget> shards, ReadScope scope) {
+    CoarseTimeoutScheduler.later(
+        TOUCH_INTERVAL,
+        () -> !scope.hasEnded().getAsBoolean(),
+        () -> {
+          shards.forEach(shard -> shard.router().touch());
+          keepOpen(shards, scope);
+        });
   }
 
   /** Releases the views of all parts. The memory stays reserved for the response. */

@@ -238,6 +238,11 @@ public final class ShardRouter {
         () -> PinnedShardReader.open(pin -> requiredView(options, pin), scope, this::keepsViews));
   }
 
+  /** Restarts the idle time of the local replica, if there is one. */
+  public void touch() {
+    dependencies.here().apply(id).ifPresent(replica -> replica.reads().touch());
+  }
+
   private boolean keepsViews() {
     return dependencies.sets().of(id).states().keySet().stream()
         .allMatch(dependencies.others()::keepsViews);

@@ -5,7 +5,9 @@ import io.sampo.cluster.data.remote.codec.ViewLease;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.shard.ViewLostException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -89,7 +91,9 @@ final class LeasedViews<V> {
     return view;
   }
 
-  synchronized void renew(LeaseRenewal renewal) {
+  /** Returns the views whose leases are extended. */
+  synchronized List<V> renew(LeaseRenewal renewal) {
+    var extended = new ArrayList<V>();
     long nowNanos = scheduler.nanoTime();
     for (var entries = leases.entrySet().iterator(); entries.hasNext(); ) {
       var entry = entries.next();
@@ -99,10 +103,12 @@ final class LeasedViews<V> {
       }
       if (renewal.numbers().contains(key.number())) {
         entry.getValue().renewedNanos = nowNanos;
+        extended.add(entry.getValue().view);
       } else {
         entries.remove();
       }
     }
+    return extended;
   }
 
   private void revoke(Key key) {

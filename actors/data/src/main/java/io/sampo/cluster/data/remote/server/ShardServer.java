@@ -103,7 +103,11 @@ public final class ShardServer {
     var served = new LocalReplicaLookup(replicas, scheduler, management);
     var leases = new LeasedViews<ReadHandler.View>(MAX_LEASES, scheduler);
     network.onMessage(
-        PeerRpcService.VIEW_LEASES, renewal -> leases.renew(LeaseRenewal.decode(renewal)));
+        PeerRpcService.VIEW_LEASES,
+        renewal ->
+            leases
+                .renew(LeaseRenewal.decode(renewal))
+                .forEach(view -> view.replica().reads().touch()));
     var server =
         new ShardServer(
             served,

@@ -8,6 +8,7 @@ import io.sampo.cluster.data.remote.codec.ViewLease;
 import io.sampo.cluster.data.routing.VirtualScheduler;
 import io.sampo.cluster.raft.EventScheduler;
 import io.sampo.storage.shard.ViewLostException;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -31,8 +32,8 @@ class LeasedViewsTest {
     assertThatThrownBy(() -> first(HOLDER, number)).isInstanceOf(ViewLostException.class);
   }
 
-  private void renew(long lastNumber, Set<Long> numbers) {
-    views.renew(LeaseRenewal.decode(new LeaseRenewal(HOLDER, lastNumber, numbers).encode()));
+  private List<Object> renew(long lastNumber, Set<Long> numbers) {
+    return views.renew(LeaseRenewal.decode(new LeaseRenewal(HOLDER, lastNumber, numbers).encode()));
   }
 
   @Test
@@ -56,7 +57,7 @@ class LeasedViewsTest {
     var newer = first(HOLDER, 2);
     var foreign = first(HOLDER + 1, 1);
 
-    renew(1, Set.of());
+    assertThat(renew(1, Set.of())).isEmpty();
 
     assertThatThrownBy(() -> later(HOLDER, 1)).isInstanceOf(ViewLostException.class);
     assertThat(later(HOLDER, 2)).isSameAs(newer);
@@ -68,7 +69,7 @@ class LeasedViewsTest {
     var view = first(HOLDER, 1);
     for (int i = 0; i < 10; i++) {
       time.run(LeasedViews.TERM.toNanos() / 2, () -> false);
-      renew(1, Set.of(1L));
+      assertThat(renew(1, Set.of(1L))).containsExactly(view);
     }
     assertThat(later(HOLDER, 1)).isSameAs(view);
 
