@@ -436,16 +436,20 @@ public record ShardSearcher(
     var all = new ArrayList<>(segments);
     all.addAll(tombstones);
     var states = new ArrayList<ReplicatedPoint>();
+    // Timestamps for a client's read are not copied, and its view may outlast the files' names.
+    boolean isStampsOnly = deadline.maxContentBytes() == 0;
     // The scroll starts at `after`, which is skipped, so read one extra row.
     var rows = after == null ? limit : limit + 1;
     try (var tally = usage.tally()) {
       var scroll = new SegmentScroll(all, among, after, rows, deadline, tally);
       while (states.size() < limit
           && scroll.next((view, row) -> {
-            view.segment().verify(row);
+            if (!isStampsOnly) {
+              view.segment().verify(row);
+            }
             if (after == null || view.segment().rows().compareId(row, after) > 0) {
               states.add(
-                  deadline.maxContentBytes() == 0
+                  isStampsOnly
                       ? ReplicatedPoint.of(
                           view.id(row),
                           PointConflictResolver.stamps(view.payloads(), row, schema, tally))

@@ -199,6 +199,16 @@ class ScrubberTest {
   }
 
   @Test
+  void aViewWhoseFilesAreDeletedStillHasTheTimestampsForAClientsRead() throws IOException {
+    restart();
+    var view = rig.engine().view();
+    Files.delete(file("vectors-0"));
+
+    assertThat(view.states(null, POINTS, EngineHarness.LATE.loadingAtMost(0))).hasSize(POINTS);
+    assertThat(reported).isEmpty();
+  }
+
+  @Test
   void aWriteDoesNotSelectItsPointsFromDamagedRows() throws IOException {
     var name = "rows";
     rig.apply(

@@ -178,7 +178,7 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
   /** Returns a state without content for each id, even for those that the replica never saw. */
   private CompletionStage<List<ReplicatedPoint>> stamps(
       Target target, List<PointId> ids, Deadline deadline) {
-    return read(target, ShardReadRequest.ReadPointStates.of(ids), deadline.loadingAtMost(0))
+    return read(target, ShardReadRequest.ReadPointStates.of(ids), deadline)
         .thenApply(states -> {
           var stamps = new HashMap<PointId, PointWriteTimestamps>();
           states.forEach(state -> stamps.put(state.id(), state.stamps()));
