@@ -168,9 +168,9 @@ final class FlushScheduler {
   }
 
   /**
-   * Flushes after the worker has applied all previously queued operations, and run {@code first}.
-   * The actor must not run that itself: it would wait for the current operation, on a thread that
-   * all replicas share.
+   * Flushes after the worker has applied all queued operations and has run {@code first}. The actor
+   * must not run that itself: it would wait for the current operation, on a thread that all
+   * replicas share.
    */
   private void flushAfterPending(
       ReplicaFsmState state, Runnable first, Consumer<CompletionStage<Long>> then) {
