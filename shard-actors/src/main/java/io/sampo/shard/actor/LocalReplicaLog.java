@@ -133,7 +133,7 @@ final class LocalReplicaLog implements ReplicaLog {
 
   private CompletionStage<Void> applied() {
     var done = new CompletableFuture<Void>();
-    engine.worker().runAfterPending(() -> done.complete(null));
+    engine.worker().runWhenApplied(() -> done.complete(null));
     return done;
   }
 }

@@ -50,7 +50,7 @@ final class LocalReplicaStats implements ReplicaStats {
   @Override
   public boolean isOutdated() {
     return engine.describe(
-        open -> differs(open.schema()),
+        open -> differs(open.schema()) || open.isBuildingIndexes(),
         summary -> summary.settings() != wantedSettings || differs(summary.schema()));
   }
 

@@ -186,6 +186,7 @@ public final class ReplicaCommandHandler {
     replayed = true;
     live = true;
     schema.refresh();
+    worker.begin();
     flushes.begin();
     updates.begin();
     clock.begin(state);
@@ -326,7 +327,12 @@ public final class ReplicaCommandHandler {
   }
 
   private Step flush(ReplicaFsmState state) {
-    flushes.flush(state);
+    if (worker.hasLongOperation()) {
+      // No update could overtake a queued flush, so the flush is queued after that operation.
+      worker.runWhenApplied(() -> shell.tell(new Command.Flush(new CompletableFuture<>())));
+    } else {
+      flushes.flush(state);
+    }
     replica.engine().retryIndexes();
     schema.refresh();
     if (schema.findDue().isPresent()) {

@@ -2,16 +2,25 @@ package io.sampo.shard.actor;
 
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
+import io.sampo.shard.wal.LongOperation;
 import io.sampo.shard.wal.PendingUpdate;
 import io.sampo.shard.wal.UpdateChunkQueue;
 import io.sampo.shard.wal.UpdateQueue;
 import io.sampo.shard.wal.WalApplyWorker;
 import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardEngine;
+import io.sampo.storage.shard.ShardReadRequest;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Takes updates from the queue and forms the next batch for the WAL. A conditional update blocks
@@ -34,7 +43,11 @@ final class UpdateBatcher {
   /** A deletion with its tombstones takes about this many times the space of its ids. */
   private static final int DELETION_GROWTH = 4;
 
+  /** An update whose filter takes longer is not small, and so need not overtake another. */
+  private static final Duration MAX_OVERTAKING_CHECK = Duration.ofSeconds(5);
+
   private final LocalReplica replica;
+  private final ShardEngine engine;
   private final WalApplyWorker worker;
   private final FreeDiskSpaceProvider space;
   private final InstantSource time;
@@ -58,6 +71,7 @@ final class UpdateBatcher {
       Runnable wake,
       Consumer<Resolution> onResolution) {
     this.replica = replica;
+    this.engine = replica.engine();
     this.worker = replica.worker();
     this.space = space;
     this.time = time;
@@ -119,18 +133,49 @@ final class UpdateBatcher {
       wakeIfPending();
       return;
     }
+    queueResolution(started);
+  }
+
+  private void queueResolution(List<PendingUpdate> group) {
     worker.resolveAfterPending(
-        started,
-        () ->
+        group,
+        operation -> mayOvertake(group, operation),
+        () -> {
+          var indexed = whenIndexed(group);
+          if (indexed.isDone()) {
             onResolution.accept(
                 new Resolution(
-                    started,
-                    started.stream().flatMap(update -> resolve(update).stream()).toList())));
+                    group, group.stream().flatMap(update -> resolve(update).stream()).toList()));
+          } else {
+            indexed.thenRun(() -> queueResolution(group));
+          }
+        });
+  }
+
+  /** A filter must see an earlier index, because its tokenizer decides which points match. */
+  private CompletableFuture<Void> whenIndexed(List<PendingUpdate> group) {
+    return engine.whenIndexed(
+        field -> group.stream().anyMatch(update -> update.mayUseIndex(field)));
+  }
+
+  private boolean mayOvertake(List<PendingUpdate> group, LongOperation operation) {
+    try (var scratch = replica.backlog().openScratch()) {
+      var deadline =
+          Deadline.in("Checking the filter of an update", MAX_OVERTAKING_CHECK).reserving(scratch);
+      Function<Filter, List<PointId>> matches =
+          filter ->
+              worker.readOnCallingThread(
+                  view -> view.readSync(new ShardReadRequest.MatchingIds(filter), deadline));
+      return whenIndexed(group).isDone()
+          && group.stream().allMatch(update -> operation.admits(update, matches));
+    } catch (RuntimeException _) {
+      return false; // The update waits, and its own evaluation reports any lasting error.
+    }
   }
 
   /** Evaluates the update's condition, if it has one. Fails the update if that throws. */
   private Optional<PendingUpdate> resolve(PendingUpdate update) {
-    if (!(update.draft() instanceof ReplicaWriteRequest.Conditional(var resolve, _))) {
+    if (!(update.draft() instanceof ReplicaWriteRequest.Conditional(var resolve, _, _))) {
       return Optional.of(update);
     }
     try (var scratch = replica.backlog().openScratch()) {

@@ -123,6 +123,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
    * @param recoveryMode if present, the reason why no replica is opened
    * @param opensOf returns {@code opens} in the turns of a replica's tenant
    * @param appliesOf returns the executor for a replica's large updates, in its tenant's turns
+   * @param ownAppliesOf returns the same with turns for that replica alone
    * @param memoryPressure returns true while closing replicas would relieve the heap
    * @param isReplaceable tests whether the files of a replica that is set aside may be deleted
    */
@@ -136,6 +137,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       Function<ReplicaId, Executor> opensOf,
       Executor smallApplies,
       Function<ReplicaId, Executor> appliesOf,
+      Function<ReplicaId, Executor> ownAppliesOf,
       ResidencySettings residency,
       BooleanSupplier memoryPressure,
       Function<ReplicaId, CompletionStage<Boolean>> isReplaceable) {}

@@ -57,7 +57,11 @@ final class ReplicaActorRegistry {
     Consumer<StorageFailure> onFailure = cause -> host.tell(new Event.Failed(id, cause));
     var applying =
         new WalApplyWorker.Setup(
-            folder, setup.smallApplies(), setup.appliesOf().apply(id), onFailure);
+            folder,
+            setup.smallApplies(),
+            setup.appliesOf().apply(id),
+            setup.ownAppliesOf().apply(id),
+            onFailure);
     var replica = setup.registry().serve(id, engine, applying, dependencies);
     engine.onDamage(onFailure);
     if (hosted.desired().alone()) {

@@ -3,6 +3,7 @@ package io.sampo.shard.model;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.shard.LocalShardReader;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -28,13 +29,16 @@ public sealed interface ReplicaWriteRequest {
    * @param resolve computes the operation and reserves the heap for it
    * @param bound the largest operation that may result, if {@code resolve} reads only that
    *     operation's points. Such updates of different points share a group commit.
+   * @param request the client's update, if {@code resolve} reads no other points than it selects
    */
   record Conditional(
-      BiFunction<LocalShardReader, Reservation, Resolved> resolve, @Nullable UpdateOperation bound)
+      BiFunction<LocalShardReader, Reservation, Resolved> resolve,
+      @Nullable UpdateOperation bound,
+      @Nullable UpdateRequest request)
       implements ReplicaWriteRequest {
     /** Creates an update that may read and change any point. */
     public Conditional(BiFunction<LocalShardReader, Reservation, Resolved> resolve) {
-      this(resolve, null);
+      this(resolve, null, null);
     }
   }
 

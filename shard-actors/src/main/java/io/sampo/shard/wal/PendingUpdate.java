@@ -8,9 +8,11 @@ import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
+import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.operation.OperationSizeEstimator;
 import io.sampo.storage.operation.SchemaOperations;
 import java.util.List;
@@ -76,8 +78,20 @@ public record PendingUpdate(
       case ReplicaWriteRequest.Resolved(var update, _) -> update;
       case ReplicaWriteRequest.Copied(_, var update, _) -> update;
       case ReplicaWriteRequest.Local(var update) -> update;
-      case ReplicaWriteRequest.Conditional(_, var bound) -> bound;
+      case ReplicaWriteRequest.Conditional(_, var bound, _) -> bound;
     };
+  }
+
+  /** Returns the client's update whose condition is still to be evaluated, if that is known. */
+  @Nullable UpdateRequest request() {
+    return draft instanceof ReplicaWriteRequest.Conditional(_, _, var request) ? request : null;
+  }
+
+  /** Returns true if the update's condition may be evaluated with the index of this field. */
+  public boolean mayUseIndex(JsonPath field) {
+    var request = request();
+    var filter = request == null ? null : request.filter();
+    return filter != null && filter.mayUseIndex(field);
   }
 
   /** Returns true if the update lists its points, and these are few. */

@@ -6,6 +6,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.OperationSizeEstimator;
 import io.sampo.storage.operation.SchemaOperations;
 import io.sampo.storage.scheduling.WritePool;
@@ -25,6 +26,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +34,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies logged operations to the engine in WAL order, on shared executors. After an engine
  * failure all later operations fail; they are replayed from the WAL when the engine is reopened.
+ *
+ * <p>In a shard with tenants, the tasks that directly follow a {@link LongOperation} run between
+ * its parts, up to the first one that depends on it.
  */
 public final class WalApplyWorker {
   /**
@@ -45,6 +50,9 @@ public final class WalApplyWorker {
    */
   private static final long YIELD_AFTER_BYTES = 1L << 20;
 
+  /** A flood of small updates leaves a long operation about half of the thread's time. */
+  private static final int MAX_OVERTAKING_PER_PART = 16;
+
   private static final Logger LOG = LoggerFactory.getLogger(WalApplyWorker.class);
 
   private final ShardEngine engine;
@@ -52,15 +60,21 @@ public final class WalApplyWorker {
   private final JvmErrorTranslator errors;
   private final Executor small;
   private final Executor bulk;
+  private final Executor builds;
   private final Consumer<StorageFailure> onFailure;
   private final ArrayDeque<Task> tasks = new ArrayDeque<>();
   private final Set<Runnable> awaitingRoom = new HashSet<>();
   private final AtomicInteger unapplied = new AtomicInteger();
+
+  /** Completes when the last long operation so far, and those that overtook it, are applied. */
+  private volatile CompletableFuture<?> lastLong = CompletableFuture.completedFuture(null);
+
   private long backlogBytes;
   private boolean running;
   private volatile @Nullable StorageFailure failed;
 
-  private record Task(long bytes, Executor executor, Runnable work) {}
+  private record Task(
+      long bytes, Executor executor, Predicate<LongOperation> mayOvertake, Runnable work) {}
 
   /**
    * Dependencies of the worker other than the engine.
@@ -69,17 +83,24 @@ public final class WalApplyWorker {
    * @param small runs {@linkplain PendingUpdate#isSmall small} updates, without a thread wakeup
    * @param bulk runs all other work in the turns of the replica's tenant, and also the small
    *     updates that follow a slow one
+   * @param own replaces {@code bulk} in a shard with tenants. It has turns of its own, so a small
+   *     update waits for no other shard.
    * @param onFailure called on an executor thread when the engine fails
    */
   public record Setup(
-      Path folder, Executor small, Executor bulk, Consumer<StorageFailure> onFailure) {}
+      Path folder,
+      Executor small,
+      Executor bulk,
+      Executor own,
+      Consumer<StorageFailure> onFailure) {}
 
   public WalApplyWorker(ShardEngine engine, Setup setup) {
     this.engine = engine;
     this.folder = setup.folder();
     this.errors = new JvmErrorTranslator(folder);
     this.small = setup.small();
-    this.bulk = setup.bulk();
+    this.bulk = work -> (engine.schema().hasTenants() ? setup.own() : setup.bulk()).execute(work);
+    this.builds = setup.bulk();
     this.onFailure = setup.onFailure();
   }
 
@@ -95,21 +116,58 @@ public final class WalApplyWorker {
     LOG.error("{}: operation {} cannot be applied and is skipped", folder, taken.operation(), bug);
   }
 
+  /**
+   * Ends the replay, after which a new index no longer has to be complete before the next
+   * operation.
+   */
+  public void begin() {
+    engine.buildIndexesOn(builds);
+  }
+
   /** Queues a logged operation for the engine, and completes {@code update} once it is applied. */
   public void apply(OperationLogged taken, PendingUpdate update) {
     unapplied.incrementAndGet();
+    boolean isSmall = update.isSmall();
+    var operation =
+        isSmall || !engine.schema().hasTenants() ? null : LongOperation.of(taken.update());
+    if (operation != null) {
+      lastLong = update.applied();
+    }
     enqueue(
-        new Task(update.bytes(), update.isSmall() ? small : bulk, () -> applyNow(taken, update)));
+        new Task(
+            update.bytes(),
+            isSmall ? small : bulk,
+            earlier -> earlier.admits(taken.update()),
+            () -> applyNow(taken, operation, update)));
   }
 
-  /** Runs {@code work} after all previously queued operations are applied. */
+  /** Returns true if a task that is queued now would keep updates from overtaking an operation. */
+  public boolean hasLongOperation() {
+    return !lastLong.isDone();
+  }
+
+  /** Like {@link #runAfterPending}, but later operations may be applied first. */
+  public void runWhenApplied(Runnable work) {
+    var earlier = lastLong;
+    enqueue(new Task(0, bulk, _ -> true, () -> earlier.whenComplete((_, _) -> work.run())));
+  }
+
+  /**
+   * Runs {@code work} after all previously queued operations are applied, and before later ones.
+   */
   public void runAfterPending(Runnable work) {
-    enqueue(new Task(0, bulk, work));
+    enqueue(new Task(0, bulk, _ -> false, work));
   }
 
   /** As {@link #runAfterPending}, for work that evaluates the conditions of these updates. */
-  public void resolveAfterPending(List<PendingUpdate> updates, Runnable work) {
-    enqueue(new Task(0, updates.stream().allMatch(PendingUpdate::isSmall) ? small : bulk, work));
+  public void resolveAfterPending(
+      List<PendingUpdate> updates, Predicate<LongOperation> mayOvertake, Runnable work) {
+    enqueue(
+        new Task(
+            0,
+            updates.stream().allMatch(PendingUpdate::isSmall) ? small : bulk,
+            mayOvertake,
+            work));
   }
 
   /** Returns the number of operations that are not applied yet. Other tasks do not count. */
@@ -129,10 +187,11 @@ public final class WalApplyWorker {
     return false;
   }
 
-  private void applyNow(OperationLogged taken, PendingUpdate update) {
+  private void applyNow(
+      OperationLogged taken, @Nullable LongOperation operation, PendingUpdate update) {
     var broken = failed;
     try {
-      applyCounted(taken, broken)
+      applyCounted(taken, operation, broken)
           .ifPresentOrElse(
               rejection -> {
                 if (broken == null
@@ -158,9 +217,13 @@ public final class WalApplyWorker {
   }
 
   /** The operation leaves the backlog before its client can learn that it was applied. */
-  private Optional<Rejection> applyCounted(OperationLogged taken, @Nullable StorageFailure broken) {
+  private Optional<Rejection> applyCounted(
+      OperationLogged taken, @Nullable LongOperation operation, @Nullable StorageFailure broken) {
     try {
-      return broken == null ? applyOnCallingThread(taken) : Optional.of(broken.rejection());
+      if (broken != null) {
+        return Optional.of(broken.rejection());
+      }
+      return operation == null ? applyOnCallingThread(taken) : applyInParts(taken, operation);
     } finally {
       unapplied.decrementAndGet();
     }
@@ -171,12 +234,50 @@ public final class WalApplyWorker {
    * The caller must be the engine's only writer.
    */
   private Optional<Rejection> applyOnCallingThread(OperationLogged taken) {
+    return errors.contain(() -> engine.apply(taken.operation(), taken.stamp(), migrate(taken)));
+  }
+
+  private Optional<Rejection> applyInParts(OperationLogged taken, LongOperation operation) {
+    var whole = migrate(taken);
     return errors.contain(() ->
-        engine.apply(
+        engine.applyInParts(
             taken.operation(),
             taken.stamp(),
-            SchemaOperations.migrate(
-                taken.update(), taken.tag().vectorVersion(), engine.schema())));
+            whole,
+            LongOperation.split(whole),
+            new Overtaking(operation)));
+  }
+
+  private UpdateOperation migrate(OperationLogged taken) {
+    return SchemaOperations.migrate(taken.update(), taken.tag().vectorVersion(), engine.schema());
+  }
+
+  /** Runs the tasks that overtake a long operation after one of its parts. */
+  private final class Overtaking implements Runnable {
+    private final LongOperation operation;
+    private boolean isBlocked;
+
+    Overtaking(LongOperation operation) {
+      this.operation = operation;
+    }
+
+    @Override
+    public void run() {
+      for (int count = 0; count < MAX_OVERTAKING_PER_PART && !isBlocked; count++) {
+        var next = peek();
+        if (next == null) {
+          return;
+        }
+        isBlocked = !next.mayOvertake().test(operation);
+        if (!isBlocked) {
+          runFirst();
+        }
+      }
+    }
+  }
+
+  private synchronized @Nullable Task peek() {
+    return tasks.peekFirst();
   }
 
   /**
@@ -233,7 +334,6 @@ public final class WalApplyWorker {
     long doneBytes = 0;
     while (doneBytes < YIELD_AFTER_BYTES) {
       Task task;
-      List<Runnable> woken = null;
       synchronized (this) {
         var next = tasks.peekFirst();
         if (next == null) {
@@ -248,32 +348,40 @@ public final class WalApplyWorker {
         break;
       }
       ChainedExecutor.releaseFollowUp();
-      try {
-        errors.contain(() -> {
-          task.work().run();
-          return true;
-        });
-      } catch (RuntimeException bug) {
-        LOG.error("{}: a task on the apply queue failed", folder, bug);
-      } finally {
-        synchronized (this) {
-          tasks.removeFirst();
-          backlogBytes -= task.bytes();
-          if (!awaitingRoom.isEmpty() && backlogBytes < MAX_BACKLOG_BYTES / 2) {
-            woken = List.copyOf(awaitingRoom);
-            awaitingRoom.clear();
-          }
-        }
-      }
-      if (woken != null) {
-        woken.forEach(Runnable::run);
-      }
+      runFirst();
       doneBytes += task.bytes();
     }
     try {
       runOn(bulk);
     } catch (RejectedExecutionException _) {
       LOG.debug("{}: the node is stopping; unapplied operations remain in the WAL", folder);
+    }
+  }
+
+  private void runFirst() {
+    Task task;
+    synchronized (this) {
+      task = tasks.removeFirst();
+    }
+    List<Runnable> woken = null;
+    try {
+      errors.contain(() -> {
+        task.work().run();
+        return true;
+      });
+    } catch (RuntimeException bug) {
+      LOG.error("{}: a task on the apply queue failed", folder, bug);
+    } finally {
+      synchronized (this) {
+        backlogBytes -= task.bytes();
+        if (!awaitingRoom.isEmpty() && backlogBytes < MAX_BACKLOG_BYTES / 2) {
+          woken = List.copyOf(awaitingRoom);
+          awaitingRoom.clear();
+        }
+      }
+    }
+    if (woken != null) {
+      woken.forEach(Runnable::run);
     }
   }
 
@@ -284,7 +392,7 @@ public final class WalApplyWorker {
   public void revealUnindexed() {
     synchronized (this) {
       if (running) {
-        tasks.addLast(new Task(0, bulk, engine::revealUnindexed));
+        tasks.addLast(new Task(0, bulk, _ -> false, engine::revealUnindexed));
       }
     }
     engine.revealUnindexed();

@@ -26,6 +26,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
+import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -36,6 +37,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** A replica without its actor. Its worker runs only when the test requests it. */
@@ -49,20 +51,27 @@ public final class ReplicaFixture {
   final RecordingEngine engine = new RecordingEngine();
   final List<ReplicaId> lacking = new ArrayList<>();
   private final ArrayDeque<Runnable> work = new ArrayDeque<>();
-  final LocalReplica replica =
-      LocalReplica.opened(
-          ID,
-          engine,
-          new WalApplyWorker.Setup(Path.of("shard"), work::add, work::add, _ -> {}),
-          new LocalReplica.Dependencies(
-              new MissedWrites(),
-              new NoHost(),
-              new ReadPolicy(_ -> true, _ -> Optional.empty(), (_, view) -> view),
-              _ -> Optional.empty(),
-              new WriteBackpressure(MemoryBudget.unlimited(), SystemScheduler.INSTANCE),
-              new WalDeltaReader(new NoHistory()),
-              Runnable::run,
-              SystemScheduler.INSTANCE));
+  final LocalReplica replica = open(engine, work::add);
+
+  /**
+   * Returns a replica of another engine, whose bulk work goes to {@code bulk} unless it has
+   * tenants.
+   */
+  LocalReplica open(ShardEngine other, Executor bulk) {
+    return LocalReplica.opened(
+        ID,
+        other,
+        new WalApplyWorker.Setup(Path.of("shard"), work::add, bulk, work::add, _ -> {}),
+        new LocalReplica.Dependencies(
+            new MissedWrites(),
+            new NoHost(),
+            new ReadPolicy(_ -> true, _ -> Optional.empty(), (_, view) -> view),
+            _ -> Optional.empty(),
+            new WriteBackpressure(MemoryBudget.unlimited(), SystemScheduler.INSTANCE),
+            new WalDeltaReader(new NoHistory()),
+            Runnable::run,
+            SystemScheduler.INSTANCE));
+  }
 
   /** Runs all queued worker tasks. */
   void work() {

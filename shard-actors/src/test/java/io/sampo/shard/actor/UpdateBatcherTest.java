@@ -102,7 +102,8 @@ class UpdateBatcherTest {
                 (_, _) -> {
                   throw new IllegalArgumentException("no");
                 },
-                operation(2)));
+                operation(2),
+                null));
     offer(conditionOn(3));
 
     assertThat(resolveNext()).containsExactly(upsert(1), upsert(3));
@@ -110,7 +111,7 @@ class UpdateBatcherTest {
   }
 
   private static ReplicaWriteRequest conditionOn(int id) {
-    return new ReplicaWriteRequest.Conditional((_, _) -> upsert(id), operation(id));
+    return new ReplicaWriteRequest.Conditional((_, _) -> upsert(id), operation(id), null);
   }
 
   private List<ReplicaWriteRequest> resolveNext() {

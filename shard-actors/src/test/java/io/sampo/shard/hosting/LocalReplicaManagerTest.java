@@ -220,6 +220,7 @@ class LocalReplicaManagerTest {
                     _ -> pool,
                     smallApplies,
                     _ -> pool,
+                    _ -> pool,
                     ResidencySettings.UNLIMITED,
                     () -> false,
                     _ -> isReplaceable.get())));

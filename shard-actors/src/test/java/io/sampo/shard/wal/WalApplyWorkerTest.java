@@ -37,7 +37,8 @@ class WalApplyWorkerTest {
 
   private static WalApplyWorker worker(Executor small, Executor bulk) {
     return new WalApplyWorker(
-        new RecordingEngine(), new WalApplyWorker.Setup(Path.of("shard"), small, bulk, _ -> {}));
+        new RecordingEngine(),
+        new WalApplyWorker.Setup(Path.of("shard"), small, bulk, bulk, _ -> {}));
   }
 
   private static UpdateOperation delete(int points) {
@@ -48,7 +49,7 @@ class WalApplyWorkerTest {
   private static PendingUpdate conditional(@Nullable UpdateOperation bound) {
     var draft =
         new ReplicaWriteRequest.Conditional(
-            (_, _) -> new ReplicaWriteRequest.Resolved(delete(1)), bound);
+            (_, _) -> new ReplicaWriteRequest.Resolved(delete(1)), bound, null);
     return PendingUpdate.of(draft, true, WriteTerms.NONE);
   }
 
@@ -87,6 +88,7 @@ class WalApplyWorkerTest {
     var queued = new CompletableFuture<Void>();
     worker.resolveAfterPending(
         List.of(conditional(delete(1))),
+        _ -> false,
         () -> {
           queued.join();
           ChainedExecutor.vacate();
@@ -128,11 +130,11 @@ class WalApplyWorkerTest {
 
   @Test
   void conditionsAreSmallOnlyIfAllListFewPoints() {
-    worker.resolveAfterPending(List.of(conditional(delete(1))), () -> {});
+    worker.resolveAfterPending(List.of(conditional(delete(1))), _ -> false, () -> {});
     small.remove().run();
 
     for (var other : List.of(conditional(null), conditional(delete(MANY)))) {
-      worker.resolveAfterPending(List.of(conditional(delete(1)), other), () -> {});
+      worker.resolveAfterPending(List.of(conditional(delete(1)), other), _ -> false, () -> {});
       assertThat(small).isEmpty();
       bulk.remove().run();
     }
@@ -149,11 +151,12 @@ class WalApplyWorkerTest {
 
     worker.resolveAfterPending(
         updates,
+        _ -> false,
         () -> {
           queued.join();
           chained.execute(() -> followUp.complete(null));
         });
-    worker.resolveAfterPending(updates, followUp::join);
+    worker.resolveAfterPending(updates, _ -> false, followUp::join);
     var last = apply(delete(1));
     queued.complete(null);
 

@@ -34,10 +34,12 @@ import java.util.function.Function;
  */
 final class OperationApplier {
   private final ShardWriter shard;
+  private final IndexBacklog backlog;
   private final PointWriter points;
 
-  OperationApplier(ShardWriter shard) {
+  OperationApplier(ShardWriter shard, IndexBacklog backlog) {
     this.shard = shard;
+    this.backlog = backlog;
     points = new PointWriter(shard);
   }
 
@@ -278,7 +280,7 @@ final class OperationApplier {
   private void createIndex(UpdateOperation.CreateFieldIndex create, LoggedOperation logged) {
     var existing = shard.indexes().creation(create.field());
     if (existing == null || !existing.operation().equals(create)) {
-      shard.indexes().create(logged, shard.points().segments());
+      backlog.create(logged);
     }
   }
 

@@ -27,14 +27,18 @@ import io.sampo.storage.shard.ShardStats;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import io.sampo.storage.shard.VectorRepair;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// The storage engine of one shard replica. It applies operations to segments, and connects the
 /// parts that flush, merge, index and repair them.
@@ -73,7 +77,8 @@ import java.util.function.IntPredicate;
 /// ## Invariants
 ///
 /// - Views are published and manifests are taken only under the lock of the {@link ShardState}, so
-///   neither has half an operation.
+///   neither has half an operation. The exception is the view of an operation that overtakes one
+///   that is {@linkplain #applyInParts applied in parts}. The lock is held until the last part.
 /// - The manifest's operation is at most the view's, and neither ever decreases.
 /// - No retired segment is in a new manifest, so a flush never deletes what a restart needs.
 /// - Step 3 does not hold the lock, because it may write the index files of other shards.
@@ -87,6 +92,7 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardWriter writer;
   private final ShardFlusher flusher;
   private final ShardState state;
+  private final IndexBacklog backlog;
   private final OperationApplier applier;
   private final ShardOptimizer optimizer;
   private final ShardDamageHandler damageHandler;
@@ -95,6 +101,9 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardIndexMaintainer maintainer;
   private volatile ShardSchema schema;
 
+  /** The WAL position whose number the unpublished parts of an operation have, or 0. */
+  private long unfinished;
+
   private SegmentedShard(
       ShardWriter writer, ShardFlusher flusher, CollectionConfig config, EngineSettings settings) {
     this.settings = settings;
@@ -102,7 +111,8 @@ public final class SegmentedShard implements ShardEngine {
     this.flusher = flusher;
     state = new ShardState(writer, flusher.durable().operation(), this::reportIfDamaged);
     schema = writer.shardSchema();
-    applier = new OperationApplier(writer);
+    backlog = new IndexBacklog(state, settings.memory(), this::reportIfDamaged);
+    applier = new OperationApplier(writer, backlog);
     optimizer =
         new ShardOptimizer(
             state.lock(), writer, settings, thresholds(config), new OptimizerOwner());
@@ -153,12 +163,47 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public Optional<Rejection> apply(long logged, Stamp stamp, UpdateOperation update) {
-    var rejection = state.apply(() -> applyLocked(logged, stamp, update));
+    if (unfinished == 0) {
+      return runOperation(() -> applyLocked(logged, stamp, update, true));
+    }
+    // A view's number must be below that of all later changes, so the operations swap numbers.
+    long swapped = unfinished;
+    unfinished = logged;
+    return applyLocked(swapped, stamp, update, true);
+  }
+
+  @Override
+  public Optional<Rejection> applyInParts(
+      long logged,
+      Stamp stamp,
+      UpdateOperation whole,
+      List<UpdateOperation> parts,
+      Runnable between) {
+    return runOperation(() -> {
+      assert unfinished == 0 : "two operations are applied in parts";
+      unfinished = logged;
+      try {
+        var rejections = new ArrayList<Rejection>();
+        for (var part : parts.subList(0, parts.size() - 1)) {
+          applyLocked(unfinished, stamp, part, false).ifPresent(rejections::add);
+          between.run();
+        }
+        applyLocked(unfinished, stamp, parts.getLast(), true).ifPresent(rejections::add);
+        return rejections.stream().findFirst();
+      } finally {
+        unfinished = 0;
+      }
+    });
+  }
+
+  private Optional<Rejection> runOperation(Supplier<Optional<Rejection>> operation) {
+    var rejection = state.apply(operation);
     maintainer.relieveMemory();
     return rejection;
   }
 
-  private Optional<Rejection> applyLocked(long logged, Stamp stamp, UpdateOperation update) {
+  private Optional<Rejection> applyLocked(
+      long logged, Stamp stamp, UpdateOperation update, boolean publishes) {
     try {
       long operation = logged + flusher.durable().shift();
       var earlier = state.failure();
@@ -169,17 +214,39 @@ public final class SegmentedShard implements ShardEngine {
         return Optional.empty(); // already applied; an actor restart replays the WAL
       }
       var rejection = applier.apply(new LoggedOperation(operation, stamp, update));
-      state.publish(operation);
-      if (SchemaOperations.changesSchema(update)) {
-        schema = writer.shardSchema();
+      if (publishes) {
+        publish(operation, update);
       }
-      optimizer.wake();
       return rejection;
     } catch (StorageException e) {
       reportIfDamaged(e);
       state.fail(e);
       throw e;
     }
+  }
+
+  private void publish(long operation, UpdateOperation update) {
+    state.publish(operation);
+    if (SchemaOperations.changesSchema(update)) {
+      backlog.advance();
+      schema = writer.shardSchema();
+    }
+    optimizer.wake();
+  }
+
+  @Override
+  public void buildIndexesOn(Executor executor) {
+    backlog.enable(executor);
+  }
+
+  @Override
+  public boolean isBuildingIndexes() {
+    return backlog.isBusy();
+  }
+
+  @Override
+  public CompletableFuture<Void> whenIndexed(Predicate<JsonPath> fields) {
+    return backlog.whenIndexed(fields);
   }
 
   /** Does nothing on a failed shard, whose tombstones are purged after it reopens. */
@@ -381,7 +448,7 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   private boolean hasBackgroundTask() {
-    return maintainer.isBusy() || cache.isBusy();
+    return maintainer.isBusy() || cache.isBusy() || backlog.isBusy();
   }
 
   @Override

@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,7 @@ final class ShardPayloadIndexManager {
   private final Reservation memory;
   private final UsageCounter tally;
   private final Map<JsonPath, LoggedOperation> creations = new LinkedHashMap<>();
+  private final AtomicLong removals = new AtomicLong();
   private volatile Map<JsonPath, FieldSchema> schemas = Map.of();
 
   /**
@@ -72,16 +75,32 @@ final class ShardPayloadIndexManager {
     return creations.get(field);
   }
 
-  /** Creates or replaces an index. It becomes visible atomically per segment. */
-  void create(LoggedOperation creation, List<Segment> segments) {
-    declare(creation);
+  /** Returns the number of indexes that have been dropped or replaced. Thread-safe. */
+  long removals() {
+    return removals.get();
+  }
+
+  /**
+   * Creates or replaces an index. It becomes visible atomically per segment.
+   *
+   * @param isDeferred selects the segments that the {@link IndexBacklog} indexes instead
+   */
+  void create(LoggedOperation creation, List<Segment> segments, Predicate<Segment> isDeferred) {
     var create = PayloadIndexBuilder.creation(creation);
-    segments.forEach(
-        segment -> segment.indexFiles().create(create.field(), create.schema(), budget));
+    if (creations.containsKey(create.field())) {
+      removals.incrementAndGet();
+    }
+    declare(creation);
+    for (var segment : segments) {
+      if (!isDeferred.test(segment)) {
+        segment.indexFiles().create(create.field(), create.schema(), budget, () -> false);
+      }
+    }
     updateFailures(segments);
   }
 
   void drop(JsonPath field, List<Segment> segments) {
+    removals.incrementAndGet();
     creations.remove(field);
     schemas = PayloadIndexBuilder.schemas(creations.values());
     segments.forEach(segment -> segment.indexFiles().drop(field));

@@ -24,6 +24,12 @@ public record ShardSchema(
     return versions.version();
   }
 
+  /** Returns true if an {@code is_tenant} field separates the shard's points. */
+  public boolean hasTenants() {
+    return indexes.values().stream()
+        .anyMatch(index -> Boolean.TRUE.equals(index.params().isTenant()));
+  }
+
   /** Returns true if a shard with the {@code applied} schema need not change for this one. */
   public boolean isMetBy(ShardSchema applied) {
     return indexes.equals(applied.indexes) && hasVectorsIn(applied);

@@ -12,15 +12,26 @@ public sealed interface UpdateRequest {
 
   /** Returns true if a filter or an update mode decides which points the update changes. */
   default boolean hasCondition() {
+    return filter() != null
+        || (this instanceof Upsert upsert && upsert.mode() != UpdateMode.UPSERT);
+  }
+
+  /** Returns the filter that selects the update's points, or that the listed ones must match. */
+  default @Nullable Filter filter() {
+    return selector() instanceof PointSelector.Matching(var filter) ? filter : null;
+  }
+
+  /** Returns the points that the update reads or changes, or {@code null} if it has no selector. */
+  default @Nullable PointSelector selector() {
     return switch (this) {
-      case Upsert upsert -> upsert.filter() != null || upsert.mode() != UpdateMode.UPSERT;
-      case UpdateVectors update -> update.filter() != null;
-      case DeleteVectors delete -> delete.filter() != null;
-      case Delete delete -> delete.points() instanceof PointSelector.Matching;
-      case SetPayload set -> set.points() instanceof PointSelector.Matching;
-      case OverwritePayload overwrite -> overwrite.points() instanceof PointSelector.Matching;
-      case DeletePayload delete -> delete.points() instanceof PointSelector.Matching;
-      case ClearPayload clear -> clear.points() instanceof PointSelector.Matching;
+      case Upsert _, UpdateVectors _ -> null;
+      case DeleteVectors(var ids, var filter, _, _) ->
+          ids == null && filter != null ? new PointSelector.Matching(filter) : null;
+      case Delete delete -> delete.points();
+      case SetPayload set -> set.points();
+      case OverwritePayload overwrite -> overwrite.points();
+      case DeletePayload delete -> delete.points();
+      case ClearPayload clear -> clear.points();
     };
   }
 

@@ -6,7 +6,8 @@ package io.sampo.storage.scheduling;
  * keys gains nothing by varying its filter.
  *
  * @param keys the hash of a set of shard keys
- * @param values the hash of a set of values of {@code is_tenant} fields
+ * @param values the hash of a set of values of {@code is_tenant} fields. Writes of such tenants are
+ *     told apart by their shard instead.
  */
 public record Tenant(long keys, long values) {
   /** The tenant of a request that names neither. */

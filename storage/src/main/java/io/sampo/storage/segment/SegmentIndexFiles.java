@@ -175,16 +175,17 @@ public final class SegmentIndexFiles {
 
   /**
    * Creates or replaces a payload index. The caller checks {@link SegmentPayloadIndexes#failure}.
+   *
+   * @throws CancellationException if {@code cancelled} returns true
    */
-  public void create(JsonPath field, FieldSchema schema, MemoryBudget budget) {
+  public void create(
+      JsonPath field, FieldSchema schema, MemoryBudget budget, BooleanSupplier cancelled) {
     change(tally -> {
+      var writer = new IndexFileWriter(segment.place(), cancelled);
+      writer.checkCancelled();
       if (segment.isSealed()) {
         try {
-          build(
-              Map.of(field, schema),
-              budget,
-              new IndexFileWriter(segment.place(), () -> false),
-              tally);
+          build(Map.of(field, schema), budget, writer, tally);
           return;
         } catch (StorageException e) {
           if (!(e.failure() instanceof StorageFailure.DiskFull)) {

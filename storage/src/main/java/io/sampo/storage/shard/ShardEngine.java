@@ -14,7 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The storage engine of one local shard replica.
@@ -48,6 +50,41 @@ public interface ShardEngine extends AutoCloseable {
    *     shard rejects operations until it is reopened
    */
   Optional<Rejection> apply(long operation, Stamp stamp, UpdateOperation update);
+
+  /**
+   * Applies one operation in parts, and calls {@code between} after each but the last. That may
+   * {@link #apply} later operations on other points, each of which also makes the earlier parts
+   * visible. A flush has all parts or none.
+   *
+   * @param parts operations on disjoint points that together equal {@code whole}
+   */
+  default Optional<Rejection> applyInParts(
+      long operation,
+      Stamp stamp,
+      UpdateOperation whole,
+      List<UpdateOperation> parts,
+      Runnable between) {
+    return apply(operation, stamp, whole);
+  }
+
+  /**
+   * From now on, lets a shard that {@linkplain ShardSchema#hasTenants has tenants} build new
+   * payload indexes on this executor, beside later operations. Thread-safe.
+   */
+  default void buildIndexesOn(Executor executor) {}
+
+  /** Returns true while an index is built beside the operations. Cheap and thread-safe. */
+  default boolean isBuildingIndexes() {
+    return false;
+  }
+
+  /**
+   * Completes when no index of these fields is being built {@linkplain #buildIndexesOn beside the
+   * operations}, or the shard has stopped. Never fails. Cheap and thread-safe.
+   */
+  default CompletableFuture<Void> whenIndexed(Predicate<JsonPath> fields) {
+    return CompletableFuture.completedFuture(null);
+  }
 
   /**
    * Purges tombstones and per-field stamps older than a time. All operations with earlier stamps

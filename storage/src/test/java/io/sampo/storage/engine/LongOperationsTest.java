@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.runtime.ChainedExecutor;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
+import io.sampo.storage.search.ShardSearcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +88,38 @@ class LongOperationsTest {
       assertThat(offersTurn(() -> rig.engine().purgeTombstones(Long.MAX_VALUE))).isTrue();
       assertThat(offersTurn(rig.engine()::info)).isFalse();
     }
+  }
+
+  @Test
+  void theViewOfAnOvertakingOperationNeverChanges() {
+    try (var rig = new EngineHarness(folder, CONFIG)) {
+      rig.apply(upsert());
+      var engine = rig.engine();
+      var views = new ArrayList<ShardSearcher>();
+
+      engine.applyInParts(
+          2,
+          EngineHarness.stamp(2),
+          delete(0, 6),
+          List.of(delete(0, 3), delete(3, 6)),
+          () -> {
+            views.add(engine.view());
+            engine.apply(4, EngineHarness.stamp(4), delete(9, 10));
+            views.add(engine.view());
+          });
+      views.add(engine.view());
+
+      assertThat(views)
+          .map(view -> view.resolve(Filter.ALL, EngineHarness.LATE))
+          .containsExactly(IDS, IDS.subList(3, 9), IDS.subList(6, 9));
+      assertThat(rig.flush()).isEqualTo(4);
+      rig.reopen();
+      assertThat(rig.all()).map(PointRecord::id).isEqualTo(IDS.subList(6, 9));
+    }
+  }
+
+  private static UpdateOperation delete(int from, int to) {
+    return new UpdateOperation.DeletePoints(IDS.subList(from, to));
   }
 
   @Test

@@ -179,6 +179,7 @@ final class DataPlane {
             id -> executors.opens().of(id.collection(), tenantOf(id)),
             idle.watching(executors.smallApplies()),
             id -> idle.watching(executors.applies().of(id.collection(), tenantOf(id))),
+            id -> idle.watching(executors.applies().of(id.collection(), ownTenantOf(id))),
             settings.residency(),
             settings.memory().spiller()::exceedsLowWatermark,
             probe::isReplaceable);
@@ -197,6 +198,11 @@ final class DataPlane {
         .flatMap(entry -> entry.keyOf(id.shard()))
         .map(key -> new Tenant(key.hashCode(), 0))
         .orElse(Tenant.NONE);
+  }
+
+  /** Returns one shard's own part of the turns of its shard key. */
+  private Tenant ownTenantOf(ReplicaId id) {
+    return new Tenant(tenantOf(id).keys(), id.shard().value() + 1L);
   }
 
   private ReplicationComponents newReplication(

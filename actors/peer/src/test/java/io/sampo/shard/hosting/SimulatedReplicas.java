@@ -125,7 +125,7 @@ public final class SimulatedReplicas {
         registry.serve(
             id,
             new ModelledEngine(log),
-            new WalApplyWorker.Setup(wanted.folder(), process, process, _ -> {}),
+            new WalApplyWorker.Setup(wanted.folder(), process, process, process, _ -> {}),
             dependencies);
     if (wanted.alone()) {
       replica.freshness().markCaughtUp();

@@ -82,7 +82,7 @@ record LocalPointWrite(
   /** Returns a draft whose update is chosen once the replica has applied all earlier ones. */
   private ReplicaWriteRequest defer(Supplier<UpdateRequest> part, @Nullable WriteId writeId) {
     return ReplicaWriteRequestFactory.deferred(
-        part, findsMissing(writeId), local.reads()::hideExpired);
+        points.part(), part, findsMissing(writeId), local.reads()::hideExpired);
   }
 
   /**

@@ -91,7 +91,8 @@ final class ReplicaWriteRequestFactory {
     }
     return new ReplicaWriteRequest.Conditional(
         (stored, memory) -> resolve(request, edited, stored, hideExpired.apply(stored), memory),
-        bound(request));
+        bound(request),
+        request);
   }
 
   /**
@@ -103,17 +104,24 @@ final class ReplicaWriteRequestFactory {
         : UpdateSelections.ids(request).map(ids -> operation(request, ids)).orElse(null);
   }
 
-  /** Like {@link #of}, for a request that is known only after all earlier updates are applied. */
+  /**
+   * Like {@link #of}, for a part of a request that is known only after all earlier updates are
+   * applied.
+   */
   static ReplicaWriteRequest deferred(
-      Supplier<UpdateRequest> request,
+      UpdateRequest request,
+      Supplier<UpdateRequest> part,
       boolean findsMissing,
       UnaryOperator<LocalShardReader> hideExpired) {
-    return new ReplicaWriteRequest.Conditional((view, memory) -> {
-      var draft = of(request.get(), findsMissing, hideExpired);
-      return draft instanceof ReplicaWriteRequest.Conditional(var resolve, _)
-          ? resolve.apply(view, memory)
-          : (ReplicaWriteRequest.Resolved) draft;
-    });
+    return new ReplicaWriteRequest.Conditional(
+        (view, memory) -> {
+          var draft = of(part.get(), findsMissing, hideExpired);
+          return draft instanceof ReplicaWriteRequest.Conditional(var resolve, _, _)
+              ? resolve.apply(view, memory)
+              : (ReplicaWriteRequest.Resolved) draft;
+        },
+        null,
+        request);
   }
 
   /** Returns the operation on these points, for a request whose content needs no resolving. */
