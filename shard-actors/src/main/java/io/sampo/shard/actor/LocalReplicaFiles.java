@@ -48,6 +48,14 @@ record LocalReplicaFiles(
   }
 
   @Override
+  public CompletionStage<Void> verifyBlock(String relativeFile, long offsetBytes) {
+    return whileOpen(() ->
+        CompletableFuture.runAsync(
+            () -> engine.engine().verifyBlock(relativeFile, offsetBytes),
+            Thread::startVirtualThread));
+  }
+
+  @Override
   public CompletionStage<Void> vacuum() {
     return whileOpen(() -> log.settled().thenComposeAsync(_ -> engine.engine().vacuum(), executor));
   }

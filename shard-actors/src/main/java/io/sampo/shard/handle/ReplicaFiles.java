@@ -2,6 +2,7 @@ package io.sampo.shard.handle;
 
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -12,6 +13,14 @@ public interface ReplicaFiles {
 
   /** Takes a point-in-time copy of the shard's files in {@code folder}, with all logged writes. */
   CompletionStage<ShardSnapshotFiles> freeze(Path folder);
+
+  /**
+   * Opens the replica, and has it verify a block that a copy has found damaged, and act on the
+   * result. A replica that is set aside has nothing more to do.
+   */
+  default CompletionStage<Void> verifyBlock(String relativeFile, long offsetBytes) {
+    return CompletableFuture.completedStage(null);
+  }
 
   /** Opens the replica, and rewrites the segments that hold any deleted or overwritten data. */
   CompletionStage<Void> vacuum();

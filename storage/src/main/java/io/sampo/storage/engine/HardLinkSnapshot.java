@@ -3,6 +3,7 @@ package io.sampo.storage.engine;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -15,13 +16,13 @@ import java.util.function.BiConsumer;
 final class HardLinkSnapshot {
   /**
    * The most bytes of index files that are verified per snapshot, because callers wait only briefly
-   * for it. The largest files of a shard with more are left to the scrub.
+   * for it. Damage to the others is found while they are copied, and that copy starts over.
    */
   private static final long MAX_VERIFIED_BYTES = 1L << 30;
 
   private HardLinkSnapshot() {}
 
-  /** Hard-links the manifest's files into {@code into}. An index file may be missing. */
+  /** Hard-links the manifest's files into {@code into}. Only an index file may be missing. */
   static void link(Path shard, Manifest manifest, Path into) {
     for (var segment : manifest.allSegments()) {
       var from = SegmentFiles.folder(shard, segment.number());
@@ -31,8 +32,11 @@ final class HardLinkSnapshot {
         try {
           ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
         } catch (StorageException e) {
-          if (!SegmentFiles.isDerived(name) || LocalDisk.INSTANCE.exists(from.resolve(name))) {
+          if (LocalDisk.INSTANCE.exists(from.resolve(name))) {
             throw e;
+          }
+          if (!SegmentFiles.isDerived(name)) {
+            throw ValidatedShardSnapshot.corrupt(from.resolve(name), "the file is missing");
           }
         }
       }
@@ -54,7 +58,9 @@ final class HardLinkSnapshot {
       verifiedBytes += file.extent().lengthBytes();
       try {
         if (verifiedBytes <= MAX_VERIFIED_BYTES || indexes.isMissing(file.path())) {
-          file.verifyAll();
+          try (var in = VerifyingInputStream.open(file.path(), file.extent())) {
+            in.drain();
+          }
         }
       } catch (StorageException e) {
         intact = indexes.remove(intact, indexes.causeOf(e.failure()).orElseThrow(() -> e));

@@ -326,6 +326,11 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   @Override
+  public void verifyBlock(String relativeFile, long offsetBytes) {
+    committer.verifyBlock(relativeFile, offsetBytes);
+  }
+
+  @Override
   public long flushedOperation() {
     return flusher.durable().logged();
   }

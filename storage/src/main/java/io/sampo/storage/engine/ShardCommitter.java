@@ -1,6 +1,10 @@
 package io.sampo.storage.engine;
 
+import io.sampo.runtime.Futures;
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.write.WritableSegmentSet;
@@ -9,9 +13,11 @@ import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the manifests of an open shard under its lock, and has the {@link ShardFlusher} make them
@@ -52,10 +58,44 @@ final class ShardCommitter implements ShardFlusher.Owner {
       // threads.
       return flusher
           .link(manifest, writer.segments(), folder, this)
+          .whenCompleteAsync((_, failure) -> reportIfDamaged(failure), Thread.ofVirtual()::start)
           .thenApplyAsync(
               _ -> HardLinkSnapshot.complete(manifest, folder, this::discardIndex),
               Thread.ofVirtual()::start);
     });
+  }
+
+  private void reportIfDamaged(@Nullable Throwable failure) {
+    if (failure != null
+        && Futures.cause(failure) instanceof StorageException e
+        && e.failure() instanceof StorageFailure.Corrupt) {
+      damageHandler.report(e);
+    }
+  }
+
+  /** Implements {@link ShardEngine#verifyBlock}. */
+  void verifyBlock(String relativeFile, long offsetBytes) {
+    var path = writer.folder().resolve(relativeFile);
+    var file = find(path);
+    if (file.isEmpty()) {
+      return;
+    }
+    try {
+      VerifyingInputStream.verifyBlock(path, state.callLocked(file.get()::extent), offsetBytes);
+    } catch (StorageException e) {
+      if (find(path).equals(file)) { // otherwise a merge or a rebuild has deleted it meanwhile
+        reportIfDamaged(e);
+        throw e;
+      }
+    }
+  }
+
+  private Optional<AppendFile> find(Path path) {
+    return state.callLocked(() ->
+        writer.segments().stream()
+            .flatMap(segment -> segment.files().values().stream())
+            .filter(file -> file.path().equals(path))
+            .findAny());
   }
 
   private void discardIndex(Path relativeFile, StorageException damage) {

@@ -120,12 +120,14 @@ public final class ShardImage implements AutoCloseable {
   public void fetchFrom(Path shard) {
     var listing = shard.resolve(Manifest.NAME);
     var byKey = new HashMap<String, ShardSnapshotFileEntry>();
-    if (DISK.exists(listing)) {
+    try {
       var content = DISK.read(listing);
       // An image from 0.3.0 has no ids.
       for (var keys : ShardSnapshotFileEntry.Keys.values()) {
         ShardSnapshotFileEntry.of(content, keys).forEach(file -> byKey.put(file.key(), file));
       }
+    } catch (StorageException _) {
+      return; // without an intact manifest, none of its files is known
     }
     for (var file : missing()) {
       var same = byKey.get(file.key());

@@ -2,17 +2,23 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.ResumableDownload;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * One file of a shard snapshot.
@@ -74,17 +80,56 @@ public record ShardSnapshotFileEntry(
     return extent.lengthBytes() + " " + extent.blockCrcs() + " ";
   }
 
-  /** Hard-links the snapshot file {@code frozen} to {@code to}, or copies it if it may grow. */
+  /**
+   * Hard-links {@code frozen} to {@code to}, or copies it if it may grow. A link is not read, so
+   * the caller must have {@linkplain #verify verified} the file.
+   */
   public void place(Path frozen, Path to) {
     if (settled && ImmutableFileOperations.size(frozen) == extent.lengthBytes()) {
       ImmutableFileOperations.link(frozen, to);
     } else {
-      ImmutableFileOperations.copy(frozen, extent.lengthBytes(), to);
+      copy(frozen, to, ImmutableFileOperations::write);
+    }
+  }
+
+  /**
+   * Writes a verified copy that shares no block with {@code from}, within the disk budget of bulk
+   * writers. After a failure, the caller deletes {@code to}.
+   */
+  public void copy(Path from, Path to) {
+    var fsync = new IncrementalFsync(LocalDisk.INSTANCE);
+    copy(from, to, fsync::write);
+    fsync.await();
+  }
+
+  private void copy(Path from, Path to, Function<Path, OutputStream> create) {
+    try (var in = VerifyingInputStream.open(from, extent);
+        var out = create.apply(to)) {
+      in.transferTo(out);
+    } catch (IOException e) {
+      throw StorageException.of(to, e);
+    }
+  }
+
+  /**
+   * Throws {@code Corrupt} unless {@code file} can be read, and starts with this file's content.
+   */
+  public void verify(Path file) {
+    try (var in = VerifyingInputStream.open(file, extent)) {
+      in.drain();
     }
   }
 
   /** Returns true if {@code file} has this file's length and checksums. */
   public boolean isAt(Path file) {
-    return ResumableDownload.isComplete(LocalDisk.INSTANCE, file, extent);
+    try {
+      verify(file);
+      return true;
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Corrupt) {
+        return false;
+      }
+      throw e;
+    }
   }
 }

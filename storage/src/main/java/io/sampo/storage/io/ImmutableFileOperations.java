@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -159,6 +160,17 @@ public final class ImmutableFileOperations {
 
   public static boolean isFile(Path path) {
     return Files.isRegularFile(path);
+  }
+
+  /** Returns true if a file has further hard links. */
+  public static boolean isLinked(Path file) {
+    try {
+      return (int) Files.getAttribute(file, "unix:nlink") > 1;
+    } catch (NoSuchFileException | UnsupportedOperationException _) {
+      return false;
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
   }
 
   public static boolean isFolder(Path path) {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
  * A file that is downloaded sequentially in chunks. The file has a temporary name until it is
  * complete and matches its {@link FileLengthAndChecksums}. An incomplete download can be resumed
  * after a restart. Nothing is fsynced, which speeds up downloads of many small files, so callers
- * must check {@link #isComplete} after a crash. Not thread-safe.
+ * must verify the file after a crash. Not thread-safe.
  */
 public final class ResumableDownload implements AutoCloseable {
   private static final String UNFINISHED = ".part";
@@ -63,21 +63,6 @@ public final class ResumableDownload implements AutoCloseable {
 
   private static Path unfinished(Path path) {
     return path.resolveSibling(path.getFileName() + UNFINISHED);
-  }
-
-  /** Returns true if the file exists and has the checksums recorded in {@code extent}. */
-  public static boolean isComplete(Disk disk, Path path, FileLengthAndChecksums extent) {
-    if (!disk.exists(path)) {
-      return false;
-    }
-    try (var file = disk.open(path)) {
-      return Checksums.verify(file, extent).values().equals(extent.blockCrcs());
-    } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Corrupt) {
-        return false;
-      }
-      throw e;
-    }
   }
 
   /** Returns the current path: the temporary one until the file is complete. */

@@ -181,6 +181,12 @@ public interface ShardEngine extends AutoCloseable {
    */
   CompletionStage<ShardSnapshotFiles> freeze(Path folder, byte[] replicaState);
 
+  /**
+   * Verifies the block at an offset of a file, if the shard still has that file. Acts on damage as
+   * a scrub does, and then throws it. Thread-safe; blocks.
+   */
+  default void verifyBlock(String relativeFile, long offsetBytes) {}
+
   /** Returns the disk and memory usage per component. Takes no lock and reads no data. */
   default List<ShardComponentMemoryUsage> memoryUsage() {
     return List.of();

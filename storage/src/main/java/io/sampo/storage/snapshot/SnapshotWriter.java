@@ -50,7 +50,8 @@ public final class SnapshotWriter implements AutoCloseable {
     }
   }
 
-  private void add(String name, InputStream content, long lengthBytes) {
+  /** Adds the next {@code lengthBytes} of a stream to the archive under this name. */
+  public void add(String name, InputStream content, long lengthBytes) {
     var entry = new Tar.Entry(name, lengthBytes);
     var digest = Sha256.digest();
     try {

@@ -1,5 +1,6 @@
 package io.sampo.storage.snapshot;
 
+import io.sampo.storage.hash.Sha256;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
@@ -8,9 +9,11 @@ import io.sampo.storage.io.StorageFailure;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A snapshot stored as a directory of individual files, so that they can be hard links. Readers see
@@ -22,6 +25,13 @@ public record UnpackedSnapshot(Path folder) {
    * the directory as a snapshot.
    */
   private static final String CONTENTS = "CONTENTS";
+
+  /**
+   * Name of the file with the SHA-256 of {@link #CONTENTS} and the first entry, which is the
+   * header. The shards' manifests cover the other entries. Releases up to 0.5.0 neither write nor
+   * read it.
+   */
+  private static final String CHECKSUM = "CHECKSUM";
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -58,7 +68,16 @@ public record UnpackedSnapshot(Path folder) {
         names.stream()
             .map(name -> ImmutableFileOperations.size(folder.resolve(name)) + " " + name + "\n")
             .collect(Collectors.joining());
-    DISK.replace(folder.resolve(CONTENTS), lines.getBytes(StandardCharsets.UTF_8));
+    var contents = lines.getBytes(StandardCharsets.UTF_8);
+    DISK.replace(folder.resolve(CHECKSUM), checksum(contents, names.stream()));
+    DISK.replace(folder.resolve(CONTENTS), contents);
+  }
+
+  private byte[] checksum(byte[] contents, Stream<String> names) {
+    var digest = Sha256.digest();
+    digest.update(contents);
+    names.findFirst().ifPresent(header -> digest.update(DISK.read(folder.resolve(header))));
+    return Sha256.hex(digest).getBytes(StandardCharsets.US_ASCII);
   }
 
   /**
@@ -77,8 +96,17 @@ public record UnpackedSnapshot(Path folder) {
   }
 
   private SnapshotTarStream tar() {
-    var lines = new String(DISK.read(folder.resolve(CONTENTS)), StandardCharsets.UTF_8).lines();
-    return new SnapshotTarStream(folder, lines.map(this::entry).toList());
+    var contents = DISK.read(folder.resolve(CONTENTS));
+    var entries = new String(contents, StandardCharsets.UTF_8).lines().map(this::entry).toList();
+    var stored = folder.resolve(CHECKSUM);
+    if (DISK.exists(stored)
+        && !Arrays.equals(
+            DISK.read(stored), checksum(contents, entries.stream().map(Tar.Entry::name)))) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(
+              folder, 0, "its header or its " + CONTENTS + " does not match its " + CHECKSUM));
+    }
+    return new SnapshotTarStream(folder, entries);
   }
 
   private Tar.Entry entry(String line) {

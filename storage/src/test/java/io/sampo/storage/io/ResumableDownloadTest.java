@@ -3,6 +3,7 @@ package io.sampo.storage.io;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Random;
@@ -37,7 +38,7 @@ class ResumableDownloadTest {
   }
 
   private boolean isWhole() {
-    return ResumableDownload.isComplete(LocalDisk.INSTANCE, path, extent);
+    return new ShardSnapshotFileEntry("file", "key", extent, true).isAt(path);
   }
 
   @Test
