@@ -23,7 +23,11 @@ public final class AppendFile implements AutoCloseable {
   private final Disk disk;
   private final Path path;
   private final long chunkBytes;
+  private final MappingVerifier mapping = new MappingVerifier(this);
+
+  /** The block checksums of a growing file. Their lock keeps them in step with the length. */
   private final Checksums checksums;
+
   private volatile @Nullable DiskFile file;
   private volatile MemorySegment[] chunks;
 
@@ -35,6 +39,9 @@ public final class AppendFile implements AutoCloseable {
 
   private volatile boolean dirty;
   private volatile long lengthBytes;
+
+  /** {@link #verifyOnce} trusts the bytes from here on, which were just written or verified. */
+  private volatile long settledBytes;
 
   /** See {@link FileLengthAndChecksums#id}. */
   private volatile @Nullable UUID id;
@@ -104,6 +111,7 @@ public final class AppendFile implements AutoCloseable {
               disk, path, chunkBytes, null, new Checksums(), new MemorySegment[0], length);
       opened.id = extent.id();
       opened.mapWhole(file);
+      opened.settledBytes = length;
       opened.verifier = new SealedFileVerifier(disk, path, extent.withId(null));
       return opened;
     }
@@ -122,12 +130,15 @@ public final class AppendFile implements AutoCloseable {
     return lengthBytes;
   }
 
-  /** Returns the current length and checksums. Writer thread only. */
+  /** Returns the current length and checksums. Thread-safe. */
   public FileLengthAndChecksums extent() {
     var sealed = verifier;
-    return sealed != null
-        ? sealed.extent().withId(id)
-        : new FileLengthAndChecksums(lengthBytes, checksums.values(), id);
+    if (sealed != null) {
+      return sealed.extent().withId(id);
+    }
+    synchronized (checksums) {
+      return new FileLengthAndChecksums(lengthBytes, checksums.values(), id);
+    }
   }
 
   /** Gives the file an id, unless it has one. Writer thread only. */
@@ -150,17 +161,61 @@ public final class AppendFile implements AutoCloseable {
     return Optional.ofNullable(verifier);
   }
 
-  /** Verifies the checksums of the blocks that have not been verified yet. Thread-safe. */
-  public void verify() {
-    verify(0, lengthBytes);
+  /** Gives the file {@link SectorChecksums}. Call it before the first append or concurrent read. */
+  public void useSectorChecksums() {
+    if (disk.isReadOnly()) {
+      return;
+    }
+    if (verifier == null) {
+      long lastSector = Math.max(0, lengthBytes - 1) / SectorChecksums.SECTOR;
+      var content = new byte[(int) (lengthBytes - lastSector * SectorChecksums.SECTOR)];
+      read(lengthBytes - content.length, content);
+      mapping.use(new SectorChecksums(disk, path, lastSector, content));
+    } else {
+      mapping.use(new SectorChecksums(disk, path, extent()));
+      verifier = newVerifier();
+    }
   }
 
-  /** Verifies the checksums of the unverified blocks that overlap a byte range. Thread-safe. */
+  private SealedFileVerifier newVerifier() {
+    return new SealedFileVerifier(disk, path, extent().withId(null), mapping.sectors());
+  }
+
+  /** Returns true if the file's sector checksums are missing. {@link #verify()} restores them. */
+  public boolean lacksSectorChecksums() {
+    var sectors = mapping.sectors();
+    return sectors != null && sectors.isMissing();
+  }
+
+  /** Verifies the whole file, even if that was done before. Thread-safe. */
+  public void verify() {
+    mapping.verifyAll();
+  }
+
+  /**
+   * Verifies a range, each time if the file has sector checksums. Otherwise the blocks of a sealed
+   * file are verified once, as those of a growing one were when it was opened. Thread-safe.
+   */
   public void verify(long offsetBytes, long rangeBytes) {
-    var sealed = verifier;
-    if (sealed != null) {
-      sealed.verifyOnce(offsetBytes, rangeBytes);
+    if (rangeBytes != 0 && (verifier != null || mapping.sectors() != null)) {
+      mapping.verify(offsetBytes, rangeBytes);
     }
+  }
+
+  /**
+   * Verifies a range of up to 4 KiB at its first use since it was flushed. Later calls only test a
+   * bit. Thread-safe.
+   */
+  public void verifyOnce(long offsetBytes, int rangeBytes) {
+    if (offsetBytes < settledBytes) {
+      mapping.verifyOnce(offsetBytes, rangeBytes);
+    }
+  }
+
+  /** Makes each range's next use count as its first. Thread-safe. */
+  public void forgetVerified() {
+    mapping.forget();
+    settledBytes = lengthBytes;
   }
 
   public void append(ByteBuffer bytes) {
@@ -173,9 +228,28 @@ public final class AppendFile implements AutoCloseable {
     var end = lengthBytes + length;
     fetchLargePage(end);
     writable().write(bytes, lengthBytes);
-    checksums.update(content);
-    lengthBytes = end;
     mapUpTo(end);
+    extend(content);
+  }
+
+  /** Adds bytes that are written and mapped to the checksums and the length. */
+  private void extend(ByteBuffer content) {
+    long end = lengthBytes + content.remaining();
+    var sectors = mapping.sectors();
+    if (sectors != null) {
+      sectors.append(content.duplicate());
+    }
+    synchronized (checksums) {
+      checksums.update(content);
+      lengthBytes = end;
+    }
+  }
+
+  private void flushSectorChecksums() {
+    var sectors = mapping.sectors();
+    if (sectors != null) {
+      sectors.flush();
+    }
   }
 
   /**
@@ -194,11 +268,12 @@ public final class AppendFile implements AutoCloseable {
     if (holeBytes == 0) {
       return;
     }
-    checksums.updateZeros(holeBytes);
     beginAppend();
-    var end = lengthBytes + holeBytes;
-    lengthBytes = end;
-    mapUpTo(end);
+    mapUpTo(lengthBytes + holeBytes);
+    var zeros = ByteBuffer.allocate((int) Math.min(holeBytes, Checksums.CHUNK));
+    for (long left = holeBytes; left > 0; left -= zeros.capacity()) {
+      extend(zeros.clear().limit((int) Math.min(zeros.capacity(), left)));
+    }
   }
 
   /** Maps the entire file, which must already be truncated to its final length. */
@@ -281,7 +356,9 @@ public final class AppendFile implements AutoCloseable {
     writable().truncate(lengthBytes);
     dirty = true;
     mapWhole(writable());
-    verifier = new SealedFileVerifier(disk, path, extent().withId(null));
+    flushSectorChecksums();
+    forgetVerified();
+    verifier = newVerifier();
   }
 
   /** Makes all earlier appends durable. */
@@ -291,6 +368,8 @@ public final class AppendFile implements AutoCloseable {
     if (open != null) {
       if (dirty) {
         dirty = false;
+        settledBytes = lengthBytes;
+        flushSectorChecksums();
         if (wasSealed && lengthBytes > IncrementalFsync.STEP_BYTES) {
           IncrementalFsync.force(open);
         } else {
@@ -307,6 +386,10 @@ public final class AppendFile implements AutoCloseable {
   /** Closes the file for writing. Existing mappings stay readable. */
   @Override
   public void close() {
+    var sectors = mapping.sectors();
+    if (sectors != null) {
+      sectors.close();
+    }
     var open = file;
     file = null;
     if (open != null) {

@@ -122,11 +122,4 @@ final class Checksums {
       }
     }
   }
-
-  void updateZeros(long count) {
-    var zeros = ByteBuffer.allocate((int) Math.min(count, CHUNK));
-    for (long left = count; left > 0; left -= zeros.capacity()) {
-      update(zeros.clear().limit((int) Math.min(zeros.capacity(), left)));
-    }
-  }
 }

@@ -48,6 +48,11 @@ public interface Disk {
     return DiskBudget.find(path).orElse(DiskBudget.UNLIMITED);
   }
 
+  /** Returns true if this disk only serves to inspect files. */
+  default boolean isReadOnly() {
+    return false;
+  }
+
   boolean exists(Path file);
 
   /** Reads a small file in full. */

@@ -24,6 +24,11 @@ public final class ReadOnlyDisk implements Disk, AutoCloseable {
   public void unshare(Path file, long lengthBytes) {}
 
   @Override
+  public boolean isReadOnly() {
+    return true;
+  }
+
+  @Override
   public boolean exists(Path file) {
     return DISK.exists(file);
   }

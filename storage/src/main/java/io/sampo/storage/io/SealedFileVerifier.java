@@ -1,27 +1,31 @@
 package io.sampo.storage.io;
 
 import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies a sealed file block by block, and remembers the blocks that matched their checksums. A
- * mismatch throws a {@link StorageException} with {@code Corrupt}. Thread-safe.
+ * Verifies a file block by block, without mapping it. A mismatch or a read error throws a {@link
+ * StorageException} with {@code Corrupt}. Thread-safe.
  */
 public final class SealedFileVerifier {
-  private static final int BLOCK = FileLengthAndChecksums.BLOCK;
 
   private final Disk disk;
   private final Path path;
   private final FileLengthAndChecksums extent;
-  private final AtomicIntegerArray verified;
+  private final @Nullable SectorChecksums sectors;
 
   public SealedFileVerifier(Disk disk, Path path, FileLengthAndChecksums extent) {
+    this(disk, path, extent, null);
+  }
+
+  SealedFileVerifier(
+      Disk disk, Path path, FileLengthAndChecksums extent, @Nullable SectorChecksums sectors) {
     this.disk = disk;
     this.path = path;
     this.extent = extent;
-    verified = new AtomicIntegerArray(extent.blockCrcs().size());
+    this.sectors = sectors;
   }
 
   public Path path() {
@@ -33,20 +37,10 @@ public final class SealedFileVerifier {
   }
 
   public int blocks() {
-    return verified.length();
+    return extent.blockCrcs().size();
   }
 
-  /** Verifies the blocks of a range that have not been verified yet. */
-  public void verifyOnce(long offsetBytes, long lengthBytes) {
-    long end = Math.min(offsetBytes + lengthBytes, extent.lengthBytes());
-    for (int block = (int) (offsetBytes / BLOCK); start(block) < end; block++) {
-      if (verified.get(block) == 0) {
-        verify(block);
-      }
-    }
-  }
-
-  /** Verifies every block through the page cache, even those that were verified before. */
+  /** Verifies every block through the page cache. */
   public void verifyAll() {
     for (int block = 0; block < blocks(); block++) {
       verify(block);
@@ -55,41 +49,48 @@ public final class SealedFileVerifier {
 
   /** Verifies a block through the page cache, which is what readers see. */
   public void verify(int block) {
-    var crc = new CRC32C();
-    int length = length(block);
+    var check = new BlockCheck(extent, block, null);
+    int length = check.lengthBytes();
     try (var arena = Arena.ofConfined();
         var file = disk.open(path)) {
       var buffer = arena.allocate(Math.min(Checksums.CHUNK, length)).asByteBuffer();
       for (int done = 0; done < length; done += buffer.limit()) {
-        file.read(
-            buffer.clear().limit(Math.min(buffer.capacity(), length - done)), start(block) + done);
-        crc.update(buffer.flip());
+        read(
+            file,
+            buffer.clear().limit(Math.min(buffer.capacity(), length - done)),
+            check.startBytes() + done);
+        check.update(buffer.flip());
       }
     }
-    compare(block, crc);
+    finish(check, block);
   }
 
-  /** Verifies a block as it is on the device, and returns its size in bytes. */
-  public int verifyUncached(int block) {
-    var crc = new CRC32C();
-    disk.readUncached(path, start(block), length(block), crc::update);
-    compare(block, crc);
-    return length(block);
-  }
-
-  private void compare(int block, CRC32C crc) {
-    boolean matches = (int) crc.getValue() == extent.blockCrcs().get(block);
-    verified.set(block, matches ? 1 : 0);
-    if (!matches) {
-      throw Checksums.damaged(path, block);
+  private void read(DiskFile file, ByteBuffer into, long offsetBytes) {
+    try {
+      file.read(into, offsetBytes);
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Lost lost
+          && !Thread.currentThread().isInterrupted()) {
+        throw new StorageException(new StorageFailure.Corrupt(path, offsetBytes, lost.detail()), e);
+      }
+      throw e;
     }
   }
 
-  private static long start(int block) {
-    return (long) block * BLOCK;
+  /**
+   * Verifies a block as it is on the device, and returns its size in bytes. Restores the sector
+   * checksums of an open file.
+   */
+  public int verifyUncached(int block) {
+    var check = new BlockCheck(extent, block, sectors);
+    disk.readUncached(path, check.startBytes(), check.lengthBytes(), check::update);
+    finish(check, block);
+    return check.lengthBytes();
   }
 
-  private int length(int block) {
-    return (int) Math.min(BLOCK, extent.lengthBytes() - start(block));
+  private void finish(BlockCheck check, int block) {
+    if (!check.finish()) {
+      throw Checksums.damaged(path, block);
+    }
   }
 }

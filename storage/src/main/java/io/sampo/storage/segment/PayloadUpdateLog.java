@@ -38,6 +38,7 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
             AppendFile.create(disk, place.file(SegmentFiles.UPDATES), CHUNK),
             PayloadFile.create(disk, place.file(SegmentFiles.UPDATED_PAYLOADS)),
             AppendFile.create(disk, place.file(SegmentFiles.UPDATED_KEYS), CHUNK));
+    log.records.useSectorChecksums();
     disk.forceFolder(place.folder());
     return log;
   }

@@ -58,6 +58,7 @@ public final class PayloadUpdateStore {
       log = PayloadUpdateLog.open(segment.place(), files);
       log().forEachKey(changedKeys::add);
       publish();
+      log().records().useSectorChecksums();
     }
   }
 

@@ -100,6 +100,10 @@ public final class Segment {
     order = new RowsSortedByPointId(rows, sorted);
     ranges = new ReshardingRowFilterCache(rows::id);
     packedCodes = new PackedCodesCache(place);
+    // Payloads need none, because each has its own checksum.
+    rows.file().useSectorChecksums();
+    deleted.file().useSectorChecksums();
+    vectors.forEach(slot -> slot.rowFiles().values().forEach(AppendFile::useSectorChecksums));
   }
 
   public static Segment create(int number, SegmentIo place, Layout layout) {

@@ -2,6 +2,7 @@ package io.sampo.storage.segment.write;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.SectorChecksums;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.PointInTimePayloadReader;
@@ -114,6 +115,10 @@ public final class PayloadCompaction {
     ImmutableFileOperations.link(file.path(), link);
     try (var linked = place.disk().open(link)) {
       linked.force(); // the source may not have been flushed since it was sealed
+    }
+    var checksums = SectorChecksums.fileOf(file.path());
+    if (place.disk().exists(checksums)) {
+      ImmutableFileOperations.link(checksums, SectorChecksums.fileOf(link));
     }
   }
 }
