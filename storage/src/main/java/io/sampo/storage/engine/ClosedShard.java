@@ -1,6 +1,7 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.segment.Manifest;
@@ -10,7 +11,6 @@ import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -101,19 +101,11 @@ public record ClosedShard(Disk disk, Path folder) {
   /**
    * Verifies all files on the device, and their structure. Returns true if the shard must open to
    * repair its sparse vectors.
-   *
-   * @param pace receives the size of each verified block, and returns false to stop
    */
-  boolean scrub(IntPredicate pace) {
-    var manifest = readManifest();
-    if (!new ShardIntegrityChecker(disk, folder).verifyListed(manifest, _ -> true, pace)) {
-      return false;
-    }
-    if (!manifest.isChecked()) {
-      return needsRepair(manifest);
-    }
-    manifest.allSegments().forEach(segment -> SegmentValidator.validate(folder, manifest, segment));
-    return false;
+  boolean scrub(ScrubCursor cursor) {
+    var manifest = new ManifestFile(disk, folder).readUncached();
+    new ShardScrub(disk, folder, manifest, cursor).verifyClosed();
+    return !cursor.isStopped() && !manifest.isChecked() && needsRepair(manifest);
   }
 
   private Manifest readManifest() {

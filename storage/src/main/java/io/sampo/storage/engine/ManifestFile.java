@@ -3,6 +3,7 @@ package io.sampo.storage.engine;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -17,6 +18,15 @@ record ManifestFile(Disk disk, Path folder) {
 
   byte[] readBytes() {
     return disk.read(path());
+  }
+
+  /** Reads the manifest as it is on the device. */
+  Manifest readUncached() {
+    synchronized (lock()) {
+      var content = ByteBuffer.allocate(readBytes().length);
+      disk.readUncached(path(), 0, content.capacity(), content::put);
+      return decode(content.array());
+    }
   }
 
   Manifest decode(byte[] content) {

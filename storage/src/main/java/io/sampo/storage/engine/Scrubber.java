@@ -1,34 +1,38 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ScrubCursor;
+import io.sampo.storage.io.ScrubTarget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.NavigableSet;
+import java.time.InstantSource;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the sealed files of a node's shards on one thread, at a limited rate: an open shard soon
- * after startup, a closed one within a week, and each weekly from then on. Thread-safe.
+ * Verifies a node's shards and logs weekly, on one thread and at a limited rate. Logs, and shards
+ * with sealed files, are also due when they first open after a start. The {@link ScrubSchedule}
+ * survives restarts. Thread-safe.
  */
 public final class Scrubber implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
 
-  /** Interval between checks for shards to scrub. It also delays the first scrub after startup. */
-  private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
+  /**
+   * Interval between checks for due targets, and between saves of the schedule during a pass. It
+   * also delays the first scrub after startup.
+   */
+  static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
+
+  /** Interval between saves of an idle schedule, which only record the time that has passed. */
+  private static final Duration IDLE_SAVE_INTERVAL = Duration.ofHours(1);
 
   static final Duration PASS_INTERVAL = Duration.ofDays(7);
 
@@ -38,106 +42,95 @@ public final class Scrubber implements AutoCloseable {
    */
   private static final int MIN_CHARGED_BYTES = 128 << 10;
 
-  /** An odd constant that spreads consecutive hash codes over all longs. */
-  private static final long SPREAD = 0x9E3779B97F4A7C15L;
-
   private final long bytesPerSecond;
   private final LongSupplier nanoTime;
+  private final ScrubStateFile file;
+  private final ScrubSchedule schedule;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** Guarded by {@code this}, as is the queue. */
-  private final Map<Path, Entry> entries = new HashMap<>();
+  /** Guarded by {@code this}. */
+  private long savedNanos;
 
-  private final NavigableSet<Entry> queue =
-      new TreeSet<>(Comparator.comparingLong(Entry::dueNanos).thenComparing(Entry::folder));
-  private final long originNanos;
-
-  /** A shard and the time of its next scrub, counted from {@link #originNanos}. */
-  private record Entry(Path folder, long dueNanos, Target target) {}
-
-  private sealed interface Target {}
-
-  /** The reference is weak, so that the files of a failed shard can be unmapped. */
-  private record Open(WeakReference<SegmentedShard> shard) implements Target {}
-
-  private record Closed(Disk disk, Runnable open) implements Target {}
-
-  Scrubber(long bytesPerSecond, LongSupplier nanoTime) {
+  Scrubber(long bytesPerSecond, LongSupplier nanoTime, ScrubStateFile file) {
     this.bytesPerSecond = bytesPerSecond;
     this.nanoTime = nanoTime;
-    this.originNanos = nanoTime.getAsLong();
+    this.file = file;
+    schedule = new ScrubSchedule(file.read(), file::keyOf, nanoTime);
+    savedNanos = nanoTime.getAsLong();
   }
 
-  /** Starts a scrubber. With a rate of 0 it does nothing. */
-  public static Scrubber start(long bytesPerSecond, LongSupplier nanoTime) {
-    var scrubber = new Scrubber(bytesPerSecond, nanoTime);
+  /** Starts the scrubber of a storage folder. With a rate of 0 it does nothing by itself. */
+  public static Scrubber start(
+      Disk disk, Path storage, long bytesPerSecond, InstantSource clock, LongSupplier nanoTime) {
+    var scrubber = new Scrubber(bytesPerSecond, nanoTime, new ScrubStateFile(disk, storage, clock));
     if (bytesPerSecond > 0) {
       Thread.ofPlatform().daemon().name("sampo-scrub").start(scrubber::run);
     }
     return scrubber;
   }
 
-  /**
-   * Adds a shard that has just been opened. One that was closed keeps the time of its next scrub.
-   */
-  public synchronized void add(SegmentedShard shard) {
-    var known = entries.get(shard.folder());
-    // Opening has just verified the growing files.
-    long first = shard.hasSealedSegments() ? now() : spread(shard.folder());
-    long due = known != null && known.target instanceof Closed ? known.dueNanos : first;
-    put(new Entry(shard.folder(), due, new Open(new WeakReference<>(shard))));
+  /** Adds files other than a shard's. */
+  public void add(Path folder, ScrubTarget target) {
+    schedule.add(folder, target);
+    schedule.hasten(folder);
+  }
+
+  /** Adds a shard that has just been opened. */
+  public void add(SegmentedShard shard) {
+    schedule.add(shard.folder(), new Open(new WeakReference<>(shard)));
+    if (shard.hasSealedSegments()) { // opening has verified the growing files
+      schedule.hasten(shard.folder());
+    }
   }
 
   /**
-   * Adds a closed shard. Those of a starting node are spread over the interval.
+   * Adds a closed shard.
    *
    * @param open opens the shard, which then reports or repairs the damage that was found
    */
-  public synchronized void add(ClosedShard shard, Runnable open) {
-    var known = entries.get(shard.folder());
-
-    put(
-        new Entry(
-            shard.folder(),
-            known != null ? known.dueNanos : spread(shard.folder()),
-            new Closed(shard.disk(), open)));
+  public void add(ClosedShard shard, Runnable open) {
+    schedule.add(shard.folder(), new Closed(shard, open));
   }
 
   /** Forgets a deleted shard. */
-  public synchronized void remove(Path folder) {
-    var known = entries.remove(folder);
-    if (known != null) {
-      queue.remove(known);
+  public void remove(Path folder) {
+    schedule.remove(folder);
+  }
+
+  /** The reference is weak, so that the files of a failed shard can be unmapped. */
+  private record Open(WeakReference<SegmentedShard> shard) implements ScrubTarget {
+    @Override
+    public void scrub(ScrubCursor cursor) {
+      Optional.ofNullable(shard.get()).ifPresent(open -> open.scrub(cursor));
     }
   }
 
-  private void put(Entry entry) {
-    remove(entry.folder);
-    entries.put(entry.folder, entry);
-    queue.add(entry);
-  }
+  /** Compared by identity, because a shard that has opened and closed again has other files. */
+  private final class Closed implements ScrubTarget {
+    private final ClosedShard shard;
+    private final Runnable open;
 
-  private synchronized void postpone(Path folder, Duration delay) {
-    var known = entries.get(folder);
-    if (known != null) {
-      put(new Entry(folder, now() + delay.toNanos(), known.target));
+    Closed(ClosedShard shard, Runnable open) {
+      this.shard = shard;
+      this.open = open;
     }
-  }
 
-  private synchronized boolean isCurrent(Entry entry) {
-    return entry.equals(entries.get(entry.folder));
-  }
-
-  private synchronized Optional<Entry> mostOverdue() {
-    return queue.stream().findFirst().filter(entry -> entry.dueNanos <= now());
-  }
-
-  private long spread(Path folder) {
-    return now() + Math.floorMod(folder.hashCode() * SPREAD, PASS_INTERVAL.toNanos());
-  }
-
-  private long now() {
-    return nanoTime.getAsLong() - originNanos;
+    @Override
+    public void scrub(ScrubCursor cursor) {
+      try {
+        if (shard.scrub(cursor)) {
+          open.run();
+        }
+      } catch (StorageException e) {
+        if (schedule.isCurrent(shard.folder(), this)) {
+          if (e.failure() instanceof StorageFailure.Corrupt damage) {
+            new ShardIntegrityChecker(shard.disk(), shard.folder()).mark(damage);
+          }
+          open.run();
+        }
+        throw e;
+      }
+    }
   }
 
   private void run() {
@@ -146,53 +139,66 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
+  /** Verifies everything at full speed, on the calling thread. */
+  public void scrubAll() {
+    schedule.entries().forEach(entry -> scrub(entry, ScrubCursor.unpaced()));
+    saveAfter(Duration.ZERO);
+  }
+
   /**
-   * Verifies the shards that are due for a scrub.
+   * Verifies the targets that are due.
    *
    * @param pause sleeps to enforce the rate limit, and returns false to stop the scrub
    */
   void scrubDue(Predicate<Duration> pause) {
-    for (var due = mostOverdue(); due.isPresent() && closed.getCount() > 0; due = mostOverdue()) {
-      var entry = due.get();
-      try {
-        scrub(
-            entry,
-            bytes ->
-                pause.test(
-                    Duration.ofSeconds(Math.max(bytes, MIN_CHARGED_BYTES))
-                        .dividedBy(bytesPerSecond)));
-        // A shard that has closed meanwhile was verified only in part.
-        postpone(
-            entry.folder,
-            entry.target instanceof Closed || isCurrent(entry) ? PASS_INTERVAL : POLL_INTERVAL);
-      } catch (RuntimeException e) {
-        if (isCurrent(entry)) {
-          LOG.warn("The scrub of {} stopped early: {}", entry.folder, e.getMessage());
-        }
-        postpone(entry.folder, POLL_INTERVAL);
+    var due = schedule.mostOverdue();
+    boolean isIdle = due.isEmpty();
+    for (; due.isPresent() && closed.getCount() > 0; due = schedule.mostOverdue()) {
+      var cursor = cursorOf(due.get(), pause);
+      scrub(due.get(), cursor);
+      if (cursor.isStopped()) {
+        return;
       }
     }
+    saveAfter(isIdle ? IDLE_SAVE_INTERVAL : Duration.ZERO);
   }
 
-  private void scrub(Entry entry, IntPredicate pace) {
-    switch (entry.target) {
-      case Open(var reference) ->
-          Optional.ofNullable(reference.get()).ifPresent(shard -> shard.scrub(pace));
-      case Closed(var disk, var open) -> {
-        try {
-          if (new ClosedShard(disk, entry.folder).scrub(pace)) {
-            open.run();
-          }
-        } catch (StorageException e) {
-          if (isCurrent(entry)) { // otherwise the shard has opened, and its files have changed
-            if (e.failure() instanceof StorageFailure.Corrupt damage) {
-              new ShardIntegrityChecker(disk, entry.folder).mark(damage);
-            }
-            open.run();
-          }
-          throw e;
-        }
+  private ScrubCursor cursorOf(ScrubSchedule.Entry entry, Predicate<Duration> pause) {
+    return new ScrubCursor(
+        entry.place(),
+        (place, bytes) -> {
+          schedule.advance(entry.folder(), place);
+          saveAfter(POLL_INTERVAL);
+          return pause.test(
+              Duration.ofSeconds(Math.max(bytes, MIN_CHARGED_BYTES)).dividedBy(bytesPerSecond));
+        });
+  }
+
+  private void scrub(ScrubSchedule.Entry entry, ScrubCursor cursor) {
+    var folder = entry.folder();
+    try {
+      entry.target().scrub(cursor);
+      if (cursor.isStopped()) {
+        return;
       }
+      // An open shard that has closed meanwhile was verified only in part.
+      if (entry.target() instanceof Closed || schedule.isCurrent(folder, entry.target())) {
+        schedule.postpone(folder, PASS_INTERVAL, 0);
+        return;
+      }
+    } catch (RuntimeException | InternalError e) { // a mapped file that cannot be read
+      if (schedule.isCurrent(folder, entry.target())) {
+        LOG.warn("The scrub of {} stopped early: {}", folder, e.getMessage());
+      }
+    }
+    schedule.postpone(folder, POLL_INTERVAL, cursor.place());
+  }
+
+  /** Saves the schedule unless that was done within the interval. */
+  private synchronized void saveAfter(Duration interval) {
+    if (closed.getCount() > 0 && nanoTime.getAsLong() - savedNanos >= interval.toNanos()) {
+      file.write(schedule.progress());
+      savedNanos = nanoTime.getAsLong();
     }
   }
 
@@ -205,8 +211,12 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
+  /** Saves the schedule, and stops the running pass at its next pause. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (bytesPerSecond > 0) {
+      saveAfter(Duration.ZERO);
+    }
     closed.countDown();
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
@@ -36,7 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -355,14 +355,24 @@ public final class SegmentedShard implements ShardEngine {
   }
 
   /**
-   * Verifies the checksums and the structure of all sealed segments. Rebuilds damaged indexes, and
-   * reports other damage to the {@linkplain #onDamage listener}. Blocks.
+   * Verifies the manifest, the checksums of all files and the structure of the sealed segments.
+   * Repairs the manifest and the indexes, and reports other damage to the {@linkplain #onDamage
+   * listener}. Blocks.
    *
-   * @param pace receives the size of each verified block, and returns false to stop
    * @throws StorageException if points are damaged or a file cannot be opened
    */
-  void scrub(IntPredicate pace) {
-    damageHandler.scrub(pace);
+  void scrub(ScrubCursor cursor) {
+    try {
+      new ManifestFile(settings.disk(), folder()).readUncached();
+    } catch (StorageException damage) {
+      state.runLocked(() -> {
+        if (state.isServing()) {
+          flusher.rewriteManifest(damage);
+        }
+      });
+    }
+    new ShardScrub(settings.disk(), folder(), flusher.durable(), cursor)
+        .verifyOpen(state::segments, damageHandler::report);
   }
 
   @Override

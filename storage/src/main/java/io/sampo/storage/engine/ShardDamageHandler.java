@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 
 /**
  * Acts on the damaged files of an open shard, whether a read, a write, a merge or a scrub has found
@@ -82,19 +81,5 @@ final class ShardDamageHandler {
         listeners.forEach(listener -> listener.accept(damage));
       }
     });
-  }
-
-  /** Implements {@link SegmentedShard#scrub}. */
-  void scrub(IntPredicate pace) {
-    Consumer<StorageException> failures =
-        failure -> {
-          report(failure);
-          if (damagedIndexes.causeOf(failure.failure()).isEmpty()) {
-            throw failure;
-          }
-        };
-    if (ShardIntegrityChecker.scrub(state::segments, pace, failures)) {
-      ShardIntegrityChecker.scrubStructure(state::segments, pace, failures);
-    }
   }
 }

@@ -18,12 +18,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Flushes a shard: fsyncs its files, then atomically replaces the manifest that records their valid
  * lengths. Flushes run one at a time on the flush executor.
  */
 final class ShardFlusher {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardFlusher.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
   private final Path folder;
@@ -104,6 +107,18 @@ final class ShardFlusher {
             },
             settings.flush());
     return last;
+  }
+
+  /** Writes the durable manifest again, since its file is damaged. Call under the shard's lock. */
+  void rewriteManifest(StorageException damage) {
+    LOG.warn("Rewriting a manifest from memory: {}", damage.getMessage());
+    last =
+        last.handleAsync(
+            (_, _) -> {
+              replace(durable);
+              return durable.logged();
+            },
+            settings.flush());
   }
 
   /** Callbacks to the shard about the outcome of a flush. */

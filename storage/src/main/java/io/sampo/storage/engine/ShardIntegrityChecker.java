@@ -6,17 +6,12 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.SegmentChecker;
 import io.sampo.storage.segment.SegmentFiles;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,75 +41,6 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
       }
     }
     return true;
-  }
-
-  /**
-   * Verifies sealed files block by block, bypassing the page cache. Files are identified by their
-   * checksums instead of their paths. Verification therefore continues if a payload rewrite
-   * hard-links a file into a new segment.
-   *
-   * @param segments returns the shard's current segments
-   * @param proceed receives the size of each verified block, and returns false to stop
-   * @param failures receives each error, and throws to stop
-   * @return false if it was stopped
-   */
-  static boolean scrub(
-      Supplier<Stream<Segment>> segments,
-      IntPredicate proceed,
-      Consumer<StorageException> failures) {
-    Supplier<Stream<SealedFileVerifier>> current =
-        () -> segments.get().flatMap(segment -> verifiers(segment, _ -> true).stream());
-    for (var extent : current.get().map(SealedFileVerifier::extent).distinct().toList()) {
-      for (int block = 0; block < extent.blockCrcs().size(); block++) {
-        for (var file : current.get().filter(one -> one.extent().equals(extent)).toList()) {
-          if (!proceed.test(verifyUnlessRemoved(file, block, current, failures))) {
-            return false;
-          }
-        }
-      }
-    }
-    return true;
-  }
-
-  /** Checks the structure of the sealed segments, with the parameters of {@link #scrub}. */
-  static void scrubStructure(
-      Supplier<Stream<Segment>> segments,
-      IntPredicate proceed,
-      Consumer<StorageException> failures) {
-    for (var segment : segments.get().filter(Segment::isSealed).toList()) {
-      if (segments.get().noneMatch(segment::equals)) {
-        continue;
-      }
-      try {
-        var checker = SegmentChecker.of(segment);
-        checker.checkPoints();
-        checker.checkVectorIndexes();
-        segment.indexFiles().validate(segment.indexes().schemas());
-      } catch (StorageException e) {
-        if (segments.get().anyMatch(segment::equals)) {
-          failures.accept(e);
-        }
-      }
-      long bytes = segment.rows().file().lengthBytes() + segment.payloads().file().lengthBytes();
-      if (!proceed.test(Math.clamp(bytes, 0, Integer.MAX_VALUE))) {
-        return;
-      }
-    }
-  }
-
-  private static int verifyUnlessRemoved(
-      SealedFileVerifier file,
-      int block,
-      Supplier<Stream<SealedFileVerifier>> current,
-      Consumer<StorageException> failures) {
-    try {
-      return file.verifyUncached(block);
-    } catch (StorageException e) {
-      if (current.get().anyMatch(file::equals)) {
-        failures.accept(e);
-      }
-      return 0;
-    }
   }
 
   private static List<SealedFileVerifier> verifiers(Segment segment, Predicate<String> names) {
@@ -152,28 +78,17 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
 
   /** Verifies the selected files of a manifest on the device. */
   void verifyListed(Manifest manifest, Predicate<Path> selected) {
-    verifyListed(manifest, selected, _ -> true);
-  }
-
-  /**
-   * Does the same, but stops and returns false when {@code proceed} does so for the size of a
-   * verified block.
-   */
-  boolean verifyListed(Manifest manifest, Predicate<Path> selected, IntPredicate proceed) {
     for (var segment : manifest.allSegments()) {
       for (var listed : segment.files().extents().entrySet()) {
         var path = SegmentFiles.folder(folder, segment.number()).resolve(listed.getKey());
         if (selected.test(path)) {
           var file = new SealedFileVerifier(disk, path, listed.getValue());
           for (int block = 0; block < file.blocks(); block++) {
-            if (!proceed.test(file.verifyUncached(block))) {
-              return false;
-            }
+            file.verifyUncached(block);
           }
         }
       }
     }
-    return true;
   }
 
   private String relative(Path file) {

@@ -4,6 +4,7 @@ import static io.sampo.storage.engine.EngineHarness.LATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
@@ -199,7 +200,7 @@ class IndexRebuildTest {
     restart();
     assertThat(kinds()).isEqualTo(kinds);
     var files = indexFiles();
-    rig.engine().scrub(_ -> true);
+    rig.engine().scrub(ScrubCursor.unpaced());
     assertThat(indexFiles()).as("the files that pass a scrub").isEqualTo(files);
     assertResults("after the rebuild");
     assertThat(reported).isEmpty();
@@ -210,7 +211,7 @@ class IndexRebuildTest {
   void theScrubRebuildsADamagedIndex(String prefix) throws IOException {
     damage(prefix);
 
-    rig.engine().scrub(_ -> true);
+    rig.engine().scrub(ScrubCursor.unpaced());
 
     assertRebuilt();
   }
@@ -239,7 +240,7 @@ class IndexRebuildTest {
   @ValueSource(strings = {"ids", "index-0", "means-"})
   void aCrashDuringTheRebuildDoesNotBringTheDamageBack(String prefix) throws IOException {
     damage(prefix);
-    rig.engine().scrub(_ -> true);
+    rig.engine().scrub(ScrubCursor.unpaced());
 
     restart();
 
@@ -298,7 +299,7 @@ class IndexRebuildTest {
   @ParameterizedTest
   @ValueSource(strings = {"ids", "index-0", "graph-"})
   void aSnapshotLeavesADamagedIndexOutAndStaysValid(String prefix) throws IOException {
-    rig.engine().scrub(_ -> true);
+    rig.engine().scrub(ScrubCursor.unpaced());
     damage(prefix);
     var frozen = folder.resolve("frozen");
     var copy = frozen.resolve(rig.folder().relativize(file(prefix)));

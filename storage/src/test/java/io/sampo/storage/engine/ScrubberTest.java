@@ -16,10 +16,12 @@ import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.SegmentFiles;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,11 +42,13 @@ class ScrubberTest {
   @TempDir Path folder;
   private final List<StorageFailure> reported = new ArrayList<>();
   private final AtomicLong nanos = new AtomicLong();
-  private final Scrubber scrubber = new Scrubber(1 << 20, nanos::get);
+  private Instant now = Instant.parse("2027-01-01T00:00:00Z");
+  private Scrubber scrubber;
   private EngineHarness rig;
 
   @BeforeEach
   void sealOneSegment() {
+    startScrubber();
     rig = new EngineHarness(folder.resolve("shard"), EngineHarness.plain(DIMENSIONS, Distance.DOT));
     rig.apply(
         new UpdateOperation.Upsert(
@@ -55,6 +59,24 @@ class ScrubberTest {
   @AfterEach
   void close() {
     rig.close();
+  }
+
+  /** Replaces the scrubber as a start after a crash does. */
+  private void startScrubber() {
+    scrubber =
+        new Scrubber(
+            1 << 20, nanos::get, new ScrubStateFile(LocalDisk.INSTANCE, folder, () -> now));
+  }
+
+  private void addClosed() {
+    scrubber.add(new ClosedShard(LocalDisk.INSTANCE, rig.folder()), () -> {});
+  }
+
+  /** Scrubs what is due, and returns the number of parts that were verified. */
+  private int scrubDue() {
+    var pauses = new ArrayList<Duration>();
+    scrubber.scrubDue(pauses::add);
+    return pauses.size();
   }
 
   private Path file(String name) {
@@ -143,6 +165,113 @@ class ScrubberTest {
     scrubber.scrubDue(pauses::add);
 
     assertThat(pauses).isEmpty();
+  }
+
+  @Test
+  void aShardThatWasClosedAtTheStartIsScrubbedWhenItOpens() throws IOException {
+    addClosed();
+    scrubDue();
+    flipBit("vectors-0");
+    startScrubber();
+    addClosed();
+    assertThat(scrubDue()).isZero();
+
+    restart();
+    scrubDue();
+
+    assertOutOfService("vectors-0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, -1, -10_000})
+  void dailyRestartsAndAClockThatGoesBackDoNotPostponeAPass(int stepDays) {
+    var scrubbedOn = new ArrayList<Integer>();
+    for (int day = 0; day < 15; day++) {
+      addClosed();
+      if (scrubDue() > 0) {
+        scrubbedOn.add(day);
+      }
+      nanos.addAndGet(Duration.ofDays(1).toNanos());
+      scrubber.close();
+      now = now.plus(Duration.ofDays(stepDays));
+      startScrubber();
+    }
+
+    assertThat(scrubbedOn).containsExactly(0, 7, 14);
+  }
+
+  @Test
+  void downtimeCountsTowardsTheNextPass() {
+    addClosed();
+    int parts = scrubDue();
+    now = now.plus(Scrubber.PASS_INTERVAL);
+    startScrubber();
+    addClosed();
+
+    assertThat(scrubDue()).isPositive().isEqualTo(parts);
+  }
+
+  @Test
+  void aPassContinuesWithinAShardAfterEachCrashWhetherItIsOpenOrClosed() {
+    addClosed();
+    int parts = scrubDue();
+    assertThat(parts).isGreaterThan(3);
+    nanos.addAndGet(Scrubber.PASS_INTERVAL.toNanos());
+
+    for (int crashes = 0; crashes < 3; crashes++) {
+      if (crashes == 1) {
+        restart();
+      }
+      nanos.addAndGet(Scrubber.POLL_INTERVAL.toNanos());
+      scrubber.scrubDue(_ -> false);
+      startScrubber();
+      addClosed();
+    }
+
+    assertThat(scrubDue()).isEqualTo(parts - 3);
+  }
+
+  @Test
+  void aDamagedScheduleStartsThePassesOver() throws IOException {
+    addClosed();
+    int parts = scrubDue();
+    var state = folder.resolve(ScrubStateFile.NAME);
+    for (int at = 0; at < Files.size(state); at += 4) {
+      var bytes = Files.readAllBytes(state);
+      bytes[at] ^= 1;
+      Files.write(state, bytes);
+      startScrubber();
+      addClosed();
+
+      assertThat(scrubDue()).as("byte %d", at).isEqualTo(parts);
+    }
+  }
+
+  @Test
+  void growingFilesOfAnOpenShardAreVerified() throws IOException {
+    rig.apply(
+        new UpdateOperation.DeletePoints(LongStream.range(0, 9).mapToObj(PointId::num).toList()));
+    rig.flush();
+    restart();
+    try (var log = new RandomAccessFile(file("deleted").toFile(), "rw")) {
+      log.write(0xFF);
+    }
+
+    scrubDue();
+
+    assertOutOfService("deleted");
+  }
+
+  @Test
+  void anOpenShardRewritesItsDamagedManifest() throws IOException {
+    restart();
+    flipBit("../manifest.json");
+
+    scrubDue();
+
+    restart();
+    assertThat(rig.all()).hasSize(POINTS);
+    assertThat(reported).isEmpty();
   }
 
   @Test

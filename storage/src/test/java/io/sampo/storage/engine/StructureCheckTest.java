@@ -26,6 +26,7 @@ import io.sampo.storage.shard.VectorRepair.Outcome;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -55,7 +56,6 @@ class StructureCheckTest {
   @TempDir Path folder;
 
   private final AtomicLong nanos = new AtomicLong();
-  private final Scrubber scrubber = new Scrubber(1 << 20, nanos::get);
   private final List<StorageFailure> damage = new ArrayList<>();
   private final List<VectorRepair> repairs = new ArrayList<>();
   private final AtomicInteger openings = new AtomicInteger();
@@ -142,13 +142,20 @@ class StructureCheckTest {
     rig.engine().onRepair(repairs::add);
   }
 
+  private Scrubber newScrubber() {
+    return new Scrubber(
+        1 << 20, nanos::get, new ScrubStateFile(DISK, folder, InstantSource.system()));
+  }
+
   private void scrubOpen() {
     reopen();
+    var scrubber = newScrubber();
     scrubber.add(rig.engine());
     scrubber.scrubDue(_ -> true);
   }
 
   private void scrubClosed() {
+    var scrubber = newScrubber();
     scrubber.add(new ClosedShard(DISK, rig.folder()), openings::incrementAndGet);
     nanos.addAndGet(Scrubber.PASS_INTERVAL.toNanos());
     scrubber.scrubDue(_ -> true);

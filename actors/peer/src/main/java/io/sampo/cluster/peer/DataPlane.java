@@ -161,7 +161,12 @@ final class DataPlane {
     catalog.listenToCollections(recall::follow);
     repairs = new RepairedVectors(settings.clock());
     scrubber =
-        Scrubber.start(settings.get(StorageKeys.SCRUB_BYTES_PER_SECOND), settings.nanoTime());
+        Scrubber.start(
+            disk,
+            settings.storagePath(),
+            settings.get(StorageKeys.SCRUB_BYTES_PER_SECOND),
+            settings.clock(),
+            settings.nanoTime());
     var moving = new ReshardingMergeThrottle(settings.nanoTime());
     moves = moving.watching(executors.moves());
     FreeDiskSpaceProvider space = settings.diskBudget()::claim;
@@ -236,6 +241,10 @@ final class DataPlane {
   /** Returns this peer's time, or the median of all peers if that is far from it. */
   private Instant now() {
     return services.peers().bounded(settings.clock().instant());
+  }
+
+  Scrubber scrubber() {
+    return scrubber;
   }
 
   RepairedVectors repairs() {

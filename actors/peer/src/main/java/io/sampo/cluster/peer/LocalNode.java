@@ -629,6 +629,11 @@ public final class LocalNode {
     return changes;
   }
 
+  /** Runs a whole pass of the scrub at full speed. Blocks. */
+  public void scrubNow() {
+    data.scrubber().scrubAll();
+  }
+
   public JitWarmupDataSource warmup() {
     return new JitWarmupDataSource(self, services, data.registry(), apis);
   }
