@@ -44,6 +44,9 @@ public record SchemaWaiter(
   private static final Duration FIRST_PAUSE = Duration.ofMillis(2);
   private static final Duration MAX_PAUSE = Duration.ofMillis(200);
 
+  /** Each pause is a tenth longer, so a response follows the change by a tenth of its duration. */
+  private static final int PAUSE_DIVISOR = 10;
+
   /** A peer that fails this often is not waited for. It catches up before it serves again. */
   private static final int MAX_FAILURES = 3;
 
@@ -94,7 +97,7 @@ public record SchemaWaiter(
           } else if (scheduler.nanoTime() - poll.endNanos() >= 0 || isStuck(poll, pause)) {
             poll.done().complete(SchemaProgress.OUTDATED);
           } else {
-            var next = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(2)) : pause;
+            var next = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(PAUSE_DIVISOR)) : pause;
             scheduler.pause(pause).thenRun(() -> poll(poll, next, failed));
           }
         });
