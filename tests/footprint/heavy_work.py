@@ -9,6 +9,7 @@ from contextlib import ExitStack, contextmanager
 from typing import Any
 
 from .data import HITS, Dataset, rounded
+from .layouts import IDLE_COMPILER_SHARE, MAX_WINDOWS
 from .phases import await_quiet, percentiles
 from .rest import Json, Request
 from .scenario import Options, Problem, Steps, Turn
@@ -128,10 +129,7 @@ def compare(
     durations: dict[str, list[float]] = defaultdict(list)
     alone: dict[str, dict[str, list[Repeats]]] = {layout: defaultdict(list) for layout in small}
     beside: dict[str, dict[str, list[Repeats]]] = {layout: defaultdict(list) for layout in small}
-    with ExitStack() as warm_up:
-        for requests in small.values():
-            warm_up.enter_context(sending(server, requests, defaultdict(list), period=0))
-        work(seconds)
+    warm_up(server, work, small, options)
     for number in range(options.repeats(ROUNDS)):
         await_quiet(server, options)
         for layout, requests in small.items():
@@ -151,6 +149,23 @@ def compare(
         usual, shared = statistics.median(durations[ALONE]), statistics.median(durations[layout])
         yield f"{label}, the work: ms alone", 1000 * usual
         yield f"{label}, the work: times as long", shared / usual
+
+
+def warm_up(
+    server: Server, work: Work, small: dict[str, dict[str, list[Request]]], options: Options
+) -> None:
+    """Runs until the compilers idle, whose time would otherwise count as the small tenant's."""
+    seconds = options.scaled(ROUND_SECONDS)
+    with ExitStack() as clients:
+        for requests in small.values():
+            clients.enter_context(sending(server, requests, defaultdict(list), period=0))
+        for _ in range(options.repeats(MAX_WINDOWS)):
+            cpu, compilers = server.cpu_seconds(), server.compiler_cpu_seconds()
+            time.sleep(seconds / 2)
+            work(seconds / 2)
+            compiling = server.compiler_cpu_seconds() - compilers
+            if compiling < IDLE_COMPILER_SHARE * (server.cpu_seconds() - cpu):
+                break
 
 
 @contextmanager

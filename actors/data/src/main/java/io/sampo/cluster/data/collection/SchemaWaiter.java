@@ -97,7 +97,8 @@ public record SchemaWaiter(
           } else if (scheduler.nanoTime() - poll.endNanos() >= 0 || isStuck(poll, pause)) {
             poll.done().complete(SchemaProgress.OUTDATED);
           } else {
-            var next = pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(PAUSE_DIVISOR)) : pause;
+            var next =
+                pause.compareTo(MAX_PAUSE) < 0 ? pause.plus(pause.dividedBy(PAUSE_DIVISOR)) : pause;
             scheduler.pause(pause).thenRun(() -> poll(poll, next, failed));
           }
         });
