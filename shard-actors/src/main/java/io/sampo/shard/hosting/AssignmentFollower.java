@@ -106,7 +106,7 @@ final class AssignmentFollower {
     switch (replica.stage()) {
       case RUNNING -> running.close(replica);
       case RESUMING, QUEUED, CLOSED, WAITING, LEFT_OUT -> remover.remove(replica);
-      case OPENING, CLOSING, STOPPING, REMOVING -> {}
+      case OPENING, CLOSING, STOPPING, HELD, REMOVING -> {}
     }
   }
 }

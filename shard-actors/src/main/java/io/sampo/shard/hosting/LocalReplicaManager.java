@@ -4,6 +4,7 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.actor.ReadPolicy;
 import io.sampo.shard.actor.ReplicaSettings;
+import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaLifecycleState.Stage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
@@ -11,8 +12,10 @@ import io.sampo.shard.residency.ResidencyScheduler;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ShardEngine;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  *                        |          |-> (idle) -> closing -> closed -> (request) -> queued ...
  *                        |          \-> (unwanted) -> stopping -> removed
  *                        \-> set aside -> (a source confirms) -> removed -> queued ...
+ *                                \-> held -> (salvaged) -> queued ...
  * </pre>
  */
 public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaManager.Command> {
@@ -82,6 +86,16 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
      */
     record Adopt(ReplicaId id, Path frozen, BooleanSupplier wanted, CompletableFuture<Void> done)
         implements Command {}
+
+    /**
+     * Keeps a replica that is set aside from being opened or removed, until {@link Release}.
+     *
+     * @param held fails if the replica is not set aside
+     */
+    record Hold(ReplicaId id, CompletableFuture<Void> held) implements Command {}
+
+    /** Ends a {@link Hold}, and tries to open the replica. */
+    record Release(ReplicaId id) implements Command {}
 
     /** Compares all replicas with schemas that have changed although the catalog has not. */
     record Reconcile() implements Command {}
@@ -142,6 +156,9 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       BooleanSupplier memoryPressure,
       Function<ReplicaId, CompletionStage<Boolean>> isReplaceable) {}
 
+  /** How often a hold checks whether an attempt to open its replica has ended. */
+  private static final Duration HOLD_POLL = Duration.ofMillis(50);
+
   private final Setup setup;
   private final ReplicaLifecycleTracker hosted = new ReplicaLifecycleTracker();
   private final ResidencyScheduler scheduler;
@@ -189,6 +206,8 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       case Command.SetDesired want -> assignments.follow(want);
       case Command.Await(var replicas, var settled) -> hosted.whenSettled(replicas, settled);
       case Command.Adopt adopt -> onAdopt(adopt);
+      case Command.Hold hold -> onHold(hold);
+      case Command.Release(var id) -> onRelease(id);
       case Command.Reconcile _ -> hosted.all().forEach(assignments::reconcile);
       case Command.Stop(var done) -> shutdown.begin(done);
       case Event.OfResidency(var message) -> residency.handle(message);
@@ -229,6 +248,34 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     } else {
       replica.adopt(adoption);
       running.pause(adopt.id());
+    }
+  }
+
+  private void onHold(Command.Hold hold) {
+    var replica = hosted.get(hold.id());
+    if (replica == null
+        || setup.registry().find(hold.id()).flatMap(ReplicaStatus::damage).isEmpty()) {
+      hold.held()
+          .completeExceptionally(
+              new RejectedException(new Rejection.BadRequest("The shard is no longer set aside")));
+    } else if (replica.stage() == Stage.LEFT_OUT) {
+      replica.enter(Stage.HELD);
+      hold.held().complete(null);
+    } else {
+      getContext().scheduleOnce(HOLD_POLL, getContext().getSelf(), hold);
+    }
+  }
+
+  private void onRelease(ReplicaId id) {
+    var replica = hosted.get(id);
+    if (replica == null || replica.stage() != Stage.HELD) {
+      return;
+    }
+    if (replica.isWanted()) {
+      replica.begin();
+      opener.request(replica);
+    } else {
+      remover.remove(replica);
     }
   }
 
@@ -357,7 +404,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       if (gone.isReassigned()) {
         gone.retry();
         hosted.add(gone);
-        opener.request(gone);
+        if (removed.failure() == null) {
+          opener.request(gone);
+        } else {
+          gone.undoClear();
+          remover.retryLater(gone);
+        }
       } else {
         gone.fail(new RejectedException(ReplicaRemover.REMOVED));
       }

@@ -30,6 +30,8 @@ final class ReplicaLifecycleState {
     STOPPING,
     WAITING,
     LEFT_OUT,
+    /** It is set aside, and a salvage is using its files. */
+    HELD,
     REMOVING
   }
 
@@ -142,6 +144,11 @@ final class ReplicaLifecycleState {
   /** Records that the damaged data is being deleted. */
   void clear() {
     cleared = true;
+  }
+
+  /** Records that the damaged data could not be deleted. */
+  void undoClear() {
+    cleared = false;
   }
 
   /** Allows one deletion of outdated files per incarnation that they belong to. */

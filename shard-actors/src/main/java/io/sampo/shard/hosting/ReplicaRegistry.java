@@ -1,5 +1,6 @@
 package io.sampo.shard.hosting;
 
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.actor.LocalReplica;
 import io.sampo.shard.actor.LocalReplicaAssignment;
@@ -32,6 +33,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,8 @@ public final class ReplicaRegistry {
   private final List<Consumer<ReplicaId>> logListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> missedWriteListeners = new CopyOnWriteArrayList<>();
   private final List<Consumer<ReplicaId>> needListeners = new CopyOnWriteArrayList<>();
+  private final List<Function<ReplicaId, CompletionStage<Void>>> emptyingListeners =
+      new CopyOnWriteArrayList<>();
 
   /** The shard incarnation of each replica's files, once it is known. */
   private final Map<ReplicaId, Long> incarnations = new ConcurrentHashMap<>();
@@ -230,6 +234,16 @@ public final class ReplicaRegistry {
   /** Adds a listener that is called on a replica's thread after each write to its WAL. */
   public void onLogged(Consumer<ReplicaId> listener) {
     logListeners.add(listener);
+  }
+
+  /** Adds a listener whose stage must succeed before a transfer deletes a replica's points. */
+  public void beforeEmptying(Function<ReplicaId, CompletionStage<Void>> listener) {
+    emptyingListeners.add(listener);
+  }
+
+  /** Completes when a transfer may delete the replica's points. */
+  public CompletionStage<Void> prepareEmptying(ReplicaId id) {
+    return Futures.all(emptyingListeners.stream().map(listener -> listener.apply(id)));
   }
 
   void setAside(ReplicaId id, DamagedReplicaPlaceholder damaged) {

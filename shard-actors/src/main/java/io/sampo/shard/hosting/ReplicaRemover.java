@@ -97,18 +97,27 @@ record ReplicaRemover(
     timers.startSingleTimer(replica.id(), new Event.Retry(replica.id()), replica.nextBackoff());
   }
 
-  /** Unregisters the replica, and deletes its WAL and its files. */
+  /** Unregisters the replica, and deletes its WAL and its files. Damaged ones are copied first. */
   void remove(ReplicaLifecycleState replica) {
     replica.enter(Stage.REMOVING);
     var id = replica.id();
+    boolean isDamaged = replica.failure().isPresent() && !setup.registry().isSuperseded(id);
     timers.cancel(id);
     scheduler.remove(id);
     setup.registry().remove(id, REMOVED);
-    setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
+    Runnable truncation =
+        () -> setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
+    if (!isDamaged) {
+      truncation.run();
+    }
     var folder = replica.desired().folder();
     context.pipeToSelf(
         CompletableFuture.runAsync(
             () -> {
+              if (isDamaged) {
+                setup.engines().keepDamaged(id, folder);
+                truncation.run();
+              }
               setup.engines().forget(id);
               setup.engines().claim(folder, id.collection());
               setup.engines().remove(folder);

@@ -31,7 +31,7 @@ final class ReplicaShutdown {
     for (var replica : hosted.all()) {
       switch (replica.stage()) {
         case RUNNING -> running.close(replica);
-        case RESUMING, QUEUED, CLOSED, WAITING, LEFT_OUT -> drop(replica);
+        case RESUMING, QUEUED, CLOSED, WAITING, LEFT_OUT, HELD -> drop(replica);
         case OPENING, CLOSING, STOPPING, REMOVING -> {}
       }
     }

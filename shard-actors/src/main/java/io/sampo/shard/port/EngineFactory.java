@@ -84,6 +84,11 @@ public interface EngineFactory {
    */
   void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState);
 
+  /**
+   * Durably keeps what a repair may need of a replica that cannot be opened, before its removal.
+   */
+  default void keepDamaged(ReplicaId id, Path folder) {}
+
   /** Deletes the directory. A later {@link #open} of the same path starts empty. */
   void remove(Path folder);
 }

@@ -162,7 +162,7 @@ public final class ReplicaPointCopier {
 
     /** Deletes all points. Beside a peer of 0.3.0, only this gives the replica missing vectors. */
     private CompletionStage<?> empty() {
-      var done = apply(new UpdateOperation.Reset());
+      var done = replicas.prepareEmptying(id).thenCompose(_ -> apply(new UpdateOperation.Reset()));
       return replicas
           .schemas()
           .of(id.collection())

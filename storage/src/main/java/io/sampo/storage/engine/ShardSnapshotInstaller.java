@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
 import java.util.function.IntUnaryOperator;
+import java.util.function.UnaryOperator;
 
 /** Replaces a shard's data with the files of another shard's snapshot, including its indexes. */
 public final class ShardSnapshotInstaller {
@@ -34,6 +35,31 @@ public final class ShardSnapshotInstaller {
   public static void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
     var file = folder.resolve(Manifest.NAME);
     var own = ManifestCodec.decode(file, DISK.read(file));
+    install(
+        folder,
+        frozen,
+        new Position(own.operation(), own.logged(), own.nextSegment()),
+        other -> replicaState.apply(own.replicaState(), other));
+  }
+
+  /**
+   * Does the same for a damaged shard, whose manifest it does not read.
+   *
+   * @param logged the WAL position that the new files and their replica state stand for
+   * @param nextSegment a number above those of all old segments
+   */
+  public static void replace(Path folder, Path built, long logged, int nextSegment) {
+    DISK.createFolder(folder);
+
+    install(folder, built, new Position(logged, logged, nextSegment), state -> state);
+    DISK.delete(folder.resolve(ShardIntegrityChecker.MARKER));
+  }
+
+  /** Where the numbers of a shard's operations, WAL events and segments continue. */
+  private record Position(long operation, long logged, int nextSegment) {}
+
+  private static void install(
+      Path folder, Path frozen, Position own, UnaryOperator<byte[]> replicaState) {
     var from = frozen.resolve(Manifest.NAME);
     var other = ManifestCodec.decodeCopy(from, DISK.read(from));
     // Give the snapshot's segments consecutive new ids. Adding an offset to their old ids would
@@ -49,7 +75,7 @@ public final class ShardSnapshotInstaller {
         new Manifest(
             operation,
             operation - own.logged(),
-            replicaState.apply(own.replicaState(), other.replicaState()),
+            replicaState.apply(other.replicaState()),
             own.nextSegment() + numbers.size(),
             other.schema(),
             other.indexes(),

@@ -28,7 +28,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -206,11 +209,43 @@ public final class ManifestCodec {
     if (!Arrays.equals(before(body), Arrays.copyOf(content, BODY_AT))) {
       throw corrupt(file, BODY_AT, "the checksum differs");
     }
+    return parse(file, body);
+  }
+
+  private static Manifest parse(Path file, byte[] body) {
     try (var parser = Payloads.JSON.createParser(body)) {
       parser.nextToken();
       return manifest(Members.of(Payloads.valueFromJson(parser)));
     } catch (IOException | RuntimeException e) {
       throw corrupt(file, BODY_AT, e.toString());
+    }
+  }
+
+  /**
+   * Decodes a manifest in which one bit may have flipped. Returns empty after worse damage.
+   *
+   * @param correct makes bytes match a checksum, and returns false if it cannot
+   */
+  public static Optional<Manifest> decodeDamaged(
+      Path file, byte[] content, BiPredicate<byte[], Integer> correct) {
+    int end = content.length - AFTER_BODY.length();
+    if (end < BODY_AT) {
+      return Optional.empty();
+    }
+    var body = Arrays.copyOfRange(content, BODY_AT, end);
+    var stored =
+        new String(content, BEFORE_CHECKSUM.length(), CHECKSUM_CHARS, StandardCharsets.ISO_8859_1);
+    var actual = checksum(body);
+    long wrongDigits =
+        IntStream.range(0, CHECKSUM_CHARS)
+            .filter(i -> stored.charAt(i) != actual.charAt(i))
+            .count();
+    try {
+      return wrongDigits <= 1 || correct.test(body, Integer.parseUnsignedInt(stored, 16))
+          ? Optional.of(parse(file, body))
+          : Optional.empty();
+    } catch (NumberFormatException | StorageException _) {
+      return Optional.empty();
     }
   }
 

@@ -26,8 +26,8 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   public static final String PAYLOADS = "payloads";
   public static final String DELETED = "deleted";
   public static final String IDS = "ids";
-  static final String UPDATES = "updates";
-  static final String UPDATED_PAYLOADS = "updated-payloads";
+  public static final String UPDATES = "updates";
+  public static final String UPDATED_PAYLOADS = "updated-payloads";
   static final String UPDATED_KEYS = "updated-keys";
 
   /** The file in which earlier releases stored all payload indexes. */

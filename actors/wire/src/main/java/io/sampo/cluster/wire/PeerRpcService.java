@@ -49,7 +49,10 @@ public enum PeerRpcService {
   OBSERVATIONS(24, Lane.SMALL),
 
   /** A one-way renewal of the views that a peer's reads hold. Releases before 0.6.0 lack it. */
-  VIEW_LEASES(25, Lane.BULK);
+  VIEW_LEASES(25, Lane.BULK),
+
+  /** A request for what is left of a damaged shard. Releases before 0.6.0 lack it. */
+  SALVAGE(28, Lane.BULK);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -88,7 +91,7 @@ public enum PeerRpcService {
    */
   boolean isWatched() {
     return switch (this) {
-      case SHARD, COPY, FILE -> true;
+      case SHARD, COPY, FILE, SALVAGE -> true;
       case RAFT,
           HEARTBEAT,
           PROPOSE,

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Shard files that a peer does not serve, but keeps because they may be the only copy.
  *
- * @param kind {@link #DROPPED}, {@link #ORPHAN} or {@link #FORMER}
+ * @param kind {@link #DROPPED}, {@link #ORPHAN}, {@link #SALVAGED} or {@link #FORMER}
  * @param path their folder on the peer
  * @param collection {@code null} for a whole storage folder
  * @param shardId {@code null} unless they are a dropped replica
@@ -19,6 +19,9 @@ public record UnusedData(
 
   /** Shards of one collection that the cluster's metadata lack. */
   public static final String ORPHAN = "orphan";
+
+  /** The files of a damaged replica, with points that its shard may lack. */
+  public static final String SALVAGED = "salvaged";
 
   /** A whole storage folder from before the peer joined its cluster. */
   public static final String FORMER = "former";

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *       the folder and the WAL are gone.
  * </ul>
  */
-record ReplicaMarkers(
+public record ReplicaMarkers(
     Disk disk, ShardFolders folders, PeerId self, Supplier<CatalogState> catalog) {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaMarkers.class);
   private static final String INCARNATION = "incarnation-";
@@ -39,6 +39,17 @@ record ReplicaMarkers(
     var epochs = epochs(id);
     long stored = stored(folder);
     return stored < epochs.minIncarnation(self) ? stored : mark(folder, epochs.incarnation());
+  }
+
+  /** Returns true if a folder has segments that are not marked as the shard's present data. */
+  public boolean isOutdated(ReplicaId id, Path folder) {
+    return stored(folder) < epochs(id).minIncarnation(self)
+        && !ShardFolders.subfolders(folder).isEmpty();
+  }
+
+  /** Moves the files to the current incarnation, even outdated ones. */
+  public void markCurrent(ReplicaId id, Path folder) {
+    mark(folder, epochs(id).incarnation());
   }
 
   private long mark(Path folder, long incarnation) {

@@ -2,11 +2,8 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.io.StorageException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -75,15 +72,7 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
     }
     var orphan = orphan(folder, name(owner, copy));
     disk.createFolder(orphan.resolveSibling(""));
-    disk.replace(
-        ShardFolders.nameFile(orphan.resolveSibling("")),
-        PortableFileNames.name(folder.resolveSibling("")).getBytes(StandardCharsets.UTF_8));
-    for (var name :
-        List.of(CollectionInfoFileWriter.CONFIG, CollectionInfoFileWriter.KEY_MAPPING)) {
-      if (disk.exists(folder.resolveSibling(name)) && !disk.exists(orphan.resolveSibling(name))) {
-        disk.replace(orphan.resolveSibling(name), disk.read(folder.resolveSibling(name)));
-      }
-    }
+    ShardFolders.describe(disk, folder, orphan.resolveSibling(""));
     ImmutableFileOperations.publish(folder, orphan);
     LOG.warn(
         "{} held a shard that the cluster's metadata lack. It was moved to {}. See 'sampo status'",

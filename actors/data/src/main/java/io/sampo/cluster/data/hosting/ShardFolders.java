@@ -2,6 +2,7 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.PortableFileNames;
@@ -28,6 +29,21 @@ public record ShardFolders(Path storage) {
     return storage.resolve("orphans");
   }
 
+  /** Returns the folder of temporary copies, which each start empties. */
+  public Path frozen() {
+    return storage.resolve("frozen");
+  }
+
+  /** Returns the folder of the replicas that a repair is replacing. */
+  public Path replaced() {
+    return storage.resolve("replaced");
+  }
+
+  /** Returns the folder of the damaged files that only the operator deletes. */
+  public Path salvaged() {
+    return storage.resolve("salvaged");
+  }
+
   Path markers() {
     return storage.resolve("replicas");
   }
@@ -41,12 +57,12 @@ public record ShardFolders(Path storage) {
     return collections().resolve(PortableFileNames.portable(entry.name()));
   }
 
-  Path of(CollectionEntry entry, ShardId shard) {
+  public Path of(CollectionEntry entry, ShardId shard) {
     return of(entry).resolve(shard.toString());
   }
 
   /** Returns the folders in a folder, and none if it is deleted or cannot be read. */
-  static List<Path> subfolders(Path parent) {
+  public static List<Path> subfolders(Path parent) {
     try {
       return ImmutableFileOperations.isFolder(parent)
           ? PortableFileNames.children(parent).stream()
@@ -64,6 +80,19 @@ public record ShardFolders(Path storage) {
     return subfolders(collection).stream()
         .filter(folder -> String.valueOf(folder.getFileName()).matches("\\d{1,9}"))
         .toList();
+  }
+
+  /** Copies the name and the files that describe a shard's collection to another folder. */
+  public static void describe(Disk disk, Path shard, Path into) {
+    disk.replace(
+        nameFile(into),
+        PortableFileNames.name(shard.resolveSibling("")).getBytes(StandardCharsets.UTF_8));
+    for (var name :
+        List.of(CollectionInfoFileWriter.CONFIG, CollectionInfoFileWriter.KEY_MAPPING)) {
+      if (disk.exists(shard.resolveSibling(name)) && !disk.exists(into.resolve(name))) {
+        ImmutableFileOperations.link(shard.resolveSibling(name), into.resolve(name));
+      }
+    }
   }
 
   static Path nameFile(Path orphans) {

@@ -33,10 +33,17 @@ public final class UnusedDataFinder {
             .map(folder ->
                 new UnusedData(
                     UnusedData.ORPHAN, path(folder), ShardFolders.collectionIn(folder), null));
+    var salvaged =
+        ShardFolders.subfolders(folders.salvaged()).stream()
+            .map(folder ->
+                new UnusedData(
+                    UnusedData.SALVAGED, path(folder), ShardFolders.collectionIn(folder), null));
     var former =
         ShardFolders.subfolders(folders.storage().resolve("former")).stream()
             .map(folder -> new UnusedData(UnusedData.FORMER, path(folder), null, null));
-    return Stream.of(replicas, orphans, former).flatMap(kind -> kind.limit(MAX_LISTED)).toList();
+    return Stream.of(replicas, orphans, salvaged, former)
+        .flatMap(kind -> kind.limit(MAX_LISTED))
+        .toList();
   }
 
   private static String path(Path folder) {

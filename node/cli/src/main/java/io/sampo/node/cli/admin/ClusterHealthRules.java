@@ -122,6 +122,12 @@ final class ClusterHealthRules {
                   .formatted(peer, data.shardId(), data.collection(), path),
               "It is deleted once another peer has the shard in sync. If none does any more, run 'sampo promote-replica %s %s'"
                   .formatted(data.collection(), data.shardId()));
+      case UnusedData.SALVAGED ->
+          new Problem(
+              Health.HEALTHY,
+              "Peer %s keeps the files of a damaged replica of '%s' in %s"
+                  .formatted(peer, data.collection(), path),
+              "They may have points that the shard lacks. Delete that folder once you need them no more");
       case UnusedData.ORPHAN ->
           new Problem(
               Health.HEALTHY,

@@ -55,7 +55,7 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
       var scratch = createScratch(temporary, cleanup).resolve("data");
       var data =
           OrphanImportReader.canOpen(real)
-              ? OrphanImportReader.open(real, scratch, cleanup::push)
+              ? OrphanImportReader.open(real, scratch, onWarning, cleanup::push)
               : (UnpackedSnapshot.canOpen(real) && !QdrantStorageReader.isSnapshot(real))
                   ? SampoSnapshotImportReader.open(real, scratch, cleanup::push)
                   : QdrantImportReader.open(real, requested, scratch, onWarning, cleanup::push);

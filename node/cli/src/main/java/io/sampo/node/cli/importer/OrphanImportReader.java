@@ -9,13 +9,20 @@ import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.http.json.request.QdrantJsonReader;
 import io.sampo.runtime.JsonMappers;
-import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.model.ShardSchema;
+import io.sampo.storage.salvage.Inventory;
+import io.sampo.storage.salvage.Losses;
+import io.sampo.storage.salvage.Remains;
+import io.sampo.storage.salvage.RemnantMerger;
+import io.sampo.storage.salvage.ShardBuilder;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.segment.PayloadIndexBuilder;
+import io.sampo.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,9 +37,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the shards in a folder of a peer's {@code orphans/} as the source of an import. The files
- * that describe their collection may be missing or belong to a later one, so they count only if
- * they fit the shards.
+ * Opens the shards in a collection's folder, such as one in a peer's {@code orphans/}, as the
+ * source of an import. The files that describe their collection may be missing or belong to a later
+ * one, so they count only if they fit the shards. Of a damaged shard, it takes the intact points.
  */
 final class OrphanImportReader {
   private OrphanImportReader() {}
@@ -43,29 +50,44 @@ final class OrphanImportReader {
 
   private static List<Path> shards(Path folder) {
     return ShardFolders.shardsIn(folder).stream()
-        .filter(shard -> Files.exists(shard.resolve(ShardSnapshotFileEntry.MANIFEST)))
+        .filter(shard ->
+            Files.exists(shard.resolve(ShardSnapshotFileEntry.MANIFEST)) || hasSegments(shard))
         .toList();
   }
 
+  private static boolean hasSegments(Path shard) {
+    return LocalDisk.INSTANCE.list(shard).stream().anyMatch(SegmentFiles::isSegment);
+  }
+
   /** Opens copies of the shards; {@code onClose} receives the actions that close them. */
-  static SourceCollectionsAndAliases open(Path folder, Path scratch, Consumer<Runnable> onClose)
+  static SourceCollectionsAndAliases open(
+      Path folder, Path scratch, Consumer<String> onWarning, Consumer<Runnable> onClose)
       throws IOException {
     Files.createDirectories(scratch);
-    var copies = new TreeMap<Integer, Path>();
-    for (var shard : shards(folder)) {
-      var id = ShardFolders.shardOf(shard);
-      copies.put(id.value(), copy(shard, scratch.resolve(id.toString())));
-    }
-    var schema = new ClosedShard(LocalDisk.INSTANCE, copies.firstEntry().getValue()).readSchema();
+    var shards = new TreeMap<Integer, Path>();
+    shards(folder).forEach(shard -> shards.put(ShardFolders.shardOf(shard).value(), shard));
+    var schema = shards.values().stream().flatMap(shard -> schema(shard).stream()).findFirst();
     var indexes = new TreeMap<String, FieldSchema>();
-    schema.indexes().forEach((field, index) -> indexes.put(field.text(), index));
-    var keys = keys(folder, copies.keySet());
+    schema.ifPresent(
+        known -> known.indexes().forEach((field, index) -> indexes.put(field.text(), index)));
+    var keys = keys(folder, shards.keySet());
+    var vectors = schema.map(ShardSchema::vectors);
     var config =
         read(folder.resolve(CollectionInfoFileWriter.CONFIG))
             .flatMap(stored -> config(stored, !keys.isEmpty()))
-            .filter(stored -> VectorShape.of(stored.params()).equals(schema.vectors()))
-            .or(() -> config(minimalConfig(schema.vectors()), !keys.isEmpty()))
+            .filter(stored -> vectors.stream().allMatch(VectorShape.of(stored.params())::equals))
+            .or(() -> vectors.flatMap(known -> config(minimalConfig(known), !keys.isEmpty())))
             .orElseThrow(() -> new IOException("the shards have invalid vectors"));
+    var copies = new TreeMap<Integer, Path>();
+    for (var shard : shards.entrySet()) {
+      var copy = scratch.resolve(shard.getKey().toString());
+      copies.put(shard.getKey(), copy);
+      if (Remains.findDamage(LocalDisk.INSTANCE, shard.getValue()).isPresent()) {
+        onWarning.accept(salvage(shard.getValue(), copy, config));
+      } else {
+        copy(shard.getValue(), copy);
+      }
+    }
     var collection =
         new FileBackedCollection(
             ShardFolders.collectionIn(folder),
@@ -77,13 +99,44 @@ final class OrphanImportReader {
     return new SourceCollectionsAndAliases(List.of(collection), Optional.empty());
   }
 
-  private static Path copy(Path from, Path to) throws IOException {
+  /** Rebuilds a damaged shard in another folder, and returns a warning. */
+  private static String salvage(Path shard, Path to, CollectionConfig config) {
+    try (var remains = Remains.open(LocalDisk.INSTANCE, shard, config);
+        var builder = new ShardBuilder(SampoSnapshotImportReader.engines().open(to, config), 0)) {
+      var losses =
+          new RemnantMerger(List.of(RemnantMerger.Source.of(remains)), _ -> false)
+              .merge(builder::add);
+      builder.finish(new byte[0]);
+      var unnamed = losses.unnamed();
+      return "%s is damaged. Intact points: %d. Lost: %s. Lost with their ids: %s. Left out as uncertain: %s"
+          .formatted(
+              shard,
+              losses.saved(),
+              describe(losses.lost()),
+              unnamed.isPresent() ? unnamed.getAsLong() : "unknown",
+              describe(losses.uncertain()));
+    }
+  }
+
+  private static String describe(Losses.Ids ids) {
+    return ids.count() == 0 ? "0" : ids.count() + " " + ids.first();
+  }
+
+  private static Optional<ShardSchema> schema(Path shard) {
+    return Inventory.readManifest(LocalDisk.INSTANCE, shard)
+        .map(manifest ->
+            new ShardSchema(
+                manifest.schema().shapes(),
+                manifest.schema().versions(),
+                PayloadIndexBuilder.schemas(manifest.indexes())));
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
     try (var files = Files.walk(from)) {
       for (var file : files.toList()) {
         Files.copy(file, to.resolve(from.relativize(file)));
       }
     }
-    return to;
   }
 
   /** Returns the shard keys of these shards, or none unless each has one. */

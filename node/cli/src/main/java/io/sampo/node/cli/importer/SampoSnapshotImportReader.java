@@ -66,16 +66,19 @@ final class SampoSnapshotImportReader {
         !entry.complete());
   }
 
+  static TemporaryShardEngineFactory engines() {
+    return new TemporaryShardEngineFactory(
+        Runnable::run,
+        InstantSource.system(),
+        MemoryBudget.unlimited(),
+        UUID::randomUUID,
+        (_, _) -> {});
+  }
+
   /** Opens shards in scratch folders, whose files may change. */
   static Map<Integer, FileBackedShard> open(
       Map<Integer, Path> folders, CollectionConfig config, Consumer<Runnable> onClose) {
-    var engines =
-        new TemporaryShardEngineFactory(
-            Runnable::run,
-            InstantSource.system(),
-            MemoryBudget.unlimited(),
-            UUID::randomUUID,
-            (_, _) -> {});
+    var engines = engines();
     var shards = new TreeMap<Integer, FileBackedShard>();
     folders.forEach((id, folder) -> {
       var engine = engines.open(folder, config);

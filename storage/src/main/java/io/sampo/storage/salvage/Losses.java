@@ -1,0 +1,24 @@
+package io.sampo.storage.salvage;
+
+import io.sampo.storage.model.PointId;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The outcome of a merge of remnants.
+ *
+ * @param saved the live points that are certain
+ * @param lost the points of which no source has the last version
+ * @param uncertain the points whose best version may be deleted, outdated or corrupt
+ * @param unnamed the most points that are lost with their ids; empty if that is unknown
+ */
+public record Losses(long saved, Ids lost, Ids uncertain, OptionalLong unnamed) {
+  /** The number of some points, and the first {@value #MAX_LISTED} of their ids. */
+  public record Ids(long count, List<PointId> first) {
+    public static final int MAX_LISTED = 1000;
+  }
+
+  public boolean isEmpty() {
+    return lost.count() == 0 && uncertain.count() == 0 && unnamed.equals(OptionalLong.of(0));
+  }
+}
