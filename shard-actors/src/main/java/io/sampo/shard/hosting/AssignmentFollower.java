@@ -76,7 +76,7 @@ final class AssignmentFollower {
     }
     if (setup.registry().isSuperseded(desired.id())) {
       replica.enter(Stage.STOPPING);
-      replica.failure(ReplicaOpenFailure.superseded());
+      replica.failure(setup.registry().superseded(desired.id()));
       running.abandon(desired.id());
       return;
     }
@@ -90,9 +90,13 @@ final class AssignmentFollower {
     }
   }
 
-  /** Makes the replica compare its schema with the catalog's. */
+  /**
+   * Makes the replica compare its schema with the catalog's, or sets it aside if it is rolled back.
+   */
   void reconcile(ReplicaLifecycleState replica) {
-    if (replica.stage() == Stage.RUNNING) {
+    if (replica.isWanted() && setup.registry().isRolledBack(replica.id())) {
+      update(replica, replica.desired());
+    } else if (replica.stage() == Stage.RUNNING) {
       running.reconcile(replica.id());
     } else if (replica.stage() == Stage.CLOSED) {
       residency.update(replica);

@@ -97,7 +97,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     /** Ends a {@link Hold}, and tries to open the replica. */
     record Release(ReplicaId id) implements Command {}
 
-    /** Compares all replicas with schemas that have changed although the catalog has not. */
+    /** Compares all replicas with the schemas and rollbacks, which change without an assignment. */
     record Reconcile() implements Command {}
 
     /** Flushes and stops all replicas; {@code done} completes when all are closed. */
@@ -293,7 +293,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     opened.engine().close();
     scheduler.remove(id);
     if (replica != null && isWanted) {
-      remover.cannotOpen(replica, ReplicaOpenFailure.superseded());
+      remover.cannotOpen(replica, setup.registry().superseded(id));
     } else if (replica != null && !replica.isWanted()) {
       remover.remove(replica);
     } else {

@@ -135,11 +135,11 @@ final class ReplicaActorRegistry {
     }
   }
 
-  /** Rejects further requests and stops the actor, after a flush if the replica is still wanted. */
+  /** Rejects further requests and stops the actor, after a flush if its files stay. */
   void close(ReplicaLifecycleState hosted) {
     hosted.enter(Stage.STOPPING);
     setup.registry().close(hosted.id(), CLOSING);
-    if (hosted.isWanted()) {
+    if (hosted.isWanted() || setup.engines().keepsFiles(hosted.id())) {
       stop(hosted.id());
     } else {
       abandon(hosted.id());

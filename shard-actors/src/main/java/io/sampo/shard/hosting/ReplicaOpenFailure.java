@@ -10,10 +10,6 @@ record ReplicaOpenFailure(Throwable cause) {
   static final String SUPERSEDED =
       "its data predates a restore, a promotion or a re-creation of the shard, and will be replaced from another replica";
 
-  static RuntimeException superseded() {
-    return new IllegalStateException(SUPERSEDED);
-  }
-
   /** Returns true if the disk is full, which does not mean that the files are damaged. */
   boolean isDiskFull() {
     return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;

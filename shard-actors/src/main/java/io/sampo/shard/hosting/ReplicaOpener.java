@@ -92,9 +92,10 @@ record ReplicaOpener(
               replica.folder(),
               "the shard's files have vanished: there is no " + ShardSnapshotFileEntry.MANIFEST));
     }
+    engines.checkRollback(id, replica.folder());
     setup.registry().setIncarnation(id, engines.incarnation(id, replica.folder()));
     if (setup.registry().isSuperseded(id)) {
-      throw ReplicaOpenFailure.superseded();
+      throw setup.registry().superseded(id);
     }
   }
 }

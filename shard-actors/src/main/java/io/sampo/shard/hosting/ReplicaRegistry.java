@@ -40,6 +40,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe lookup of this peer's replicas by id. Only {@link LocalReplicaManager} modifies it.
  */
 public final class ReplicaRegistry {
+  /** The reason of a rolled-back replica. Other peers recognize it, so it must not change. */
+  public static final String ROLLED_BACK =
+      "this peer's volume is a copy from before the shard's points arrived here";
+
   private final Map<ReplicaId, LocalReplica> replicas = new ConcurrentHashMap<>();
   private final Map<ReplicaId, DamagedReplicaPlaceholder> leftOut = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> openListeners = new CopyOnWriteArrayList<>();
@@ -58,6 +62,7 @@ public final class ReplicaRegistry {
   /** The replicas whose files are outdated although their incarnation is current. */
   private final Set<ReplicaId> outdated = ConcurrentHashMap.newKeySet();
 
+  private final Set<ReplicaId> rolledBack = ConcurrentHashMap.newKeySet();
   private final LongAdder activity = new LongAdder();
 
   private final WriteBackpressure backlog;
@@ -147,7 +152,7 @@ public final class ReplicaRegistry {
     }
     var open = replicas.get(id);
     return open != null && isSuperseded(id)
-        ? Optional.of(new DamagedReplicaPlaceholder(open.state(), ReplicaOpenFailure.SUPERSEDED))
+        ? Optional.of(new DamagedReplicaPlaceholder(open.state(), supersededReason(id)))
         : Optional.ofNullable(open);
   }
 
@@ -164,11 +169,34 @@ public final class ReplicaRegistry {
     outdated.add(id);
   }
 
-  /** Returns true if the replica's files belong to an earlier incarnation, or are outdated. */
+  /** As {@link #outdate}, for files that lack points which the replica has received since. */
+  public void markRolledBack(ReplicaId id) {
+    rolledBack.add(id);
+  }
+
+  public void clearRolledBack(ReplicaId id) {
+    rolledBack.remove(id);
+  }
+
+  public boolean isRolledBack(ReplicaId id) {
+    return rolledBack.contains(id);
+  }
+
+  /** Returns the failure of a replica that {@linkplain #isSuperseded is superseded}. */
+  RuntimeException superseded(ReplicaId id) {
+    return new IllegalStateException(supersededReason(id));
+  }
+
+  private String supersededReason(ReplicaId id) {
+    return isRolledBack(id) ? ROLLED_BACK : ReplicaOpenFailure.SUPERSEDED;
+  }
+
+  /** Returns true if the replica's files are of an earlier incarnation, outdated or rolled back. */
   public boolean isSuperseded(ReplicaId id) {
     var minimum = minIncarnations.get(id);
     return (minimum != null && incarnations.getOrDefault(id, minimum) < minimum)
-        || outdated.contains(id);
+        || outdated.contains(id)
+        || isRolledBack(id);
   }
 
   long incarnation(ReplicaId id) {
@@ -354,6 +382,7 @@ public final class ReplicaRegistry {
     var _ = unregister(id);
     incarnations.remove(id);
     outdated.remove(id);
+    rolledBack.remove(id);
     resident.remove(id);
   }
 }

@@ -105,6 +105,10 @@ record ReplicaRemover(
     timers.cancel(id);
     scheduler.remove(id);
     setup.registry().remove(id, REMOVED);
+    if (setup.engines().keepsFiles(id)) {
+      context.getSelf().tell(new Event.Removed(id, null));
+      return;
+    }
     Runnable truncation =
         () -> setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
     if (!isDamaged) {

@@ -217,7 +217,7 @@ record ResidencyController(
       return;
     }
     if (setup.registry().isSuperseded(replica.id())) {
-      remover.cannotOpen(replica, ReplicaOpenFailure.superseded());
+      remover.cannotOpen(replica, setup.registry().superseded(replica.id()));
     } else if (local.resident().gate().residency().phase() == Residency.Phase.OPENING) {
       opener.enqueue(replica, local.resident().gate().residency().leases() > 0);
     } else if (local.stats().isOutdated()) {

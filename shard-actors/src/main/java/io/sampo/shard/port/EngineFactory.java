@@ -38,6 +38,14 @@ public interface EngineFactory {
     return false;
   }
 
+  /** Marks a replica that is about to open as rolled back, if its files lack points that it had. */
+  default void checkRollback(ReplicaId id, Path folder) {}
+
+  /** Returns true if a removed replica must leave its files and its WAL. Does not block. */
+  default boolean keepsFiles(ReplicaId id) {
+    return false;
+  }
+
   /** Records outside the replica's folder that it has files, until {@link #forget} is called. */
   default void remember(ReplicaId id) {}
 

@@ -5,6 +5,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -156,6 +157,14 @@ final class Journal implements AutoCloseable {
   /** Returns the highest sequence number that has been logged so far, or 0. Does not wait. */
   long lastLogged(String persistenceId) {
     return indexes.current().highest(persistenceId);
+  }
+
+  /** Returns the persistence ids that have live or retained events. */
+  List<String> retainedIds() {
+    return indexes.current().states().entrySet().stream()
+        .filter(state -> state.getValue().keptFrom <= state.getValue().highest)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */

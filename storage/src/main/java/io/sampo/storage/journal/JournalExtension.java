@@ -4,6 +4,7 @@ import com.typesafe.config.ConfigFactory;
 import io.sampo.storage.io.StorageException;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -145,6 +146,11 @@ public final class JournalExtension implements Extension {
   /** Returns the highest sequence number that the replica has logged so far, or 0. */
   public long lastLogged(String persistenceId) {
     return journal().lastLogged(persistenceId);
+  }
+
+  /** Returns the persistence ids that have live or retained events. */
+  public List<String> retainedIds() {
+    return journal().retainedIds();
   }
 
   private Journal journal() {

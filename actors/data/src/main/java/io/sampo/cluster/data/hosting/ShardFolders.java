@@ -18,7 +18,7 @@ import java.util.List;
  */
 public record ShardFolders(Path storage) {
   /** The file beside orphaned shards that has the name of their collection's former folder. */
-  private static final String NAME = "name.txt";
+  static final String NAME = "name.txt";
 
   Path collections() {
     return storage.resolve("collections");
