@@ -395,6 +395,9 @@ public sealed interface CatalogCommand {
     }
   }
 
+  /** Removes a lost peer, and registers a successor that inherits from it. Needs release 0.6.0. */
+  record ReplacePeer(PeerId peer, Successor successor) implements CatalogCommand {}
+
   /**
    * Commits the commands in order as one change, even for read-only collections. It is rejected if
    * the standby's link has changed. An {@link UpdateCollection} in it gives a source its default

@@ -132,6 +132,12 @@ public sealed interface CatalogEvent {
   /** A peer has lost its replicas and its registry entry at once, as before release 0.5.0. */
   record PeerRemoved(long index, long peer) implements CatalogEvent {}
 
+  /**
+   * A peer is marked as leaving, and its successor is registered. {@link ReplacementRules} says
+   * what that one inherits.
+   */
+  record PeerReplaced(long index, long peer, Successor successor) implements CatalogEvent {}
+
   record KeySet(long index, String key, String json) implements CatalogEvent {}
 
   record KeyRemoved(long index, String key) implements CatalogEvent {}

@@ -178,6 +178,11 @@ public record CatalogState(
         lookup.afterKey(key, keys.get(key), json));
   }
 
+  /** Sets the index, for an event that consists of several updates. */
+  CatalogState withIndex(long changed) {
+    return new CatalogState(changed, collections, aliases, keys, outcomes, lookup);
+  }
+
   CatalogState withOutcomes(RecentCommandOutcomes changed) {
     return new CatalogState(index, collections, aliases, keys, changed, lookup);
   }

@@ -149,6 +149,7 @@ public final class CatalogStateMachine {
       case RemovePeer(_, _, var key) when key != null && !state.keys().containsKey(key) ->
           CatalogCommandDecision.accept(false);
       case RemovePeer(var peer, var force, _) -> removePeer(state, peer, force);
+      case CatalogCommand.ReplacePeer replace -> ReplacementRules.decide(state, replace);
       case SetKey(var key, var json) when json != null ->
           CatalogCommandDecision.accept(true, new KeySet(next, key, json));
       case SetKey(var key, _) when state.keys().containsKey(key) ->
@@ -355,6 +356,7 @@ public final class CatalogStateMachine {
           state.with(ForkRules.created(entry(state, forked.source()), forked));
       case CatalogEvent.PeerRemovalStarted(_, var peer) -> state.withoutPeer(peer);
       case PeerRemoved(_, var peer) -> state.withoutPeer(peer);
+      case CatalogEvent.PeerReplaced replaced -> ReplacementRules.apply(state, replaced);
       case KeySet(_, var key, var json) -> state.withKey(key, json);
       case KeyRemoved(_, var key) -> state.withKey(key, null);
     };

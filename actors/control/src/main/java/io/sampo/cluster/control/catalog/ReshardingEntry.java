@@ -62,6 +62,10 @@ public record ReshardingEntry(
     return new ReshardingEntry(number, uuid, peer, shard, key, up, next, index, furtherShards);
   }
 
+  ReshardingEntry on(long host) {
+    return new ReshardingEntry(number, uuid, host, shard, key, up, stage, since, furtherShards);
+  }
+
   /** Formats the operation as Qdrant does in error messages. */
   String shown() {
     return ("ReshardState { uuid: %s, peer_id: %s, shard_id: %d, shard_key: %s, direction: %s,"

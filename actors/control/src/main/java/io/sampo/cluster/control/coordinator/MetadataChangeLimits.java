@@ -158,7 +158,8 @@ final class MetadataChangeLimits {
           CatalogCommand.StartFork _,
           CatalogCommand.DropReplica _,
           CatalogCommand.ReviveShard _,
-          CatalogCommand.RemovePeer _ ->
+          CatalogCommand.ReplacePeer _,
+CatalogCommand.RemovePeer _ ->
           "This change of the cluster's metadata is";
     };
   }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -22,6 +23,7 @@ import java.util.Set;
  *   <li>A removal only marks its peer as leaving, once all peers can read that event.
  *   <li>One peer always stays.
  *   <li>A peer that is leaving or has left gets no replica.
+ *   <li>A peer is replaced at most once, and not by a member that has been removed.
  * </ul>
  */
 public final class PeerRemovalRules {
@@ -49,6 +51,14 @@ public final class PeerRemovalRules {
       var events = new ArrayList<>(decision.events());
       events.set(0, new CatalogEvent.PeerRemovalStarted(index, peer));
       return staged ? new CatalogCommandDecision(events, true, Optional.empty()) : decision;
+    }
+    if (!decision.events().isEmpty()
+        && decision.events().getLast() instanceof CatalogEvent.PeerReplaced(_, var peer, var successor)) {
+      var member = new MemberId(successor.member());
+      boolean isRemoved = peers.wasRemoved(member) || (peers.uriOf(member).isPresent() && peers.isLeaving(member.peer()));
+      return peers.stays(new PeerId(peer)) && !isRemoved
+          ? decision
+          : reject(new Rejection.Precondition("peer %s or its successor was removed meanwhile".formatted(peer)));
     }
     return newHostOutside(catalog, peers, decision.events())
         .map(peer ->

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.journal.RaftProposalClient;
@@ -120,26 +121,18 @@ public final class AdmissionService {
     return switch (AdmissionRules.decide(request, state, view)) {
       case JoinDecision.Refuse(var reason) -> JoinReply.reject(reason);
       case JoinDecision.Retry(var reason) -> throw new IllegalStateException(reason);
-      case JoinDecision.Admit admit -> commit(admit);
+      case JoinDecision.Admit admit -> commit(admit, request.protocol());
     };
   }
 
-  private JoinReply commit(JoinDecision.Admit admit) {
+  private JoinReply commit(JoinDecision.Admit admit, int protocol) {
     var member = admit.peer().memberId();
     if (!admit.evicted().isEmpty() || !admit.commands().isEmpty()) {
       // Without a majority, these entries would be committed when the displaced peer returns.
       await(dependencies.group().confirmLeadership(STEP_TIMEOUT));
     }
-    for (var holder : admit.evicted()) {
-      boolean holds =
-          dependencies.metadata().catalog().state().hostingPeers().contains(holder.value());
-      if (holds) {
-        await(dependencies.replace().apply(holder));
-      }
-      LOG.info("Peer {} replaces peer {}, which had the same address", member.peer(), holder);
-      execute(new CatalogCommand.RemovePeer(holder, holds));
-    }
     admit.commands().forEach(this::execute);
+    admit.evicted().forEach(lost -> evict(lost, admit.peer(), protocol));
     var announce = new RaftLogOperation.Announce(admit.peer());
     var logged = await(dependencies.log().submit(announce, STEP_TIMEOUT));
     if (!(logged.response() instanceof RaftApplyResult.Done)) {
@@ -156,6 +149,26 @@ public final class AdmissionService {
         admit.keepsReplicas(),
         dependencies.lineage().ancestors(),
         admit.lost());
+  }
+
+  /**
+   * Replaces the peer that had the applicant's URI. While a peer could not read that change, the
+   * lost one is only removed, and the balancer rebuilds its replicas on any peer.
+   */
+  private void evict(PeerId lost, PeerRegistry.Peer applicant, int protocol) {
+    var state = dependencies.metadata().state();
+    int needed = PeerProtocolVersions.RELEASE_0_6;
+    LOG.info("Peer {} replaces peer {}, which had the same address", applicant.memberId().peer(), lost);
+    if (protocol >= needed
+        && (state.journal().protocol() >= needed || dependencies.commands().allPeersSupport(needed))) {
+      execute(new CatalogCommand.ReplacePeer(lost, applicant.asSuccessor()));
+      return;
+    }
+    boolean holds = state.catalog().hostingPeers().contains(lost.value());
+    if (holds) {
+      await(dependencies.replace().apply(lost));
+    }
+    execute(new CatalogCommand.RemovePeer(lost, holds));
   }
 
   private void execute(CatalogCommand command) {

@@ -15,9 +15,9 @@ public sealed interface JoinDecision {
   record Retry(String reason) implements JoinDecision {}
 
   /**
-   * The applicant is admitted by committing the first three components in their order.
+   * The applicant is admitted by committing the commands, then the evictions, then its entry.
    *
-   * @param evicted the peers that had its URI, and are removed with their replicas
+   * @param evicted the peers that had its URI, which it replaces
    * @param commands the changes of the catalog that must precede its registration
    * @param peer its entry in the registry
    * @param lost the replicas that it lacks, but that cannot become Dead because no other replica is

@@ -14,6 +14,7 @@ final class EventProtocols {
       case CatalogEvent.CollectionCreated(_, var entry) -> neededBy(entry.config());
       case CatalogEvent.CollectionReconfigured(_, _, var config) -> neededBy(config);
       case CatalogEvent.PeerRemovalStarted _ -> PeerProtocolVersions.RELEASE_0_5;
+      case CatalogEvent.PeerReplaced _ -> PeerProtocolVersions.RELEASE_0_6;
       case CatalogEvent.CollectionDeleted _,
           CatalogEvent.IndexCreated _,
           CatalogEvent.IndexDropped _,

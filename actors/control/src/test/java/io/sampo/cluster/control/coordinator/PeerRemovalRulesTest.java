@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
+import io.sampo.cluster.control.catalog.Successor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -130,6 +131,22 @@ class PeerRemovalRulesTest {
     execute(BalancerState.drain(HOST, true));
     execute(BalancerState.removal(HOST));
     assertThat(state.peers().isLeaving(HOST)).isTrue();
+  }
+
+  @Test
+  void aReplacementChangesTheRegistryOnceAndRevivesNoMember() {
+    var peer = new PeerId(6);
+    var successor = new Successor(peer, MemberId.of(peer, 0).value(), "http://p5", "1", WRITER);
+
+    execute(new CatalogCommand.ReplacePeer(HOST, successor));
+    assertThat(state.peers().staying()).containsOnly(OTHER, peer);
+    assertThat(state.peers().at("http://p5")).contains(peer);
+    assertThat(execute(new CatalogCommand.ReplacePeer(HOST, successor)).result()).isFalse();
+
+    execute(new RemovePeer(peer, false));
+    assertThat(execute(new CatalogCommand.ReplacePeer(OTHER, successor)).result()).isFalse();
+    apply(new RaftLogOperation.Deregister(successor.member()));
+    assertThat(execute(new CatalogCommand.ReplacePeer(OTHER, successor)).result()).isFalse();
   }
 
   private CommandOutcome execute(CatalogCommand command) {

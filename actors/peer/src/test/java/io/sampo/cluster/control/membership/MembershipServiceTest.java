@@ -87,6 +87,7 @@ class MembershipServiceTest {
   private final List<MembershipService> started = new ArrayList<>();
   private final Set<PeerId> alive = ConcurrentHashMap.newKeySet();
   private final List<PeerId> replaced = new CopyOnWriteArrayList<>();
+  private volatile int oldestProtocol = PeerProtocolVersions.CURRENT;
   private long index;
   private long tokens;
 
@@ -162,7 +163,7 @@ class MembershipServiceTest {
           return CompletableFuture.completedFuture(
               new Response(change.outcome(), metadata.catalog().state().index()));
         },
-        ProtocolVersionCheck.alone(),
+        protocol -> protocol <= oldestProtocol,
         metadata.catalog(),
         new PeerId(1),
         InstantSource.system(),
@@ -374,7 +375,7 @@ class MembershipServiceTest {
 
     join(new PeerId(6), there.uri(), null, 2);
 
-    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 6L);
+    assertThat(metadata.state().peers().staying()).containsOnly(new PeerId(1), new PeerId(6));
   }
 
   @Test
@@ -403,8 +404,7 @@ class MembershipServiceTest {
     assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 5L);
   }
 
-  @Test
-  void aPeerThatLostItsDiskReplacesItsOldIdentityIfItsShardsAreReplicated() throws Exception {
+  private void replaceDisk() throws JoinFailedException {
     letIn();
     join(COMER, there.uri(), null, 1);
     alive.addAll(List.of(new PeerId(1), COMER));
@@ -420,7 +420,28 @@ class MembershipServiceTest {
         .hasMessageContaining("peer 5 is still heard at " + there.uri());
     alive.remove(COMER);
     join(new PeerId(6), there.uri(), null, 2);
+  }
 
+  @Test
+  void aPeerThatLostItsDiskInheritsItsReplicasEvenIfItLosesItAgain() throws Exception {
+    replaceDisk();
+    assertThat(join(new PeerId(6), there.uri(), null, 2).member()).isEqualTo(member(6));
+    oldestProtocol = PeerProtocolVersions.MIN_SUPPORTED; // peer 6 has never connected
+
+    join(new PeerId(7), there.uri(), null, 3);
+
+    assertThat(metadata.catalog().state().require("c").replicas(new ShardId(0)))
+        .isEqualTo(Map.of(1L, ReplicaState.ACTIVE, 7L, ReplicaState.DEAD));
+    assertThat(replaced).isEmpty();
+  }
+
+  @Test
+  void besideAnOlderReleaseTheBalancerRebuildsTheReplicasOfALostDisk() throws Exception {
+    oldestProtocol = PeerProtocolVersions.RELEASE_0_5;
+
+    replaceDisk();
+
+    assertThat(metadata.state().journal().protocol()).isLessThanOrEqualTo(oldestProtocol);
     assertThat(replaced).containsExactly(COMER);
     assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 6L);
   }

@@ -1,0 +1,11 @@
+package io.sampo.cluster.control.catalog;
+
+import java.util.UUID;
+import io.sampo.storage.model.PeerId;
+/**
+ * The registry entry of a peer that replaces another.
+ *
+ * @param member its Raft member id
+ * @param token the idempotency key of its join request
+ */
+public record Successor(PeerId peer, long member, String uri, String version, UUID token) {}
