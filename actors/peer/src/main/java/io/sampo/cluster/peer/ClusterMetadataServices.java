@@ -153,7 +153,8 @@ final class ClusterMetadataServices implements MetadataServices {
         peers,
         demand,
         command -> commands().execute(command, PROPOSAL_TIMEOUT),
-        () -> status.replicaLoads(PROPOSAL_TIMEOUT),
+        peer -> status.hasStarted(peer, PROPOSAL_TIMEOUT),
+() -> status.replicaLoads(PROPOSAL_TIMEOUT),
         status::disks,
         parts.executors().management());
   }

@@ -54,6 +54,7 @@ final class RecoveryAndBalancerWiring {
       ClusterMembershipView peers,
       RecoveryDemand demand,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
+Function<PeerId, CompletionStage<Boolean>> hasStarted,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
       Supplier<Map<PeerId, DiskSpaceReport>> disks,
       Executor executor) {
@@ -73,7 +74,7 @@ final class RecoveryAndBalancerWiring {
                 metadata,
                 this::isAvailable,
                 peer -> peers.allows(PeerUse.TAKE, peer),
-                this::voters,
+                hasStarted, this::voters,
                 peers::isRemoved,
                 new CommandBatcher(propose)::submit,
                 uses,
@@ -115,7 +116,7 @@ final class RecoveryAndBalancerWiring {
     return new RecoveryScheduler.Dependencies(
         () -> policy,
         this::silence,
-        peer -> peers.allows(PeerUse.TAKE, peer),
+(shard, peer) -> peers.allows(PeerUse.TAKE, peer) && !balancer.awaitsRebuild(shard, peer),
         demand::of,
         new CommandBatcher(propose)::submit,
         settings.nanoTime(),

@@ -246,7 +246,7 @@ class JobHandoverTest {
                 new RecoveryScheduler.Dependencies(
                     () -> ShardTransferSettings.DEFAULT,
                     _ -> Optional.of(Duration.ZERO),
-                    _ -> true,
+                    (_, _) -> true,
                     _ -> List.of(),
                     host::commit,
                     System::nanoTime,

@@ -82,7 +82,7 @@ final class SimCatalog {
                 CONFIG,
                 metadata,
                 alive,
-                _ -> true,
+                _ -> true, _ -> CompletableFuture.completedStage(true),
                 () -> new RaftVoterLiveness(Set.of(), Set.of()),
                 () -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),

@@ -134,7 +134,7 @@ final class SimMemberProcess {
             NodeConfig.DEFAULTS,
             metadata,
             this::isAlive,
-            _ -> true,
+            _ -> true, _ -> CompletableFuture.completedStage(true),
             this::voters,
             () -> hasLeft,
             this::execute,

@@ -192,7 +192,7 @@ final class SimulatedConsensus {
               new RecoveryScheduler.Dependencies(
                   () -> ShardTransferSettings.DEFAULT,
                   peer.life()::silence,
-                  _ -> true,
+                  (_, _) -> true,
                   _ -> List.of(),
                   recover -> peer.life().commands.execute(recover, PROPOSAL_TIMEOUT),
                   cluster.time()::nowNanos,

@@ -100,6 +100,7 @@ public final class MembershipMessages {
    * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
    * @param askerMayVote true if the requester is removed, but Raft may still count its vote
    * @param activity grows with the reads and writes of its replicas; null from older releases
+   * @param starting true until the process has first been ready; false from releases before 0.6.0
    */
   public record StatusReport(
       boolean knowsAsker,
@@ -117,7 +118,8 @@ public final class MembershipMessages {
       Map<String, List<ReplicaReport>> replicas,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long activity,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskSpaceReport disk) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskSpaceReport disk,
+@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean starting) {
     /** Returns true if the responder knows that the requester has been removed. */
     public boolean showsRemovalOf(MemberId asker) {
       return !knowsAsker && newestLife >= asker.incarnation();

@@ -49,6 +49,7 @@ public final class PeerStatusService {
   private volatile Loads loads = new Loads(-1, Map.of(), List.of());
 
   private volatile Map<PeerId, DiskSpaceReport> disks = Map.of();
+  private volatile boolean isStarting = true;
 
   /** The replica loads that were reported at a catalog index and an activity of each peer. */
   private record Loads(long index, Map<Long, Long> activity, List<ReplicaLoadReport> reports) {}
@@ -94,6 +95,17 @@ public final class PeerStatusService {
                 && report.knowsAsker()
                 && report.leader() != null
                 && report.leader() != dependencies.self().value());
+  }
+
+  /** Records that this peer has become ready. */
+  void markStarted() {
+    isStarting = false;
+  }
+
+  /** Completes with true if the peer responds, and has been ready since its last start. */
+  public CompletionStage<Boolean> hasStarted(PeerId peer, Duration limit) {
+    return dependencies.client().ask(peer, MembershipMessages.STATUS, request(0, false), limit)
+        .handle((report, failure) -> failure == null && !report.starting());
   }
 
   private StatusRequest request(int detailsLevel, boolean loadsOnly) {
@@ -248,7 +260,7 @@ public final class PeerStatusService {
             : Map.of(),
         peers.wasRemoved(asker) && dependencies.group().view().mayVote(asker::equals),
         replicas.activity(),
-        new DiskSpaceReport(dependencies.disk().freeBytes(), dependencies.disk().totalBytes()));
+        new DiskSpaceReport(dependencies.disk().freeBytes(), dependencies.disk().totalBytes()), isStarting);
   }
 
   private Map<String, List<ReplicaReport>> reports(ReplicaRegistry replicas, boolean loadsOnly) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.membership;
 
+import java.util.List;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
@@ -23,14 +24,27 @@ import java.util.function.Predicate;
 
 /**
  * Implements the readiness probe. A peer becomes ready when the other running peers can reach it,
- * it has caught up with their Raft commit index, and its replicas are healthy. It then stays ready
+ * it has caught up with their Raft commit index, and its replicas are healthy or cannot recover. It then stays ready
  * as long as it remains a member and its health allows {@link PeerUse#READY}.
  */
 public final class ReadinessCheck {
   private static final Duration PERIOD = Duration.ofMillis(100);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
+  /** Covers the first heartbeats after a start, before which a running source seems to be down. */
+  private static final Duration MAX_BLOCKED_WAIT = Duration.ofSeconds(5);
+
+  /** What readiness has to expect of a local replica. */
+  private enum Wait {
+    NONE,
+    /** It is opening or recovering. */
+    PENDING,
+    /** Its recovery cannot start. The peers that it needs may be waiting for this one's readiness. */
+    BLOCKED
+  }
+
   private final Dependencies dependencies;
+  private final ConditionDurationTracker<Wait> waits;
   private final ConsensusHealth consensus;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
 
@@ -63,6 +77,7 @@ public final class ReadinessCheck {
 
   private ReadinessCheck(Dependencies dependencies) {
     this.dependencies = dependencies;
+    this.waits = new ConditionDurationTracker<>(dependencies.scheduler()::nanoTime);
     this.consensus = ConsensusHealth.of(dependencies.group());
   }
 
@@ -93,7 +108,8 @@ public final class ReadinessCheck {
     check()
         .whenComplete((good, failure) -> {
           if (failure == null && good) {
-            ready.complete(null);
+            dependencies.status().markStarted();
+ready.complete(null);
           } else {
             dependencies.scheduler().later(PERIOD, this::poll);
           }
@@ -142,30 +158,42 @@ public final class ReadinessCheck {
   }
 
   private boolean replicasAreHealthy() {
-    return dependencies.metadata().catalog().state().collections().values().stream()
-        .allMatch(entry -> entry.shardIds().stream().allMatch(shard -> isHealthy(entry, shard)));
+    var worst = Wait.NONE;
+    for (var entry : dependencies.metadata().catalog().state().collections().values()) {
+      for (var shard : entry.shardIds()) {
+        var wait = entry.stateAt(dependencies.self(), shard).map(state -> waitFor(entry, shard, state)).orElse(Wait.NONE);
+        if (wait == Wait.PENDING) {
+          waits.follow(List.of(wait));
+          return false;
+        }
+        worst = wait == Wait.BLOCKED ? wait : worst;
+      }
+    }
+    waits.follow(List.of(worst));
+    return worst == Wait.NONE || waits.exceeds(Wait.BLOCKED, MAX_BLOCKED_WAIT);
   }
 
   /**
-   * Returns true if the local replica is healthy enough for this peer to report ready. A replica
-   * whose state allows reads must be serving them. A replica that needs recovery blocks readiness,
-   * unless there is no Active replica to recover from, or no room for it on this peer.
+   * A replica whose state allows reads must be serving them. One that is out of sync must recover,
+   * unless it is its shard's first copy, or this peer has no room for it.
    */
-  private boolean isHealthy(CollectionEntry entry, ShardId shard) {
-    return entry
-        .stateAt(dependencies.self(), shard)
-        .map(state ->
-            (state.isHealthy()
-                    || (state.isReceivingTransfer() && !entry.hasActive(shard))
-                    || dependencies.peers().health(dependencies.self()).disk()
-                        == PeerHealth.Disk.FULL)
-                && (!(state.servesReads() || state == ReplicaState.RESHARDING)
-                    || dependencies
-                        .replicas()
-                        .find(entry.replica(shard))
-                        .filter(replica -> isSettled(replica, state))
-                        .isPresent()))
-        .orElse(true);
+  private Wait waitFor(CollectionEntry entry, ShardId shard, ReplicaState state) {
+    if ((state.servesReads() || state == ReplicaState.RESHARDING)
+        && dependencies.replicas().find(entry.replica(shard)).filter(replica -> isSettled(replica, state)).isEmpty()) {
+      return Wait.PENDING;
+    }
+    var peers = dependencies.peers();
+    var health = peers.health(dependencies.self());
+    if (state.isHealthy()
+        || (state.isReceivingTransfer() && !entry.hasActive(shard))
+        || health.disk() == PeerHealth.Disk.FULL) {
+      return Wait.NONE;
+    }
+    boolean hasSource = state == ReplicaState.INITIALIZING
+        || entry.holders(shard, ReplicaState::mayBeSource).anyMatch(peer -> peers.allows(PeerUse.HOLD, peer));
+    return hasSource && health.mode() != PeerHealth.Mode.RECOVERY && peers.hasHealthyMajority()
+        ? Wait.PENDING
+        : Wait.BLOCKED;
   }
 
   /**

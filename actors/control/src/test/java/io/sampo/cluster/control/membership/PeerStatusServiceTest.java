@@ -181,8 +181,7 @@ class PeerStatusServiceTest {
                             "",
                             Map.of(),
                             false,
-                            activity.get(),
-                            null)));
+                            activity.get(), null, false)));
               });
       asker.knowsItself();
       asker.knows(ASKED, other.address());

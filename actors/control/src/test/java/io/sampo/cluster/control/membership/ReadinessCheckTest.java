@@ -1,5 +1,9 @@
 package io.sampo.cluster.control.membership;
 
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.Map;
+import io.sampo.cluster.control.job.ClockedScheduler;
+import io.sampo.storage.model.ShardId;
 import static io.sampo.cluster.raft.FakeGroup.following;
 import static io.sampo.cluster.raft.FakeGroup.leading;
 import static io.sampo.cluster.raft.FakeGroup.member;
@@ -175,6 +179,41 @@ class ReadinessCheckTest {
     self.executes(MetadataFixtures.collection("c", null));
 
     assertThat(within(ReadinessCheck.start(self.readiness(false)), WHILE)).isFalse();
+  }
+
+  /** Starts with a Dead replica whose source is peer 2. Each reading of the clock takes 3 s. */
+  private ReadinessCheck startWithDeadReplica() {
+    knowsAll();
+    var shard = new ShardId(0);
+    var create = MetadataFixtures.collection("c", null);
+    self.executes(new CatalogCommand.CreateCollection("c", create.uuid(), create.config(), Map.of(shard, List.of(member(2).peer(), SELF.peer())), ReplicaState.ACTIVE));
+    self.executes(new CatalogCommand.SetReplicaStates(create.uuid(), List.of(shard), SELF.peer(), ReplicaState.ACTIVE, ReplicaState.DEAD));
+    var nanos = new AtomicLong();
+    var readiness = ReadinessCheck.start(self.readiness(false, new ClockedScheduler(() -> nanos.addAndGet(3_000_000_000L))));
+    assertThat(within(readiness, WHILE)).as("while it can recover").isFalse();
+    return readiness;
+  }
+
+  @Test
+  void aRecoveryWithoutARunningSourceIsNotAwaited() {
+    var readiness = startWithDeadReplica();
+    leader.knows(SELF, self.address());
+    assertThat(leader.status().hasStarted(SELF.peer(), PATIENCE).toCompletableFuture().join()).isFalse();
+
+    follower.close();
+    self.peers.silence(member(2).peer());
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
+    assertThat(leader.status().hasStarted(SELF.peer(), PATIENCE).toCompletableFuture().join()).isTrue();
+  }
+
+  @Test
+  void aRecoveryWithoutAMajorityIsNotAwaited() {
+    var readiness = startWithDeadReplica();
+
+    self.peers.loseMajority();
+
+    assertThat(within(readiness, PATIENCE)).isTrue();
   }
 
   @Test

@@ -134,6 +134,10 @@ final class StatusTestPeer implements AutoCloseable {
   }
 
   ReadinessCheck.Dependencies readiness(boolean joined) {
+return readiness(joined, SystemScheduler.INSTANCE);
+}
+
+ReadinessCheck.Dependencies readiness(boolean joined, Scheduler scheduler) {
     return new ReadinessCheck.Dependencies(
         group,
         metadata,
@@ -143,8 +147,7 @@ final class StatusTestPeer implements AutoCloseable {
         peers,
         rejecting::contains,
         joined,
-        () -> false,
-        SystemScheduler.INSTANCE);
+        () -> false, scheduler);
   }
 
   /** Returns a copy of the view with the given commit index, applied index and condition. */

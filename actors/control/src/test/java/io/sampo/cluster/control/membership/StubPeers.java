@@ -17,6 +17,7 @@ public final class StubPeers implements ClusterMembershipView {
   private final PeerId self;
   private final PeerHealth otherwise;
   private final Map<PeerId, PeerHealth> health = new ConcurrentHashMap<>();
+private volatile boolean hasMajority = true;
 
   /** Creates the view of a healthy peer, to which all others are {@code otherwise} at first. */
   public StubPeers(PeerId self, PeerHealth otherwise) {
@@ -33,6 +34,10 @@ public final class StubPeers implements ClusterMembershipView {
     health.put(peer, new PeerHealth(PeerHealth.Contact.HEARD, report, Duration.ZERO));
   }
 
+  void loseMajority() {
+hasMajority = false;
+}
+
   public void silence(PeerId peer) {
     health.put(peer, PeerHealth.UNKNOWN);
   }
@@ -44,7 +49,7 @@ public final class StubPeers implements ClusterMembershipView {
 
   @Override
   public boolean hasHealthyMajority() {
-    return true;
+    return hasMajority;
   }
 
   @Override

@@ -182,7 +182,7 @@ class CollectionSupervisorTest {
           new RecoveryScheduler.Dependencies(
               () -> ShardTransferSettings.DEFAULT,
               _ -> Optional.of(Duration.ZERO),
-              _ -> true,
+              (_, _) -> true,
               _ -> List.of(),
               _ -> pending(recoveries),
               System::nanoTime,

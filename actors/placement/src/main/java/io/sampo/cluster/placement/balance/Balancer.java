@@ -1,5 +1,6 @@
 package io.sampo.cluster.placement.balance;
 
+import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
@@ -64,6 +65,7 @@ public final class Balancer {
 
   private final Dependencies dependencies;
   private final PeerUptimeTracker uptime;
+  private final OutageTracker outages;
   private final ShardLoadMonitor loads;
   private final BalanceAgenda agenda = new BalanceAgenda();
 
@@ -72,6 +74,9 @@ public final class Balancer {
    * counts are stored in the cluster metadata.
    */
   private final Map<UUID, Integer> changed = new ConcurrentHashMap<>();
+
+  /** The peers that are being asked whether they are ready. */
+  private final Set<PeerId> probed = ConcurrentHashMap.newKeySet();
 
   /** The balancer's state, and the metadata keys from which it was parsed. */
   private BalancerState stored = BalancerState.of(CatalogState.EMPTY.keys());
@@ -85,6 +90,7 @@ public final class Balancer {
    *
    * @param isAvailable tests whether a peer may keep its replicas and be a source of copies
    * @param hasRoom tests whether an available peer may take replicas
+   * @param hasStarted asks a peer whether it has been ready since its last start
    * @param removed true once this peer has left the cluster, even if its metadata does not show
    *     that
    * @param propose submits a command to the coordinator; completes once the local catalog has
@@ -99,6 +105,7 @@ public final class Balancer {
       ClusterStateHolder metadata,
       Predicate<PeerId> isAvailable,
       Predicate<PeerId> hasRoom,
+Function<PeerId, CompletionStage<Boolean>> hasStarted,
       Supplier<RaftVoterLiveness> voters,
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
@@ -115,6 +122,8 @@ public final class Balancer {
     this.loads =
         new ShardLoadMonitor(
             dependencies.uses(), dependencies.disks(), dependencies.scheduler()::nanoTime);
+    this.outages = new OutageTracker(dependencies.config().get(ClusterKeys.RECOVERY_GRACE), dependencies.scheduler()::nanoTime);
+    last.busyCollections().forEach(entry -> outages.follow(new CollectionChange(null, entry)));
     dependencies.metadata().catalog().listen(this::follow);
   }
 
@@ -125,12 +134,13 @@ public final class Balancer {
         .repeat(PERIOD, dependencies.executor(), () -> publishAttributes(survey()));
   }
 
-  /** Records replication factor changes. Runs on the thread that applies the Raft log. */
+  /** Records outages and changed factors. Runs on the thread that applies the Raft log. */
   private void follow(CatalogState next) {
     var before = last;
     last = next;
     changed.entrySet().removeIf(change -> isOrdered(next, change.getKey(), change.getValue()));
     for (var change : next.changesSince(before)) {
+      outages.follow(change);
       var entry = change.entry();
       if (change.after() == null) {
         changed.remove(entry.uuid());
@@ -166,7 +176,13 @@ public final class Balancer {
     var here = known.stream().filter(dependencies.isAvailable()).collect(Collectors.toSet());
     mentioned.removeAll(here);
     var full = here.stream().filter(dependencies.hasRoom().negate()).collect(Collectors.toSet());
+    outages.observe(here, mentioned, full).forEach(this::probe);
+    var lost = new HashSet<>(outages.overduePeers());
+    here.removeAll(lost); // a peer in a crash loop is of no use between its crashes
     uptime.follow(known, here, mentioned, full);
+    if (replaces()) {
+      lost.addAll(uptime.lost(dependencies.config().get(ClusterKeys.RECOVERY_GRACE)));
+    }
     return new BalancerClusterSnapshot(
         state.catalog(),
         stored.withDraining(
@@ -175,8 +191,26 @@ public final class Balancer {
         here,
         full,
         uptime.steady(),
-        replaces() ? uptime.lost(dependencies.config().get(ClusterKeys.RECOVERY_GRACE)) : Set.of(),
-        loads.stats());
+        lost, outages.overdueReplicas(), loads.stats());
+  }
+
+  private void probe(PeerId peer) {
+    if (probed.add(peer)) {
+      dependencies.hasStarted().apply(peer).whenComplete((isReady, failure) -> {
+        if (failure == null && isReady) {
+          outages.markReady(peer);
+        }
+        probed.remove(peer);
+      });
+    }
+  }
+
+  /**
+   * Returns true if a replica's next recovery has to wait, so that its rebuild can start. The
+   * balancer skips a shard that has a transfer, so recoveries that keep failing would starve it.
+   */
+  public boolean awaitsRebuild(ReplicaId shard, PeerId peer) {
+    return outages.awaitsRebuild(shard, peer);
   }
 
   /**
@@ -203,6 +237,11 @@ public final class Balancer {
    */
   public CompletionStage<Void> act() {
     var now = survey();
+    var stores = outages.store(now.catalog()).stream().map(store -> propose(store, "store the length of an outage")).toList();
+    return Futures.all(stores).thenCombine(measureAndAct(now), (_, _) -> null);
+  }
+
+  private CompletionStage<Void> measureAndAct(BalancerClusterSnapshot now) {
     boolean spreads = auto(now) == BalanceMode.ON;
     if (spreads) {
       measure(now);
@@ -296,7 +335,9 @@ public final class Balancer {
    * are rebuilt elsewhere. Returns empty if the counts are already stored.
    */
   private static Optional<CatalogCommand> replacement(BalancerClusterSnapshot now, PeerId peer) {
-    var held = now.toReplace(peer);
+    // A replica that has recovered meanwhile keeps its target, so that its new copy is dropped.
+    var held = new HashMap<>(now.balancerState().orders().getOrDefault(peer.toString(), Map.of()));
+    held.putAll(now.toReplace(peer));
     return held.keySet().stream()
             .allMatch(shard -> now.balancerState().replicaTarget(shard).isPresent())
         ? Optional.empty()

@@ -34,7 +34,8 @@ import java.util.stream.Stream;
  * @param reachable the peers whose health lets them keep replicas and be sources of copies
  * @param full the reachable peers that can neither take a replica nor recover one
  * @param steady the peers that have been reachable long enough to receive replicas
- * @param lost the peers that have been unreachable or full for longer than the grace period
+ * @param lost the peers that have been out of service or full for the grace period
+ * @param overdue by peer, the further replicas that have failed to recover for that long
  * @param weights shard sizes and load; missing shards count as small and idle
  */
 record BalancerClusterSnapshot(
@@ -45,6 +46,7 @@ record BalancerClusterSnapshot(
     Set<PeerId> full,
     Set<PeerId> steady,
     Set<PeerId> lost,
+Map<PeerId, Set<ReplicaId>> overdue,
     ShardLoadStats weights) {
 
   /**
@@ -74,7 +76,8 @@ record BalancerClusterSnapshot(
   boolean mayNeedRepair() {
     return !balancerState.orders().isEmpty()
         || !balancerState.draining().isEmpty()
-        || lost.stream().anyMatch(this::hasReplicas)
+|| !overdue.isEmpty()
+|| lost.stream().anyMatch(this::hasReplicas)
         || catalog.listeners().stream().anyMatch(this::hasReplicas);
   }
 
@@ -88,7 +91,7 @@ record BalancerClusterSnapshot(
             other.reachable,
             other.full,
             other.steady,
-            other.lost,
+            other.lost, other.overdue,
             other.weights));
   }
 
@@ -121,7 +124,8 @@ record BalancerClusterSnapshot(
     states(entry, shard)
         .forEach((peer, state) -> {
           if (!isExtra(peer, state)) {
-            replicas.put(peer, held(peer, state));
+            boolean isLost = state == ReplicaState.DEAD && isOverdue(id, peer);
+replicas.put(peer, isLost ? ReplicaHealth.LOST : held(peer, state));
           } else if (balancerState.draining().contains(peer)) {
             replicas.put(peer, ReplicaHealth.LISTENING); // only to be dropped
           }
@@ -193,10 +197,14 @@ record BalancerClusterSnapshot(
    * stored targets, or each new copy would raise the number of replicas to keep.
    */
   List<PeerId> gone() {
-    return Stream.concat(lost.stream(), balancerState.draining().stream())
+    return Stream.of(lost, overdue.keySet(), balancerState.draining()).flatMap(Set::stream)
         .distinct()
-        .filter(peer -> lost.contains(peer) || isGone(peer))
+        .filter(peer -> lost.contains(peer) || overdue.containsKey(peer) || isGone(peer))
         .toList();
+  }
+
+  private boolean isOverdue(ReplicaId shard, PeerId peer) {
+    return overdue.getOrDefault(peer, Set.of()).contains(shard);
   }
 
   /**
@@ -261,11 +269,13 @@ record BalancerClusterSnapshot(
 
   /**
    * Like {@link #heldBy}, for the replicas that are rebuilt if the peer is {@linkplain #gone gone}.
-   * A peer that is only full keeps those that are in sync.
+   * A peer that is only full keeps those that are in sync, and one that is not lost all but the overdue ones.
    */
   Map<ReplicaId, Integer> toReplace(PeerId peer) {
     var held = new HashMap<>(heldBy(peer));
-    if (reachable.contains(peer)) {
+    if (!lost.contains(peer) && !isGone(peer)) {
+      held.keySet().removeIf(id -> !isOverdue(id, peer));
+    } else if (reachable.contains(peer)) {
       held.keySet().removeIf(id -> catalog.stateAt(peer, id).orElse(null) != ReplicaState.DEAD);
     }
     return held;

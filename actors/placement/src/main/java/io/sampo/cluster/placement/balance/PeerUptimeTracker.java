@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
-/** Tracks how long each peer has been reachable, unreachable or full. Not thread-safe. */
+/** Tracks how long each peer has been reachable or full. Not thread-safe. */
 final class PeerUptimeTracker {
   /**
    * How long a peer must be reachable before it is assigned replicas. The delay avoids transfers to
@@ -23,7 +23,6 @@ final class PeerUptimeTracker {
   private static final Duration REJOIN_GRACE = Duration.ofSeconds(5);
 
   private final ConditionDurationTracker<PeerId> uptimes;
-  private final ConditionDurationTracker<PeerId> silent;
   private final ConditionDurationTracker<PeerId> withoutRoom;
   private final ConditionDurationTracker<Set<PeerId>> members;
 
@@ -31,13 +30,13 @@ final class PeerUptimeTracker {
   private final Set<PeerId> everKnown = new HashSet<>();
 
   private Set<PeerId> known = Set.of();
+  private Set<PeerId> away = Set.of();
 
   /** True if the latest membership change added a peer. */
   private boolean hasNewcomer;
 
   PeerUptimeTracker(LongSupplier nanoTime) {
     uptimes = new ConditionDurationTracker<>(nanoTime);
-    silent = new ConditionDurationTracker<>(nanoTime);
     withoutRoom = new ConditionDurationTracker<>(nanoTime);
     members = new ConditionDurationTracker<>(nanoTime);
   }
@@ -58,7 +57,7 @@ final class PeerUptimeTracker {
     }
     members.follow(List.of(all));
     uptimes.follow(here);
-    silent.follow(away);
+    this.away = away;
     withoutRoom.follow(full);
   }
 
@@ -73,13 +72,12 @@ final class PeerUptimeTracker {
     return isComplete || members.lasting(REJOIN_GRACE).contains(known) ? steady : Set.of();
   }
 
-  /** Returns the peers that have been unreachable or full for too long to wait for them. */
+  /** Returns the peers that have left, or have been full for the grace period. */
   Set<PeerId> lost(Duration grace) {
-    var lost = new HashSet<>(silent.lasting(grace));
-    lost.addAll(withoutRoom.lasting(grace));
+    var lost = new HashSet<>(withoutRoom.lasting(grace));
     // Include removed peers without waiting for the grace period. A command in flight may have
     // assigned a replica to a peer that has just left.
-    silent.lasting(Duration.ZERO).stream()
+    away.stream()
         .filter(peer -> everKnown.contains(peer) && !known.contains(peer))
         .forEach(lost::add);
     return lost;

@@ -57,7 +57,7 @@ public final class RecoveryScheduler {
    * The collaborators of replica recovery.
    *
    * @param silence returns the time since a peer's last heartbeat; empty if it is not available
-   * @param takes tests whether a peer has room to recover a replica
+   * @param takes tests whether a peer may recover its replica now
    * @param wanted returns the shards of a collection that requests need
    * @param propose submits to the coordinator, which enforces the limits and rejects stale requests
    * @param isSmall tests whether a peer's replica is known to be small enough for a batch
@@ -65,7 +65,7 @@ public final class RecoveryScheduler {
   public record Dependencies(
       Supplier<ShardTransferSettings> policy,
       Function<PeerId, Optional<Duration>> silence,
-      Predicate<PeerId> takes,
+      BiPredicate<ReplicaId, PeerId> takes,
       Function<UUID, List<ShardId>> wanted,
       Function<RecoverReplica, CompletionStage<Boolean>> propose,
       LongSupplier nanoTime,
@@ -147,7 +147,7 @@ public final class RecoveryScheduler {
    */
   private Optional<ShardTransferSettings> admit(
       CollectionEntry entry, ShardId shard, List<TransferEntry> running, PeerId from, PeerId to) {
-    if (!dependencies.takes().test(to)
+    if (!dependencies.takes().test(entry.replica(shard), to)
         || running.stream().anyMatch(transfer -> transfer.touches(shard.value(), from.value()))) {
       return Optional.empty();
     }

@@ -74,12 +74,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BalancerTest {
   private static final UUID CLUSTER = new UUID(9, 9);
   private static final UUID LIFE = new UUID(1, 2);
+  private static final PeerId SECOND = new PeerId(2);
   private static final Duration GRACE = Duration.ofMinutes(10);
 
   private final ClusterStateHolder metadata =
       new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final Set<PeerId> here = new HashSet<>();
+  private final Set<PeerId> starting = new HashSet<>();
   private final Set<PeerId> full = new HashSet<>();
   private final Map<PeerId, DiskSpaceReport> disks = new HashMap<>();
   private final List<CatalogCommand> done = new ArrayList<>();
@@ -157,6 +159,7 @@ class BalancerTest {
             metadata,
             here::contains,
             peer -> !full.contains(peer),
+peer -> CompletableFuture.completedStage(!starting.contains(peer)),
             () -> new RaftVoterLiveness(members(), here),
             () -> false,
             this::execute,
@@ -204,7 +207,7 @@ class BalancerTest {
       var entry = metadata.catalog().state().collections().get("c");
       if (entry != null) {
         entry
-            .transfers()
+            .transfers().stream().filter(it -> !starting.contains(new PeerId(it.to())))
             .forEach(it -> {
               execute(new CatalogCommand.OpenTransfer(LIFE, it.number()));
               execute(new CatalogCommand.FinishTransfer(LIFE, it.number()));
@@ -340,6 +343,130 @@ class BalancerTest {
 
     assertThat(replicas()).allSatisfy(peers -> assertThat(peers).hasSize(2));
     assertThat(metadata.catalog().state().keys()).as("orders that are left").isEmpty();
+  }
+
+  private void missesWrite(int shard) {
+    execute(new CatalogCommand.SetReplicaStates(LIFE, List.of(new ShardId(shard)), SECOND, ReplicaState.ACTIVE, ReplicaState.DEAD));
+  }
+
+  private void restartSecond(Balancer balancer, int downSeconds, int upSeconds) {
+    here.remove(SECOND);
+    look(balancer, downSeconds);
+    here.add(SECOND);
+    look(balancer, upSeconds);
+  }
+
+  /** Runs a recovery of shard 0 on the second peer, which fails after that time. */
+  private void failRecovery(Balancer balancer, int seconds) {
+    starting.add(SECOND);
+    execute(new CatalogCommand.RecoverReplica(LIFE, new ShardId(0), new PeerId(1), SECOND, null));
+    long number = metadata.catalog().state().index();
+    look(balancer, seconds);
+    execute(new CatalogCommand.AbortTransfer(LIFE, number, "failed"));
+  }
+
+  private void assertOnlyFirstShardIsRebuilt() {
+    assertThat(replicas().getFirst()).hasSize(2).doesNotContain(2L);
+    assertThat(replicas().getLast()).containsOnly(1L, 2L);
+    assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 30, 59})
+  void aPeerThatNeverGetsReadyLosesItsReplicasEvenWithoutWrites(int upSeconds) {
+    collection(3);
+    var balancer = balancer(BalanceMode.PLAN);
+    starting.add(SECOND);
+    for (int minute = 0; minute < 13; minute++) {
+      if (minute <= 10) {
+        assertThat(held(2)).as("within the grace").isEqualTo(3);
+      }
+      restartSecond(balancer, 60 - upSeconds, upSeconds);
+    }
+
+    assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
+    assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaThatStaysDeadIsRebuiltHoweverOftenPeersRestart(boolean coordinatorRestarts) {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    missesWrite(0);
+    for (int round = 0; round < 6; round++) {
+      restartSecond(coordinatorRestarts ? balancer(BalanceMode.PLAN) : balancer, 130, 10);
+    }
+
+    assertOnlyFirstShardIsRebuilt();
+  }
+
+  @Test
+  void aRestartOfTheCoordinatorDoesNotRenewTheGrace() {
+    collection(2);
+    here.remove(SECOND);
+    look(balancer(BalanceMode.PLAN), 500);
+    var restarted = balancer(BalanceMode.PLAN);
+
+    look(restarted, 90);
+    assertThat(held(2)).isEqualTo(2);
+    look(restarted, 60);
+    assertThat(held(2)).isZero();
+  }
+
+  @Test
+  void aReplicaWhoseRecoveriesFailWithoutAPauseIsRebuilt() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    missesWrite(0);
+    for (int minute = 0; minute < 12; minute++) {
+      failRecovery(balancer, 60);
+      while (balancer.awaitsRebuild(new ReplicaId(LIFE, new ShardId(0)), SECOND)) {
+        look(balancer, 1);
+      }
+    }
+
+    assertOnlyFirstShardIsRebuilt();
+  }
+
+  @Test
+  void aLongRecoveryAndItsQueueSurviveARollingRestart() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    missesWrite(0);
+    missesWrite(1);
+    restartSecond(balancer, 300, 0);
+
+    failRecovery(balancer, 3600);
+    restartSecond(balancer, 60, 5);
+    failRecovery(balancer, 60);
+    look(balancer, 3600);
+
+    assertThat(replicas()).containsOnly(Set.of(1L, 2L));
+  }
+
+  @Test
+  void aPeerThatIsUnreadyForHoursBetweenRestartsKeepsItsActiveReplicas() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    starting.add(SECOND);
+    for (int round = 0; round < 3; round++) {
+      restartSecond(balancer, 30, 3600);
+    }
+
+    assertThat(replicas()).containsOnly(Set.of(1L, 2L));
+  }
+
+  @Test
+  void aPeerThatGetsReadyHasItsWholeGraceAgain() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    for (int round = 0; round < 3; round++) {
+      restartSecond(balancer, 590, 2);
+    }
+
+    assertThat(replicas()).containsOnly(Set.of(1L, 2L));
+    assertThat(metadata.catalog().state().keys()).isEmpty();
   }
 
   @Test
@@ -832,7 +959,7 @@ class BalancerTest {
         Set.of(),
         members(),
         Set.of(),
-        ShardLoadStats.UNKNOWN);
+Map.of(), ShardLoadStats.UNKNOWN);
   }
 
   @Test

@@ -54,7 +54,7 @@ class RecoverySchedulerTest {
           new RecoveryScheduler.Dependencies(
               () -> ShardTransferSettings.DEFAULT,
               this::silence,
-              peer -> !full.contains(peer),
+              (_, peer) -> !full.contains(peer),
               _ -> wanted,
               this::propose,
               () -> nanos,

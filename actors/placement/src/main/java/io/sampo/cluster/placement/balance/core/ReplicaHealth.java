@@ -10,7 +10,7 @@ public enum ReplicaHealth {
   ARRIVING,
   /** The replica is stale and awaits recovery, or its peer is temporarily unreachable. */
   BEHIND,
-  /** The replica's peer has been unable to hold it for the grace period, so it is replaced. */
+  /** The replica or its peer has been out of service for the grace period, so it is replaced. */
   LOST;
 
   /** Returns true if the replica is believed to have all acknowledged writes. */
