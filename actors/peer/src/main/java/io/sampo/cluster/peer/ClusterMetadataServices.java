@@ -154,7 +154,7 @@ final class ClusterMetadataServices implements MetadataServices {
         demand,
         command -> commands().execute(command, PROPOSAL_TIMEOUT),
         peer -> status.hasStarted(peer, PROPOSAL_TIMEOUT),
-() -> status.replicaLoads(PROPOSAL_TIMEOUT),
+        () -> status.replicaLoads(PROPOSAL_TIMEOUT),
         status::disks,
         parts.executors().management());
   }

@@ -133,7 +133,7 @@ public final class CatalogCodec {
         new NamedType(CatalogEvent.CollectionForked.class, "collection_forked"),
         new NamedType(CatalogEvent.PeerRemovalStarted.class, "peer_removal_started"),
         new NamedType(CatalogEvent.PeerRemoved.class, "peer_removed"),
-new NamedType(CatalogEvent.PeerReplaced.class, "peer_replaced"),
+        new NamedType(CatalogEvent.PeerReplaced.class, "peer_replaced"),
         new NamedType(CatalogEvent.KeySet.class, "key_set"),
         new NamedType(CatalogEvent.KeyRemoved.class, "key_removed"));
   }
@@ -184,7 +184,7 @@ new NamedType(CatalogEvent.PeerReplaced.class, "peer_replaced"),
         new NamedType(CatalogCommand.ReviveShard.Renewal.Recreate.class, "recreate"),
         new NamedType(CatalogCommand.ReviveShard.Renewal.Promote.class, "promote_replica"),
         new NamedType(CatalogCommand.RemovePeer.class, "remove_peer"),
-new NamedType(CatalogCommand.ReplacePeer.class, "replace_peer"),
+        new NamedType(CatalogCommand.ReplacePeer.class, "replace_peer"),
         new NamedType(CatalogCommand.SetKey.class, "set_key"));
   }
 

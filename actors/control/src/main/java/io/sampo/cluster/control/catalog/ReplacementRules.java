@@ -1,11 +1,12 @@
 package io.sampo.cluster.control.catalog;
 
-import java.util.Collections;
-import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
 /// Hands what the catalog has of a lost peer to its *successor*, which has joined at its address.
 ///
 /// | The lost peer's | Outcome |
@@ -41,7 +42,9 @@ final class ReplacementRules {
         }
       }
     }
-    events.add(new CatalogEvent.PeerReplaced(TransferRules.next(state, events), lost.value(), replace.successor()));
+    events.add(
+        new CatalogEvent.PeerReplaced(
+            TransferRules.next(state, events), lost.value(), replace.successor()));
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 
@@ -67,7 +70,8 @@ final class ReplacementRules {
   }
 
   /** A successor that rejoins with its own volume keeps the states of its own replicas. */
-  private static CollectionEntry inheritReplicas(CollectionEntry entry, PeerId lost, PeerId successor) {
+  private static CollectionEntry inheritReplicas(
+      CollectionEntry entry, PeerId lost, PeerId successor) {
     var next = entry.withoutPeer(lost.value());
     for (var shard : entry.shardIds()) {
       if (entry.stateAt(lost, shard).isPresent() && entry.stateAt(successor, shard).isEmpty()) {

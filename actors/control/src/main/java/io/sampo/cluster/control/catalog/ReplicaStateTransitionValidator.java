@@ -81,7 +81,7 @@ final class ReplicaStateTransitionValidator {
           CatalogEvent.CollectionForked _,
           CatalogEvent.PeerRemovalStarted _,
           CatalogEvent.PeerRemoved _,
-CatalogEvent.PeerReplaced _,
+          CatalogEvent.PeerReplaced _,
           CatalogEvent.KeySet _,
           CatalogEvent.KeyRemoved _ ->
           Optional.empty();

@@ -1,7 +1,8 @@
 package io.sampo.cluster.control.catalog;
 
-import java.util.UUID;
 import io.sampo.storage.model.PeerId;
+import java.util.UUID;
+
 /**
  * The registry entry of a peer that replaces another.
  *

@@ -159,7 +159,7 @@ final class MetadataChangeLimits {
           CatalogCommand.DropReplica _,
           CatalogCommand.ReviveShard _,
           CatalogCommand.ReplacePeer _,
-CatalogCommand.RemovePeer _ ->
+          CatalogCommand.RemovePeer _ ->
           "This change of the cluster's metadata is";
     };
   }

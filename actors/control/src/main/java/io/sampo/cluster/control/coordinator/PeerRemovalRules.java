@@ -1,12 +1,12 @@
 package io.sampo.cluster.control.coordinator;
 
-import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -53,12 +53,17 @@ public final class PeerRemovalRules {
       return staged ? new CatalogCommandDecision(events, true, Optional.empty()) : decision;
     }
     if (!decision.events().isEmpty()
-        && decision.events().getLast() instanceof CatalogEvent.PeerReplaced(_, var peer, var successor)) {
+        && decision.events().getLast()
+            instanceof CatalogEvent.PeerReplaced(_, var peer, var successor)) {
       var member = new MemberId(successor.member());
-      boolean isRemoved = peers.wasRemoved(member) || (peers.uriOf(member).isPresent() && peers.isLeaving(member.peer()));
+      boolean isRemoved =
+          peers.wasRemoved(member)
+              || (peers.uriOf(member).isPresent() && peers.isLeaving(member.peer()));
       return peers.stays(new PeerId(peer)) && !isRemoved
           ? decision
-          : reject(new Rejection.Precondition("peer %s or its successor was removed meanwhile".formatted(peer)));
+          : reject(
+              new Rejection.Precondition(
+                  "peer %s or its successor was removed meanwhile".formatted(peer)));
     }
     return newHostOutside(catalog, peers, decision.events())
         .map(peer ->

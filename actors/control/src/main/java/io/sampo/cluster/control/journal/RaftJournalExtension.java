@@ -125,7 +125,7 @@ public final class RaftJournalExtension implements Extension {
   private static boolean isRemoval(CatalogEvent event) {
     return event instanceof CatalogEvent.PeerRemovalStarted
         || event instanceof CatalogEvent.PeerReplaced
-|| event instanceof CatalogEvent.PeerRemoved;
+        || event instanceof CatalogEvent.PeerRemoved;
   }
 
   /** Returns this peer's cluster state, which has all removals that the coordinator knows. */

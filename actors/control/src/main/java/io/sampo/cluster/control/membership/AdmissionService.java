@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.membership;
 
-import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.journal.RaftProposalClient;
@@ -8,6 +7,7 @@ import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.raft.MemberId;
@@ -158,9 +158,11 @@ public final class AdmissionService {
   private void evict(PeerId lost, PeerRegistry.Peer applicant, int protocol) {
     var state = dependencies.metadata().state();
     int needed = PeerProtocolVersions.RELEASE_0_6;
-    LOG.info("Peer {} replaces peer {}, which had the same address", applicant.memberId().peer(), lost);
+    LOG.info(
+        "Peer {} replaces peer {}, which had the same address", applicant.memberId().peer(), lost);
     if (protocol >= needed
-        && (state.journal().protocol() >= needed || dependencies.commands().allPeersSupport(needed))) {
+        && (state.journal().protocol() >= needed
+            || dependencies.commands().allPeersSupport(needed))) {
       execute(new CatalogCommand.ReplacePeer(lost, applicant.asSuccessor()));
       return;
     }

@@ -119,7 +119,7 @@ public final class MembershipMessages {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long activity,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskSpaceReport disk,
-@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean starting) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean starting) {
     /** Returns true if the responder knows that the requester has been removed. */
     public boolean showsRemovalOf(MemberId asker) {
       return !knowsAsker && newestLife >= asker.incarnation();

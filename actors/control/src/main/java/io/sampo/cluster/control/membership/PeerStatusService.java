@@ -104,7 +104,9 @@ public final class PeerStatusService {
 
   /** Completes with true if the peer responds, and has been ready since its last start. */
   public CompletionStage<Boolean> hasStarted(PeerId peer, Duration limit) {
-    return dependencies.client().ask(peer, MembershipMessages.STATUS, request(0, false), limit)
+    return dependencies
+        .client()
+        .ask(peer, MembershipMessages.STATUS, request(0, false), limit)
         .handle((report, failure) -> failure == null && !report.starting());
   }
 
@@ -260,7 +262,8 @@ public final class PeerStatusService {
             : Map.of(),
         peers.wasRemoved(asker) && dependencies.group().view().mayVote(asker::equals),
         replicas.activity(),
-        new DiskSpaceReport(dependencies.disk().freeBytes(), dependencies.disk().totalBytes()), isStarting);
+        new DiskSpaceReport(dependencies.disk().freeBytes(), dependencies.disk().totalBytes()),
+        isStarting);
   }
 
   private Map<String, List<ReplicaReport>> reports(ReplicaRegistry replicas, boolean loadsOnly) {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.control.membership;
 
-import java.util.List;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
@@ -16,6 +15,7 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +24,8 @@ import java.util.function.Predicate;
 
 /**
  * Implements the readiness probe. A peer becomes ready when the other running peers can reach it,
- * it has caught up with their Raft commit index, and its replicas are healthy or cannot recover. It then stays ready
- * as long as it remains a member and its health allows {@link PeerUse#READY}.
+ * it has caught up with their Raft commit index, and its replicas are healthy or cannot recover. It
+ * then stays ready as long as it remains a member and its health allows {@link PeerUse#READY}.
  */
 public final class ReadinessCheck {
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -39,7 +39,9 @@ public final class ReadinessCheck {
     NONE,
     /** It is opening or recovering. */
     PENDING,
-    /** Its recovery cannot start. The peers that it needs may be waiting for this one's readiness. */
+    /**
+     * Its recovery cannot start. The peers that it needs may be waiting for this one's readiness.
+     */
     BLOCKED
   }
 
@@ -109,7 +111,7 @@ public final class ReadinessCheck {
         .whenComplete((good, failure) -> {
           if (failure == null && good) {
             dependencies.status().markStarted();
-ready.complete(null);
+            ready.complete(null);
           } else {
             dependencies.scheduler().later(PERIOD, this::poll);
           }
@@ -161,7 +163,11 @@ ready.complete(null);
     var worst = Wait.NONE;
     for (var entry : dependencies.metadata().catalog().state().collections().values()) {
       for (var shard : entry.shardIds()) {
-        var wait = entry.stateAt(dependencies.self(), shard).map(state -> waitFor(entry, shard, state)).orElse(Wait.NONE);
+        var wait =
+            entry
+                .stateAt(dependencies.self(), shard)
+                .map(state -> waitFor(entry, shard, state))
+                .orElse(Wait.NONE);
         if (wait == Wait.PENDING) {
           waits.follow(List.of(wait));
           return false;
@@ -179,7 +185,11 @@ ready.complete(null);
    */
   private Wait waitFor(CollectionEntry entry, ShardId shard, ReplicaState state) {
     if ((state.servesReads() || state == ReplicaState.RESHARDING)
-        && dependencies.replicas().find(entry.replica(shard)).filter(replica -> isSettled(replica, state)).isEmpty()) {
+        && dependencies
+            .replicas()
+            .find(entry.replica(shard))
+            .filter(replica -> isSettled(replica, state))
+            .isEmpty()) {
       return Wait.PENDING;
     }
     var peers = dependencies.peers();
@@ -189,8 +199,11 @@ ready.complete(null);
         || health.disk() == PeerHealth.Disk.FULL) {
       return Wait.NONE;
     }
-    boolean hasSource = state == ReplicaState.INITIALIZING
-        || entry.holders(shard, ReplicaState::mayBeSource).anyMatch(peer -> peers.allows(PeerUse.HOLD, peer));
+    boolean hasSource =
+        state == ReplicaState.INITIALIZING
+            || entry
+                .holders(shard, ReplicaState::mayBeSource)
+                .anyMatch(peer -> peers.allows(PeerUse.HOLD, peer));
     return hasSource && health.mode() != PeerHealth.Mode.RECOVERY && peers.hasHealthyMajority()
         ? Wait.PENDING
         : Wait.BLOCKED;

@@ -82,8 +82,8 @@ public final class ClusterStateTransitions {
           peers = peers.withLeaving(peer);
         } else if (event instanceof CatalogEvent.PeerRemoved(_, var peer)) {
           peers = peers.without(peer);
-} else if (event instanceof CatalogEvent.PeerReplaced(_, var peer, var successor)) {
-peers = peers.withLeaving(peer).with(PeerRegistry.Peer.of(successor));
+        } else if (event instanceof CatalogEvent.PeerReplaced(_, var peer, var successor)) {
+          peers = peers.withLeaving(peer).with(PeerRegistry.Peer.of(successor));
         }
       }
     }

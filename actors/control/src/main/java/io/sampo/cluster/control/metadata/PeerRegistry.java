@@ -1,7 +1,7 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.catalog.Successor;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.cluster.control.catalog.Successor;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.util.Collections;
@@ -51,13 +51,13 @@ public record PeerRegistry(
    * @param token the idempotency key of its join request
    */
   public record Peer(long member, String uri, String version, UUID token) {
-static Peer of(Successor successor) {
-return new Peer(successor.member(), successor.uri(), successor.version(), successor.token());
-}
+    static Peer of(Successor successor) {
+      return new Peer(successor.member(), successor.uri(), successor.version(), successor.token());
+    }
 
-public Successor asSuccessor() {
-return new Successor(memberId().peer(), member, uri, version, token);
-}
+    public Successor asSuccessor() {
+      return new Successor(memberId().peer(), member, uri, version, token);
+    }
 
     public MemberId memberId() {
       return new MemberId(member);

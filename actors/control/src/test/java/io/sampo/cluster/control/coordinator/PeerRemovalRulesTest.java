@@ -1,12 +1,12 @@
 package io.sampo.cluster.control.coordinator;
 
-import io.sampo.cluster.control.catalog.Successor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.RemovePeer;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CommandOutcome;
+import io.sampo.cluster.control.catalog.Successor;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateTransitions;

@@ -181,7 +181,9 @@ class PeerStatusServiceTest {
                             "",
                             Map.of(),
                             false,
-                            activity.get(), null, false)));
+                            activity.get(),
+                            null,
+                            false)));
               });
       asker.knowsItself();
       asker.knows(ASKED, other.address());

@@ -1,23 +1,23 @@
 package io.sampo.cluster.control.membership;
 
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.Map;
-import io.sampo.cluster.control.job.ClockedScheduler;
-import io.sampo.storage.model.ShardId;
 import static io.sampo.cluster.raft.FakeGroup.following;
 import static io.sampo.cluster.raft.FakeGroup.leading;
 import static io.sampo.cluster.raft.FakeGroup.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.control.metadata.MetadataFixtures;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus.Condition;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -186,10 +186,20 @@ class ReadinessCheckTest {
     knowsAll();
     var shard = new ShardId(0);
     var create = MetadataFixtures.collection("c", null);
-    self.executes(new CatalogCommand.CreateCollection("c", create.uuid(), create.config(), Map.of(shard, List.of(member(2).peer(), SELF.peer())), ReplicaState.ACTIVE));
-    self.executes(new CatalogCommand.SetReplicaStates(create.uuid(), List.of(shard), SELF.peer(), ReplicaState.ACTIVE, ReplicaState.DEAD));
+    self.executes(
+        new CatalogCommand.CreateCollection(
+            "c",
+            create.uuid(),
+            create.config(),
+            Map.of(shard, List.of(member(2).peer(), SELF.peer())),
+            ReplicaState.ACTIVE));
+    self.executes(
+        new CatalogCommand.SetReplicaStates(
+            create.uuid(), List.of(shard), SELF.peer(), ReplicaState.ACTIVE, ReplicaState.DEAD));
     var nanos = new AtomicLong();
-    var readiness = ReadinessCheck.start(self.readiness(false, new ClockedScheduler(() -> nanos.addAndGet(3_000_000_000L))));
+    var readiness =
+        ReadinessCheck.start(
+            self.readiness(false, new ClockedScheduler(() -> nanos.addAndGet(3_000_000_000L))));
     assertThat(within(readiness, WHILE)).as("while it can recover").isFalse();
     return readiness;
   }
@@ -198,13 +208,15 @@ class ReadinessCheckTest {
   void aRecoveryWithoutARunningSourceIsNotAwaited() {
     var readiness = startWithDeadReplica();
     leader.knows(SELF, self.address());
-    assertThat(leader.status().hasStarted(SELF.peer(), PATIENCE).toCompletableFuture().join()).isFalse();
+    assertThat(leader.status().hasStarted(SELF.peer(), PATIENCE).toCompletableFuture().join())
+        .isFalse();
 
     follower.close();
     self.peers.silence(member(2).peer());
 
     assertThat(within(readiness, PATIENCE)).isTrue();
-    assertThat(leader.status().hasStarted(SELF.peer(), PATIENCE).toCompletableFuture().join()).isTrue();
+    assertThat(leader.status().hasStarted(SELF.peer(), PATIENCE).toCompletableFuture().join())
+        .isTrue();
   }
 
   @Test

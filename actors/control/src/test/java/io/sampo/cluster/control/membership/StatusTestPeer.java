@@ -134,10 +134,10 @@ final class StatusTestPeer implements AutoCloseable {
   }
 
   ReadinessCheck.Dependencies readiness(boolean joined) {
-return readiness(joined, SystemScheduler.INSTANCE);
-}
+    return readiness(joined, SystemScheduler.INSTANCE);
+  }
 
-ReadinessCheck.Dependencies readiness(boolean joined, Scheduler scheduler) {
+  ReadinessCheck.Dependencies readiness(boolean joined, Scheduler scheduler) {
     return new ReadinessCheck.Dependencies(
         group,
         metadata,
@@ -147,7 +147,8 @@ ReadinessCheck.Dependencies readiness(boolean joined, Scheduler scheduler) {
         peers,
         rejecting::contains,
         joined,
-        () -> false, scheduler);
+        () -> false,
+        scheduler);
   }
 
   /** Returns a copy of the view with the given commit index, applied index and condition. */

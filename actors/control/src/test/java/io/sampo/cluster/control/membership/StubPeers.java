@@ -17,7 +17,7 @@ public final class StubPeers implements ClusterMembershipView {
   private final PeerId self;
   private final PeerHealth otherwise;
   private final Map<PeerId, PeerHealth> health = new ConcurrentHashMap<>();
-private volatile boolean hasMajority = true;
+  private volatile boolean hasMajority = true;
 
   /** Creates the view of a healthy peer, to which all others are {@code otherwise} at first. */
   public StubPeers(PeerId self, PeerHealth otherwise) {
@@ -35,8 +35,8 @@ private volatile boolean hasMajority = true;
   }
 
   void loseMajority() {
-hasMajority = false;
-}
+    hasMajority = false;
+  }
 
   public void silence(PeerId peer) {
     health.put(peer, PeerHealth.UNKNOWN);

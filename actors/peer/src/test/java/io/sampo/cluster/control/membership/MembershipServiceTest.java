@@ -14,7 +14,6 @@ import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.JoinClient.Admitted;
 import io.sampo.cluster.control.membership.JoinClient.JoinFailedException;

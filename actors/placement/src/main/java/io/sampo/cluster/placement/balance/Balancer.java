@@ -1,12 +1,12 @@
 package io.sampo.cluster.placement.balance;
 
-import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.membership.BalancerState;
@@ -105,7 +105,7 @@ public final class Balancer {
       ClusterStateHolder metadata,
       Predicate<PeerId> isAvailable,
       Predicate<PeerId> hasRoom,
-Function<PeerId, CompletionStage<Boolean>> hasStarted,
+      Function<PeerId, CompletionStage<Boolean>> hasStarted,
       Supplier<RaftVoterLiveness> voters,
       BooleanSupplier removed,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
@@ -122,7 +122,10 @@ Function<PeerId, CompletionStage<Boolean>> hasStarted,
     this.loads =
         new ShardLoadMonitor(
             dependencies.uses(), dependencies.disks(), dependencies.scheduler()::nanoTime);
-    this.outages = new OutageTracker(dependencies.config().get(ClusterKeys.RECOVERY_GRACE), dependencies.scheduler()::nanoTime);
+    this.outages =
+        new OutageTracker(
+            dependencies.config().get(ClusterKeys.RECOVERY_GRACE),
+            dependencies.scheduler()::nanoTime);
     last.busyCollections().forEach(entry -> outages.follow(new CollectionChange(null, entry)));
     dependencies.metadata().catalog().listen(this::follow);
   }
@@ -191,17 +194,22 @@ Function<PeerId, CompletionStage<Boolean>> hasStarted,
         here,
         full,
         uptime.steady(),
-        lost, outages.overdueReplicas(), loads.stats());
+        lost,
+        outages.overdueReplicas(),
+        loads.stats());
   }
 
   private void probe(PeerId peer) {
     if (probed.add(peer)) {
-      dependencies.hasStarted().apply(peer).whenComplete((isReady, failure) -> {
-        if (failure == null && isReady) {
-          outages.markReady(peer);
-        }
-        probed.remove(peer);
-      });
+      dependencies
+          .hasStarted()
+          .apply(peer)
+          .whenComplete((isReady, failure) -> {
+            if (failure == null && isReady) {
+              outages.markReady(peer);
+            }
+            probed.remove(peer);
+          });
     }
   }
 
@@ -237,7 +245,10 @@ Function<PeerId, CompletionStage<Boolean>> hasStarted,
    */
   public CompletionStage<Void> act() {
     var now = survey();
-    var stores = outages.store(now.catalog()).stream().map(store -> propose(store, "store the length of an outage")).toList();
+    var stores =
+        outages.store(now.catalog()).stream()
+            .map(store -> propose(store, "store the length of an outage"))
+            .toList();
     return Futures.all(stores).thenCombine(measureAndAct(now), (_, _) -> null);
   }
 

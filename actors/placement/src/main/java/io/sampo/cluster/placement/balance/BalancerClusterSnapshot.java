@@ -46,7 +46,7 @@ record BalancerClusterSnapshot(
     Set<PeerId> full,
     Set<PeerId> steady,
     Set<PeerId> lost,
-Map<PeerId, Set<ReplicaId>> overdue,
+    Map<PeerId, Set<ReplicaId>> overdue,
     ShardLoadStats weights) {
 
   /**
@@ -76,8 +76,8 @@ Map<PeerId, Set<ReplicaId>> overdue,
   boolean mayNeedRepair() {
     return !balancerState.orders().isEmpty()
         || !balancerState.draining().isEmpty()
-|| !overdue.isEmpty()
-|| lost.stream().anyMatch(this::hasReplicas)
+        || !overdue.isEmpty()
+        || lost.stream().anyMatch(this::hasReplicas)
         || catalog.listeners().stream().anyMatch(this::hasReplicas);
   }
 
@@ -91,7 +91,8 @@ Map<PeerId, Set<ReplicaId>> overdue,
             other.reachable,
             other.full,
             other.steady,
-            other.lost, other.overdue,
+            other.lost,
+            other.overdue,
             other.weights));
   }
 
@@ -125,7 +126,7 @@ Map<PeerId, Set<ReplicaId>> overdue,
         .forEach((peer, state) -> {
           if (!isExtra(peer, state)) {
             boolean isLost = state == ReplicaState.DEAD && isOverdue(id, peer);
-replicas.put(peer, isLost ? ReplicaHealth.LOST : held(peer, state));
+            replicas.put(peer, isLost ? ReplicaHealth.LOST : held(peer, state));
           } else if (balancerState.draining().contains(peer)) {
             replicas.put(peer, ReplicaHealth.LISTENING); // only to be dropped
           }
@@ -197,7 +198,8 @@ replicas.put(peer, isLost ? ReplicaHealth.LOST : held(peer, state));
    * stored targets, or each new copy would raise the number of replicas to keep.
    */
   List<PeerId> gone() {
-    return Stream.of(lost, overdue.keySet(), balancerState.draining()).flatMap(Set::stream)
+    return Stream.of(lost, overdue.keySet(), balancerState.draining())
+        .flatMap(Set::stream)
         .distinct()
         .filter(peer -> lost.contains(peer) || overdue.containsKey(peer) || isGone(peer))
         .toList();
@@ -269,7 +271,8 @@ replicas.put(peer, isLost ? ReplicaHealth.LOST : held(peer, state));
 
   /**
    * Like {@link #heldBy}, for the replicas that are rebuilt if the peer is {@linkplain #gone gone}.
-   * A peer that is only full keeps those that are in sync, and one that is not lost all but the overdue ones.
+   * A peer that is only full keeps those that are in sync, and one that is not lost all but the
+   * overdue ones.
    */
   Map<ReplicaId, Integer> toReplace(PeerId peer) {
     var held = new HashMap<>(heldBy(peer));

@@ -1,13 +1,14 @@
 package io.sampo.cluster.placement.balance;
 
 import java.time.Duration;
+
 /**
  * The time that a peer or replica has been out of service, across its attempts to return. Not
  * thread-safe.
  *
- * <p>An <i>attempt</i> lasts until a <i>setback</i>: the peer fails again, or the recovery does. The
- * <i>lost time</i> is the time up to the last setback, without the longest attempt. So a start or
- * recovery of any length costs nothing, even if it is interrupted once, while a crash loop costs
+ * <p>An <i>attempt</i> lasts until a <i>setback</i>: the peer fails again, or the recovery does.
+ * The <i>lost time</i> is the time up to the last setback, without the longest attempt. So a start
+ * or recovery of any length costs nothing, even if it is interrupted once, while a crash loop costs
  * nearly all of its time.
  */
 final class Outage {
@@ -48,6 +49,7 @@ final class Outage {
 
   /** Returns true if the grace period is used up, and the current attempt shows no progress. */
   boolean isOverdue(Duration grace) {
-    return lostTime().compareTo(grace) >= 0 && attemptNanos <= PROGRESS_FACTOR * longestAttemptNanos;
+    return lostTime().compareTo(grace) >= 0
+        && attemptNanos <= PROGRESS_FACTOR * longestAttemptNanos;
   }
 }

@@ -1,36 +1,37 @@
 package io.sampo.cluster.placement.balance;
 
-import java.util.stream.Collectors;
-import java.util.function.LongSupplier;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.Comparator;
-import java.util.Collection;
-import java.util.ArrayList;
-import java.time.Duration;
-import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.control.catalog.CollectionChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.storage.model.ShardId;
-import io.sampo.shard.model.ReplicaState;
+import io.sampo.cluster.control.catalog.CollectionChange;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
 /**
  * Tracks the {@link Outage} of each peer and replica. Thread-safe.
  *
  * <ul>
  *   <li>A replica's outage lasts from when it falls out of sync until it is in sync or dropped.
- *   <li>A peer's outage lasts from when it is unavailable until it is ready, or has stayed available for a whole grace period. It covers the replicas
- *       that stay Active because nobody writes to them.
+ *   <li>A peer's outage lasts from when it is unavailable until it is ready, or has stayed
+ *       available for a whole grace period. It covers the replicas that stay Active because nobody
+ *       writes to them.
  * </ul>
  *
- * <p>A heartbeat ends neither. Every peer tracks them, so a new coordinator continues the count. For
- * one that has restarted, the lost times are also stored in the catalog. They are durations, and so
- * depend on no wall clock.
+ * <p>A heartbeat ends neither. Every peer tracks them, so a new coordinator continues the count.
+ * For one that has restarted, the lost times are also stored in the catalog. They are durations,
+ * and so depend on no wall clock.
  */
 final class OutageTracker {
   /** Earlier releases hide these keys from clients, and ignore them as malformed attributes. */
@@ -70,9 +71,14 @@ final class OutageTracker {
       });
       for (var peer : stale) {
         long now = nanoTime.getAsLong();
-        var outage = replicas.computeIfAbsent(peer, _ -> new HashMap<>()).computeIfAbsent(id, _ -> new Outage(now));
+        var outage =
+            replicas
+                .computeIfAbsent(peer, _ -> new HashMap<>())
+                .computeIfAbsent(id, _ -> new Outage(now));
         var before = change.before();
-        if (before != null && before.isFilled(shard, peer) && !change.entry().isFilled(shard, peer)) {
+        if (before != null
+            && before.isFilled(shard, peer)
+            && !change.entry().isFilled(shard, peer)) {
           outage.observe(false, now);
         }
       }
@@ -81,8 +87,11 @@ final class OutageTracker {
   }
 
   private static List<PeerId> outOfSync(CollectionEntry entry, ShardId shard) {
-    return entry.holders(shard, state -> !state.holdsData())
-        .filter(peer -> entry.replicas(shard).get(peer.value()) == ReplicaState.DEAD || entry.isFilled(shard, peer))
+    return entry
+        .holders(shard, state -> !state.holdsData())
+        .filter(peer ->
+            entry.replicas(shard).get(peer.value()) == ReplicaState.DEAD
+                || entry.isFilled(shard, peer))
         .toList();
   }
 
@@ -100,7 +109,7 @@ final class OutageTracker {
     peers.keySet().removeIf(peer -> !available.contains(peer) && !away.contains(peer));
     away.forEach(peer -> peers.computeIfAbsent(peer, _ -> new Outage(now)));
     peers.forEach((peer, outage) -> outage.observe(available.contains(peer), now));
-peers.values().removeIf(outage -> outage.attemptTime().compareTo(grace) >= 0);
+    peers.values().removeIf(outage -> outage.attemptTime().compareTo(grace) >= 0);
     replicas.forEach((peer, outages) -> {
       boolean canRecover = available.contains(peer) && !full.contains(peer);
       outages.values().forEach(outage -> outage.observe(canRecover, now));
@@ -120,19 +129,25 @@ peers.values().removeIf(outage -> outage.attemptTime().compareTo(grace) >= 0);
   synchronized Map<PeerId, Set<ReplicaId>> overdueReplicas() {
     var found = new HashMap<PeerId, Set<ReplicaId>>();
     var lost = overduePeers();
-    replicas.forEach((peer, outages) -> found.put(peer, lost.contains(peer) ? Set.of() : overdue(outages)));
+    replicas.forEach(
+        (peer, outages) -> found.put(peer, lost.contains(peer) ? Set.of() : overdue(outages)));
     found.values().removeIf(Set::isEmpty);
     return found;
   }
 
   private <K> Set<K> overdue(Map<K, Outage> outages) {
-    return outages.entrySet().stream().filter(outage -> outage.getValue().isOverdue(grace)).map(Map.Entry::getKey).collect(Collectors.toSet());
+    return outages.entrySet().stream()
+        .filter(outage -> outage.getValue().isOverdue(grace))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
   }
 
   /** See {@link Balancer#awaitsRebuild}. */
   synchronized boolean awaitsRebuild(ReplicaId shard, PeerId peer) {
     var outage = replicas.getOrDefault(peer, Map.of()).get(shard);
-    return outage != null && outage.isOverdue(grace) && outage.attemptTime().compareTo(REBUILD_HEAD_START) < 0;
+    return outage != null
+        && outage.isOverdue(grace)
+        && outage.attemptTime().compareTo(REBUILD_HEAD_START) < 0;
   }
 
   /**

@@ -159,7 +159,7 @@ class BalancerTest {
             metadata,
             here::contains,
             peer -> !full.contains(peer),
-peer -> CompletableFuture.completedStage(!starting.contains(peer)),
+            peer -> CompletableFuture.completedStage(!starting.contains(peer)),
             () -> new RaftVoterLiveness(members(), here),
             () -> false,
             this::execute,
@@ -206,8 +206,8 @@ peer -> CompletableFuture.completedStage(!starting.contains(peer)),
       roundBytes += allocatedBy(balancer);
       var entry = metadata.catalog().state().collections().get("c");
       if (entry != null) {
-        entry
-            .transfers().stream().filter(it -> !starting.contains(new PeerId(it.to())))
+        entry.transfers().stream()
+            .filter(it -> !starting.contains(new PeerId(it.to())))
             .forEach(it -> {
               execute(new CatalogCommand.OpenTransfer(LIFE, it.number()));
               execute(new CatalogCommand.FinishTransfer(LIFE, it.number()));
@@ -346,7 +346,9 @@ peer -> CompletableFuture.completedStage(!starting.contains(peer)),
   }
 
   private void missesWrite(int shard) {
-    execute(new CatalogCommand.SetReplicaStates(LIFE, List.of(new ShardId(shard)), SECOND, ReplicaState.ACTIVE, ReplicaState.DEAD));
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            LIFE, List.of(new ShardId(shard)), SECOND, ReplicaState.ACTIVE, ReplicaState.DEAD));
   }
 
   private void restartSecond(Balancer balancer, int downSeconds, int upSeconds) {
@@ -959,7 +961,8 @@ peer -> CompletableFuture.completedStage(!starting.contains(peer)),
         Set.of(),
         members(),
         Set.of(),
-Map.of(), ShardLoadStats.UNKNOWN);
+        Map.of(),
+        ShardLoadStats.UNKNOWN);
   }
 
   @Test
