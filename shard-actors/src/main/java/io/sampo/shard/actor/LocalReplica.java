@@ -149,6 +149,11 @@ public final class LocalReplica implements ReplicaHandle {
     dependencies.listener().missedWrite(id);
   }
 
+  /** Starts a flush without waiting for the flush interval, if the actor is running. */
+  public void flushSoon() {
+    var _ = mailbox.<ReplicaFsmState>ask(ShardReplica.Command.Flush::new);
+  }
+
   /** Flushes the replica and summarizes it, with the configuration that its engine has. */
   public CompletionStage<ResidentEngine.Closable> prepareToClose(CollectionConfig config) {
     long used = resident.usedNanos();

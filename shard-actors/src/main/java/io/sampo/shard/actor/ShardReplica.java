@@ -6,6 +6,8 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +63,7 @@ import org.jspecify.annotations.Nullable;
 /// | Replaying | Preparing | They do, but the schema differs from the catalog's. |
 /// | Replaying | Preparing | The segments are gone, and a transfer will refill the replica. |
 /// | Replaying | Broken | They end at different numbers, or the first replay fails. |
+/// | Replaying | Broken | The WAL has lost an event that is not flushed. |
 /// | Preparing | Live | {@link Command.Reconcile} or {@link Command.RestartEmpty} is logged. |
 /// | Live | Replaying | A write to the WAL fails. Its updates fail, and the actor restarts. |
 /// | Live | Stopped | {@link Command.Stop} after a flush, or {@link Command.Abandon} without one |
@@ -232,7 +235,7 @@ public final class ShardReplica
 
   @Override
   public EventAdapter<ReplicaEvent, ?> eventAdapter() {
-    return new LazyWalEventDecoder();
+    return new LazyWalEventDecoder(() -> logic.flushedState().lastOperation());
   }
 
   @Override
@@ -251,12 +254,14 @@ public final class ShardReplica
   }
 
   /**
-   * Reports to the parent actor that the initial WAL replay failed. A timeout is not reported,
-   * because the actor's supervisor retries the replay.
+   * Reports to the parent actor that the initial WAL replay failed, or that a later one met damage.
+   * A timeout is not reported, because the actor's supervisor retries the replay.
    */
   private void onRecoveryFailed(Throwable cause) {
-    if (!logic.isLive()
-        && !(cause instanceof RecoveryTimedOut || cause instanceof TimeoutException)) {
+    boolean isDamage =
+        cause instanceof StorageException e && e.failure() instanceof StorageFailure.Corrupt;
+    boolean isTimeout = cause instanceof RecoveryTimedOut || cause instanceof TimeoutException;
+    if (isDamage || !(logic.isLive() || isTimeout)) {
       onReplayFailed.accept(Futures.cause(cause));
     }
   }

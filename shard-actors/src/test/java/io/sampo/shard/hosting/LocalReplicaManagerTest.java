@@ -54,6 +54,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -499,7 +500,7 @@ class LocalReplicaManagerTest {
                         "sampo.journal.max-write-bytes",
                         4096))
                 .withFallback(ConfigFactory.load()));
-    JournalExtension.install(kit.system(), _ -> Long.MAX_VALUE, new Unobserved());
+    JournalExtension.install(kit.system(), _ -> Long.MAX_VALUE, new Unobserved(), Set::of);
     startHost();
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());

@@ -17,6 +17,7 @@ final class CommitGroup {
   /** The latest WAL truncation of each replica in this group commit. */
   final Map<String, WalIndexUpdate.Delete> deletions = new HashMap<>();
 
+  boolean isRetry;
   long freeBytes;
   int writes;
   int events;
@@ -24,6 +25,7 @@ final class CommitGroup {
   /** Returns a new group commit that retries the failed one's unfinished requests. */
   static CommitGroup again(CommitGroup failed) {
     var group = new CommitGroup();
+    group.isRetry = true;
     failed.members.stream()
         .filter(member -> !member.response().isDone())
         .forEach(group.members::add);

@@ -21,6 +21,9 @@ sealed interface CommitRequest {
   /** Reads the highest sequence number, after all earlier requests are committed. */
   record Highest(String persistenceId, CompletableFuture<Long> response) implements CommitRequest {}
 
+  /** Stops relying on a damaged segment: see {@link GroupCommitAppender#retire}. */
+  record Retire(int segment, CompletableFuture<Void> response) implements CommitRequest {}
+
   /** Fsyncs the WAL and stops its commit loop. */
   record Close(CompletableFuture<Void> response) implements CommitRequest {}
 }

@@ -17,11 +17,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** WAL segment files in a local directory, which is locked against other journals while open. */
 final class DiskWalSegmentStore implements WalSegmentStore {
   private static final Pattern NAME = Pattern.compile("(\\d{10})\\.log");
+
+  /** The alignment of uncached reads, and the limit of the JDK's native buffer for other reads. */
+  private static final int CHUNK_BYTES = 1 << 20;
 
   private final Path folder;
   private final FileChannel lock;
@@ -94,7 +98,8 @@ final class DiskWalSegmentStore implements WalSegmentStore {
   public ByteBuffer read(int segment, int offset, int length) throws IOException {
     var bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
     try (var channel = FileChannel.open(path(segment), StandardOpenOption.READ)) {
-      while (bytes.hasRemaining()) {
+      while (bytes.position() < length) {
+        bytes.limit(Math.min(length, bytes.position() + CHUNK_BYTES));
         if (channel.read(bytes, (long) offset + bytes.position()) < 0) {
           throw new EOFException(
               "%s has no %d bytes from byte %d on".formatted(path(segment), length, offset));
@@ -105,8 +110,20 @@ final class DiskWalSegmentStore implements WalSegmentStore {
   }
 
   @Override
+  public ByteBuffer readUncached(int segment, int offset, int length) {
+    int before = offset % CHUNK_BYTES;
+    var bytes = ByteBuffer.allocate(before + length);
+    LocalDisk.INSTANCE.readUncached(path(segment), offset - before, bytes.capacity(), bytes::put);
+    return bytes.slice(before, length).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  @Override
   public long size(int segment) throws IOException {
-    return Files.size(path(segment));
+    try {
+      return Files.size(path(segment));
+    } catch (NoSuchFileException _) {
+      return 0;
+    }
   }
 
   @Override
@@ -143,7 +160,7 @@ final class DiskWalSegmentStore implements WalSegmentStore {
 
   @Override
   public Path path(int segment) {
-    return folder.resolve("%010d.log".formatted(segment));
+    return folder.resolve(String.format(Locale.ROOT, "%010d.log", segment));
   }
 
   @Override

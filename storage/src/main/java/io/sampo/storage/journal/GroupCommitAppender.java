@@ -89,15 +89,42 @@ final class GroupCommitAppender {
     long keptFrom = keeps ? before.keptFrom() : upTo + 1;
     if (upTo > before.upTo() || (upTo == before.upTo() && keptFrom > before.keptFrom())) {
       try {
-        var deletion = log.appendDeletion(pid, upTo, highest, keptFrom);
-        group.changes.add(deletion);
-        group.deletions.put(pid, deletion);
+        appendDeletion(pid, upTo, keptFrom, group);
       } catch (RejectedWriteException e) {
         request.response().completeExceptionally(e);
         return;
       }
     }
     group.responses.add(() -> request.response().complete(null));
+  }
+
+  /**
+   * Closes a damaged segment if it is the active one, and logs each replica's watermarks after it.
+   * The log then tells without its index who has lost events, and who has not.
+   */
+  void retire(CommitRequest.Retire request, CommitGroup group) throws IOException {
+    if (request.segment() == log.activeSegment()) {
+      log.roll();
+    }
+    for (String pid : indexes.current().states().keySet()) {
+      var last = deletion(pid, group);
+      if (last.segment() <= request.segment()) {
+        try {
+          appendDeletion(pid, last.upTo(), last.keptFrom(), group);
+        } catch (RejectedWriteException e) {
+          request.response().completeExceptionally(e);
+          return;
+        }
+      }
+    }
+    group.responses.add(() -> request.response().complete(null));
+  }
+
+  private void appendDeletion(String pid, long upTo, long keptFrom, CommitGroup group)
+      throws IOException, RejectedWriteException {
+    var deletion = log.appendDeletion(pid, upTo, highest(pid, group), keptFrom);
+    group.changes.add(deletion);
+    group.deletions.put(pid, deletion);
   }
 
   /**

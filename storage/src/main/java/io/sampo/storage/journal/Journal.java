@@ -1,6 +1,7 @@
 package io.sampo.storage.journal;
 
 import io.sampo.runtime.ChainedExecutor;
+import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -30,7 +32,11 @@ final class Journal implements AutoCloseable {
   private final BlockingQueue<CommitRequest> queue;
   private final WalGroupCommitLoop loop;
   private final LongSupplier nanoTime;
+  private final WalOwner owner;
   private final ChainedExecutor steps = new ChainedExecutor("replica-log-commit", 1);
+
+  /** The first damage that was found in each segment. */
+  private final Map<Integer, WalHole> holes = new ConcurrentHashMap<>();
 
   /** True while a step is due or running, and for good after the last one. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -45,14 +51,18 @@ final class Journal implements AutoCloseable {
       JournalListener listener,
       LongSupplier nanoTime,
       WalWriter log,
-      WalIndexHolder indexes,
-      HistoryHolds holds) {
+      LogIndex index,
+      HistoryHolds holds,
+      WalOwner owner) {
     this.files = files;
     this.log = log;
-    this.indexes = indexes;
+    this.owner = owner;
+    this.indexes = new WalIndexHolder(files, settings, index, this::awaitCommit);
     this.queue = new ArrayBlockingQueue<>(settings.queueLength());
     this.nanoTime = nanoTime;
-    loop = new WalGroupCommitLoop(queue, files, settings, listener, nanoTime, log, indexes, holds);
+    loop =
+        new WalGroupCommitLoop(
+            queue, files, settings, listener, nanoTime, log, indexes, holds, this::report);
   }
 
   /** Locks and recovers the WAL in the configured directory. Blocking. */
@@ -60,10 +70,11 @@ final class Journal implements AutoCloseable {
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime,
-      HistoryHolds holds) {
+      HistoryHolds holds,
+      WalOwner owner) {
     var files = DiskWalSegmentStore.open(settings.folder());
     try {
-      return open(files, settings, listener, nanoTime, holds);
+      return open(files, settings, listener, nanoTime, holds, owner);
     } catch (RuntimeException e) {
       try {
         files.close();
@@ -78,29 +89,30 @@ final class Journal implements AutoCloseable {
    * Opens a WAL on the given files, which are closed with the journal.
    *
    * @param nanoTime a monotonic clock
-   * @throws StorageException if the log is corrupt, in use or unreadable
+   * @throws StorageException if the log is in use, has an unknown format or cannot be written
    */
   static Journal open(
       WalSegmentStore files,
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime,
-      HistoryHolds holds) {
+      HistoryHolds holds,
+      WalOwner owner) {
     try {
-      var recovered = new WalRecovery(files, settings).recover();
-      var indexes = new WalIndexHolder(files, settings, recovered.index());
+      LocalizedNameMigration.run(settings.folder(), files);
+      var recovered = WalRecovery.atStart(files, settings, owner);
       try {
         var end = recovered.end();
-        var log =
-            new WalWriter(
-                files, settings, listener, nanoTime, recovered.closedSegments(), end.indexed());
+        var log = new WalWriter(files, settings, listener, nanoTime, end.indexed());
         recovered.index().apply(List.of(), end, true);
-        var journal = new Journal(files, settings, listener, nanoTime, log, indexes, holds);
+        var journal =
+            new Journal(files, settings, listener, nanoTime, log, recovered.index(), holds, owner);
         listener.historyRetained(recovered.index().space().historyBytes());
+        recovered.holes().forEach(journal::report);
         journal.wake();
         return journal;
       } catch (IOException | RuntimeException e) {
-        indexes.close();
+        recovered.index().release();
         throw e;
       }
     } catch (IOException e) {
@@ -145,13 +157,14 @@ final class Journal implements AutoCloseable {
   /** Passes up to {@code max} undeleted events of an inclusive sequence range to the sink. */
   void replay(String persistenceId, long from, long to, long max, ReplayEventSink sink)
       throws Exception {
-    new WalReplay(indexes, files, persistenceId).run(from, to, max, sink);
+    new WalReplay(indexes, files, eventsOf(persistenceId), persistenceId).run(from, to, max, sink);
   }
 
   /** Passes the events {@code from..to} to the sink, including deleted ones still in the WAL. */
   WalHistoryReadResult history(String persistenceId, long from, long to, WalHistoryReader.Sink sink)
       throws Exception {
-    return new WalHistoryReader(indexes, files, persistenceId).run(from, to, sink);
+    return new WalHistoryReader(indexes, eventsOf(persistenceId), persistenceId)
+        .run(from, to, sink);
   }
 
   /** Returns the highest sequence number that has been logged so far, or 0. Does not wait. */
@@ -170,6 +183,62 @@ final class Journal implements AutoCloseable {
   /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */
   long firstRetained(String persistenceId) {
     return indexes.current().firstRetained(persistenceId);
+  }
+
+  /** Returns the lowest sequence number that this replica has not truncated. */
+  long firstLive(String persistenceId) {
+    var state = indexes.current().state(persistenceId);
+    return state == null ? 1 : state.deletedTo + 1;
+  }
+
+  /** Verifies the index and the segments. The index comes first, since it must name the losses. */
+  void scrub(ScrubCursor cursor) throws IOException {
+    try {
+      indexes.current().verify();
+    } catch (StorageException _) {
+      awaitCommit();
+    }
+    new WalScrub(files, log, this::report, cursor).run();
+  }
+
+  /** Returns the damage that has been found in the segments that are still kept. */
+  List<StorageFailure.Corrupt> damage() {
+    return log.committedEnds().stream()
+        .flatMap(end -> Optional.ofNullable(holes.get(end.segment())).stream())
+        .map(hole -> hole.failure(files))
+        .toList();
+  }
+
+  private WalEventReader eventsOf(String persistenceId) {
+    return new WalEventReader(indexes, files, this::report, persistenceId);
+  }
+
+  /** Acts once on the damage of a segment. It never blocks, so the commit loop may call it too. */
+  private void report(WalHole hole) {
+    if (holes.putIfAbsent(hole.segment(), hole) != null) {
+      return;
+    }
+    LOG.error(
+        "{}. Check the disk. Only a replica that must replay an acknowledged write from there is set aside",
+        hole.failure(files).describe());
+    owner.flushAll();
+    var retired = new CompletableFuture<Void>();
+    retired.exceptionally(_ -> {
+      holes.remove(hole.segment()); // the next finding tries again
+      return null;
+    });
+    if (!queue.offer(new CommitRequest.Retire(hole.segment(), retired))) {
+      retired.cancel(false);
+    }
+    wake();
+    ChainedExecutor.releaseFollowUp();
+  }
+
+  /** Waits for a commit, which restores the index if it has failed. */
+  private void awaitCommit() {
+    var done = highest("");
+    ChainedExecutor.releaseFollowUp();
+    done.exceptionally(_ -> 0L).join();
   }
 
   private void submit(CommitRequest request) {
@@ -236,7 +305,10 @@ final class Journal implements AutoCloseable {
     for (var request = queue.poll(); request != null; request = queue.poll()) {
       switch (request) {
         case CommitRequest.Close(var response) -> response.complete(null);
-        case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
+        case CommitRequest.Append _,
+            CommitRequest.Delete _,
+            CommitRequest.Highest _,
+            CommitRequest.Retire _ ->
             request
                 .response()
                 .completeExceptionally(new IllegalStateException("the replica log is closed"));

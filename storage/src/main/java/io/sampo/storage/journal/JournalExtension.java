@@ -1,8 +1,12 @@
 package io.sampo.storage.journal;
 
 import com.typesafe.config.ConfigFactory;
+import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.io.IOException;
 import java.io.NotSerializableException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,13 +37,18 @@ public final class JournalExtension implements Extension {
   private final ExtendedActorSystem system;
   private final ToLongFunction<String> holds;
   private final JournalListener listener;
+  private final WalOwner owner;
   private final CompletableFuture<Journal> started = new CompletableFuture<>();
 
   private JournalExtension(
-      ExtendedActorSystem system, ToLongFunction<String> holds, JournalListener listener) {
+      ExtendedActorSystem system,
+      ToLongFunction<String> holds,
+      JournalListener listener,
+      WalOwner owner) {
     this.system = system;
     this.holds = holds;
     this.listener = listener;
+    this.owner = owner;
   }
 
   /**
@@ -50,8 +59,12 @@ public final class JournalExtension implements Extension {
    *     changes-bytes}. It must not block.
    */
   public static void install(
-      ClassicActorSystemProvider system, ToLongFunction<String> holds, JournalListener listener) {
-    var log = new JournalExtension((ExtendedActorSystem) system.classicSystem(), holds, listener);
+      ClassicActorSystemProvider system,
+      ToLongFunction<String> holds,
+      JournalListener listener,
+      WalOwner owner) {
+    var log =
+        new JournalExtension((ExtendedActorSystem) system.classicSystem(), holds, listener, owner);
     if (!ScopedValue.where(INSTALLING, log).call(() -> ID.get(system)).equals(log)) {
       throw new IllegalStateException("the replica log is already installed");
     }
@@ -74,6 +87,10 @@ public final class JournalExtension implements Extension {
     return started.isDone();
   }
 
+  WalOwner owner() {
+    return owner;
+  }
+
   JournalListener listener() {
     return listener;
   }
@@ -82,7 +99,7 @@ public final class JournalExtension implements Extension {
    * Starts the {@code sampo.journal} plug-in unless it is already running.
    *
    * @return a stage that completes after recovery, or fails with a {@link
-   *     io.sampo.storage.io.StorageException} that locates the corruption
+   *     io.sampo.storage.io.StorageException} if the WAL cannot be used
    */
   public static CompletionStage<Void> start(ClassicActorSystemProvider system) {
     Persistence.get(system).journalFor(PLUGIN, ConfigFactory.empty());
@@ -94,10 +111,10 @@ public final class JournalExtension implements Extension {
    * thread. Other operations continue meanwhile; events appended during the call may or may not be
    * included.
    *
-   * @throws StorageException if an event is corrupt, or the log failed to start or is closed
+   * @throws StorageException if the log failed to start or is closed
    * @throws IllegalStateException if the log has not started yet, or an event cannot be
    *     deserialized
-   * @throws java.io.IOException if a segment cannot be read
+   * @throws java.io.IOException if a segment cannot be opened
    * @throws Exception if the sink throws
    */
   public WalHistoryReadResult history(
@@ -114,6 +131,53 @@ public final class JournalExtension implements Extension {
             toSequenceNumber,
             (number, meta, body) ->
                 sink.event(number, deserialized(serialization, persistenceId, number, meta, body)));
+  }
+
+  /**
+   * Reads the undeleted events after a sequence number for a salvage, and leaves out the lost ones.
+   * It throws what {@link #history} does.
+   */
+  public void readIntact(
+      String persistenceId, long afterSequenceNumber, RetainedWalEventConsumer sink)
+      throws Exception {
+    var serialization = SerializationExtension.get(system);
+    var intact =
+        new ReplayEventSink() {
+          private boolean isWanted = true;
+
+          @Override
+          public void event(long number, EventSerializationMetadata meta, ByteBuffer body)
+              throws Exception {
+            isWanted =
+                isWanted
+                    && sink.event(
+                        number, deserialized(serialization, persistenceId, number, meta, body));
+          }
+
+          @Override
+          public void lost(long number, StorageFailure.Corrupt damage) {}
+        };
+    journal()
+        .replay(persistenceId, afterSequenceNumber + 1, Long.MAX_VALUE, Long.MAX_VALUE, intact);
+  }
+
+  /** Returns the lowest sequence number that the replica has not truncated. */
+  public long firstLive(String persistenceId) {
+    return journal().firstLive(persistenceId);
+  }
+
+  /** Verifies the WAL on the device, and acts on any damage. Blocks. */
+  public void scrub(ScrubCursor cursor) {
+    try {
+      journal().scrub(cursor);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns the damage that has been found in the segments that the WAL still keeps. */
+  public List<StorageFailure.Corrupt> damage() {
+    return started.isDone() && !started.isCompletedExceptionally() ? journal().damage() : List.of();
   }
 
   private static Object deserialized(

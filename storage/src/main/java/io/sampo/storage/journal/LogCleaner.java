@@ -1,12 +1,11 @@
 package io.sampo.storage.journal;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +16,8 @@ import org.slf4j.LoggerFactory;
  * that the index can still be rebuilt. An old segment with few live events is compacted by copying
  * those events too, so that one idle persistence id cannot keep it on disk. Deleted events that are
  * retained for replica catch-up are never copied, and are evicted oldest first.
+ *
+ * <p>A damaged event is not copied, so it keeps its segment until its replica has deleted it.
  */
 final class LogCleaner {
   private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
@@ -34,9 +35,10 @@ final class LogCleaner {
   private final JournalSettings settings;
   private final WalWriter log;
   private final HistoryHolds holds;
+  private final Consumer<WalHole> damage;
 
-  /** WAL segments that cleanup skips because they cannot be read or deleted. */
-  private final Set<Integer> skipped = new HashSet<>();
+  /** The compacted segments. One that still has live events has lost them to damage. */
+  private final Set<Integer> compacted = new HashSet<>();
 
   /**
    * Cap on the disk space of WAL segments kept only for replica catch-up, as a multiple of the
@@ -45,35 +47,20 @@ final class LogCleaner {
   private static final int MAX_HISTORY_SPACE_FACTOR = 2;
 
   private boolean awake = true;
-  private @Nullable Copying copying;
+  private @Nullable SegmentReader copying;
   private int dropping;
 
-  LogCleaner(WalSegmentStore files, JournalSettings settings, WalWriter log, HistoryHolds holds) {
+  LogCleaner(
+      WalSegmentStore files,
+      JournalSettings settings,
+      WalWriter log,
+      HistoryHolds holds,
+      Consumer<WalHole> damage) {
+    this.damage = damage;
     this.holds = holds;
     this.files = files;
     this.settings = settings;
     this.log = log;
-  }
-
-  /** A segment under compaction. {@link #close} releases its mapping. */
-  private static final class Copying implements AutoCloseable {
-    /** Shared, because the steps run on changing threads. */
-    private final Arena arena = Arena.ofShared();
-
-    final int segment;
-    final ByteBuffer file;
-
-    int offset = SegmentHeader.BYTES;
-
-    Copying(WalSegmentStore files, int segment) throws IOException {
-      this.segment = segment;
-      this.file = files.map(segment, arena);
-    }
-
-    @Override
-    public void close() {
-      arena.close();
-    }
   }
 
   /** Resumes WAL cleanup, as a write or deletion may have made space reclaimable. */
@@ -85,19 +72,13 @@ final class LogCleaner {
   void pause() {
     awake = false;
     endDrop();
-    endCopying();
+    copying = null;
+    compacted.clear(); // the last copies may be rolled back
   }
 
   /** Cancels the pending segment deletion. */
   void endDrop() {
     dropping = 0;
-  }
-
-  private void endCopying() {
-    if (copying != null) {
-      copying.close();
-      copying = null;
-    }
   }
 
   boolean hasWork() {
@@ -127,7 +108,7 @@ final class LogCleaner {
         awake = false;
         return;
       }
-      copying = new Copying(files, old);
+      copying = new SegmentReader(files, old);
     }
     copy(index, copying, changes);
   }
@@ -153,6 +134,9 @@ final class LogCleaner {
     dropping = deadSegment(index);
     if (dropping == 0) {
       return false;
+    }
+    if (copying != null && copying.segment() == dropping) {
+      copying = null;
     }
     carryDeletions(index, changes);
     return true;
@@ -226,18 +210,18 @@ final class LogCleaner {
     try {
       if (isDead(dropping, index)) {
         LOG.debug("deleting WAL segment {}, which holds no retained events", files.path(dropping));
+        compacted.remove(dropping);
         log.drop(dropping);
       }
     } catch (IOException e) {
       LOG.warn("failed to delete WAL segment {}", files.path(dropping), e);
-      skipped.add(dropping);
     }
     dropping = 0;
   }
 
   private int deadSegment(LogIndex index) {
     for (int segment : log.closedSegments().keySet()) {
-      if (isDead(segment, index) && !skipped.contains(segment)) {
+      if (isDead(segment, index)) {
         return segment;
       }
     }
@@ -273,46 +257,33 @@ final class LogCleaner {
       int segment = closed.getKey();
       long live = index.space().live(segment);
       double maxLiveBytes = Math.min(MAX_LIVE_FRACTION * closed.getValue(), roomBytes / 2.0);
-      if (!skipped.contains(segment) && live > 0 && live <= maxLiveBytes) {
+      if (!compacted.contains(segment) && live > 0 && live <= maxLiveBytes) {
         return segment;
       }
     }
     return 0;
   }
 
-  private void copy(LogIndex index, Copying from, List<WalIndexUpdate> changes) throws IOException {
-    int at = from.offset;
-    while (at < from.file.limit() && log.pendingBytes() < settings.groupBytes()) {
-      String problem = LogRecord.problem(from.file, from.segment, at);
-      if (problem != null) {
-        LOG.error(
-            "WAL segment {} is damaged at byte {} ({}); skipping its compaction",
-            files.path(from.segment),
-            at,
-            problem);
-        skipped.add(from.segment);
-        endCopying();
-        return;
+  private void copy(LogIndex index, SegmentReader from, List<WalIndexUpdate> changes)
+      throws IOException {
+    while (copying != null && log.pendingBytes() < settings.groupBytes()) {
+      switch (from.next()) {
+        case LogRecord record -> copyWhenLive(index, record, changes);
+        case WalHole hole -> damage.accept(hole);
+        case null -> {
+          compacted.add(from.segment());
+          copying = null;
+        }
       }
-      var record = LogRecord.at(from.file, at);
-      at += record.length();
-      if (record.isEvent()) {
-        copyWhenLive(index, from.segment, record, changes);
-      }
-    }
-    from.offset = at;
-    if (at >= from.file.limit()) {
-      endCopying();
     }
   }
 
-  private void copyWhenLive(
-      LogIndex index, int segment, LogRecord record, List<WalIndexUpdate> changes)
+  private void copyWhenLive(LogIndex index, LogRecord record, List<WalIndexUpdate> changes)
       throws IOException {
-    var here = new RecordLocation(segment, record.offset(), record.length());
+    var here = record.location();
     String pid = record.persistenceId();
     long sequenceNumber = record.sequenceNumber();
-    if (!index.find(pid, sequenceNumber).filter(here::equals).isPresent()) {
+    if (!record.isEvent() || index.find(pid, sequenceNumber).filter(here::equals).isEmpty()) {
       return;
     }
     try {

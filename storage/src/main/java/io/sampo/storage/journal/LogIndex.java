@@ -27,6 +27,8 @@ import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.ReadOptions;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Maps each persistence id's events, live and history, to their locations in the WAL. It is a
@@ -36,19 +38,27 @@ import org.jspecify.annotations.Nullable;
  * e pid-number sequence-number → segment, offset, length    one event
  * n pid-number                 → persistence id
  * s pid-number                 → highest, deleted up to, segment of the deletion record, history start
- * p                            → {@link WalIndexCheckpoint}, in every batch
+ * p                            → {@link WalIndexCheckpoint} and the tally, in every batch
  * d                            → position up to which the index itself is durable
+ * w                            → the {@link BootId} of the writer, or "closed" after its last write
  * </pre>
  *
  * Only writes that advance {@code d} are synced, after all earlier ones. A machine crash may lose
  * any later batches, so recovery rescans the log from {@code d}. Changes are idempotent.
  *
- * <p>{@link #entries}, {@link #find}, {@link #kept}, {@link #highest} and {@link #firstRetained}
- * are thread-safe; all other methods are for the commit loop.
+ * <p>The <em>tally</em> is the sum of all replicas' highest and deleted numbers. It shows whether
+ * LevelDB has dropped a batch before the last one.
+ *
+ * <p>The methods that look up one persistence id, {@link #markLost} and {@link #verify} are
+ * thread-safe; all others are for the commit loop.
  */
 final class LogIndex implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LogIndex.class);
+
   private static final byte[] CHECKPOINT = {'p'};
   private static final byte[] DURABLE = {'d'};
+  private static final byte[] WRITER = {'w'};
+  private static final String CLOSED = "closed";
 
   /** Index entries read or deleted at a time, which bounds memory when events are deleted. */
   private static final int CHUNK = 4096;
@@ -61,7 +71,9 @@ final class LogIndex implements AutoCloseable {
   private final Map<Integer, PersistenceIdSequenceNumbers> byNumber = new HashMap<>();
   private final WalSpaceUsage space = new WalSpaceUsage();
   private int lastNumber;
+  private long tally;
   private boolean closed;
+  private volatile boolean hasFailed;
 
   private LogIndex(Path folder, DB db, Runnable force) {
     this.folder = folder;
@@ -131,22 +143,61 @@ final class LogIndex implements AutoCloseable {
                   saved.get(number), () -> new PersistenceIdSequenceNumbers(number));
           byNumber.put(number, state);
           pids.put(new String(value, StandardCharsets.UTF_8), state);
+          tally += state.highest + state.deletedTo;
           lastNumber = Math.max(lastNumber, number);
         });
   }
 
   /** Returns the WAL position up to which records are indexed, or empty for a new index. */
   Optional<WalIndexCheckpoint> checkpoint() {
-    return guarded(() ->
-        Optional.ofNullable(db.get(CHECKPOINT))
-            .map(ByteBuffer::wrap)
-            .map(WalIndexCodec::checkpoint));
+    return get(CHECKPOINT).map(WalIndexCodec::checkpoint);
   }
 
   /** Returns the position from which recovery must rescan the log. */
   Optional<LogPosition> durable() {
+    return get(DURABLE).map(WalIndexCodec::position);
+  }
+
+  /** Returns true if the replicas' watermarks do not add up to the checkpoint's tally. */
+  boolean hasLostBatches() {
+    return get(CHECKPOINT)
+        .filter(value -> WalIndexCodec.tally(value).orElse(tally) != tally)
+        .isPresent();
+  }
+
+  /**
+   * Returns true if the index has every acknowledged event: it was closed in order, or the machine
+   * has not restarted since it was written.
+   */
+  boolean isComplete() {
+    return get(WRITER)
+        .map(value -> StandardCharsets.UTF_8.decode(value).toString())
+        .filter(
+            writer -> writer.equals(CLOSED) || (!writer.isEmpty() && writer.equals(BootId.CURRENT)))
+        .isPresent();
+  }
+
+  /** Records that the last event has been written. Call it after a synced {@link #apply}. */
+  void markClosed() {
+    run(() -> db.put(WRITER, CLOSED.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private Optional<ByteBuffer> get(byte[] key) {
     return guarded(() ->
-        Optional.ofNullable(db.get(DURABLE)).map(ByteBuffer::wrap).map(WalIndexCodec::position));
+        Optional.ofNullable(db.get(key, new ReadOptions().verifyChecksums(true)))
+            .map(ByteBuffer::wrap));
+  }
+
+  /** Reads all entries, and throws if one is damaged. */
+  void verify() {
+    for (byte kind : new byte[] {WalIndexCodec.EVENT, WalIndexCodec.NAME, WalIndexCodec.STATE}) {
+      run(() -> scan(kind, (_, _) -> {}));
+    }
+  }
+
+  /** Returns true if a call of the database has failed, on any thread. */
+  boolean hasFailed() {
+    return hasFailed;
   }
 
   /**
@@ -169,7 +220,15 @@ final class LogIndex implements AutoCloseable {
   /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */
   long firstRetained(String persistenceId) {
     var state = pids.get(persistenceId);
-    return state == null ? 1 : state.keptFrom;
+    return state == null ? 1 : Math.max(state.keptFrom, state.lastLost.get() + 1);
+  }
+
+  /** Makes a replica's history start after an event that cannot be read. */
+  void markLost(String persistenceId, long sequenceNumber) {
+    var state = pids.get(persistenceId);
+    if (state != null) {
+      state.lastLost.accumulateAndGet(sequenceNumber, Math::max);
+    }
   }
 
   /**
@@ -182,21 +241,32 @@ final class LogIndex implements AutoCloseable {
 
   /**
    * Recomputes each WAL segment's space usage from the index, which must be up to date. Reading the
-   * whole index also verifies it. Removes stale entries left by a machine crash, and evicts
-   * retained events that precede a gap in sequence numbers.
+   * whole index also verifies it. Removes stale entries left by a machine crash.
    *
    * @param segments the existing segments
    */
-  void recount(Collection<Integer> segments) {
-    run(() -> {
+  WalGaps recount(Collection<Integer> segments) {
+    return guarded(() -> {
       space.clear();
       try (var pending = new WalIndexWriteBatch(db, force)) {
         var count = new WalSpaceUsageScanner(Set.copyOf(segments), pending, space, byNumber);
         scan(WalIndexCodec.EVENT, count::read);
         for (var state : byNumber.values()) {
           state.trimmedTo = state.keptFrom - 1; // the scan has removed the entries below it
-          evictBelow(pending, state, count.retainedFrom(state), Integer.MAX_VALUE);
         }
+        pending.finish(false);
+        return count.gaps(pids);
+      }
+    });
+  }
+
+  /** Evicts the retained events that precede a gap. */
+  void evictBefore(WalGaps gaps) {
+    run(() -> {
+      try (var pending = new WalIndexWriteBatch(db, force)) {
+        gaps.historyFrom()
+            .forEach((pid, from) ->
+                evictBelow(pending, requireNonNull(pids.get(pid)), from, Integer.MAX_VALUE));
         pending.finish(false);
       }
     });
@@ -221,11 +291,16 @@ final class LogIndex implements AutoCloseable {
             }
           }
         }
-        pending.put(CHECKPOINT, WalIndexCodec.bytesOf(next));
+        pending.put(CHECKPOINT, WalIndexCodec.bytesOf(next, tally));
         if (sync) {
           pending.put(DURABLE, WalIndexCodec.bytesOf(next.forced()));
+          pending.delete(WRITER);
         }
         pending.finish(sync);
+        if (sync) {
+          // Not synced, so a volume that drops its unsynced writes without a reboot drops this too.
+          db.put(WRITER, BootId.CURRENT.getBytes(StandardCharsets.UTF_8));
+        }
       }
     });
   }
@@ -256,8 +331,15 @@ final class LogIndex implements AutoCloseable {
         space.addHistory(state.number, put.sequenceNumber(), put.location());
       }
     }
-    state.highest = Math.max(state.highest, put.sequenceNumber());
+    raise(state, put.sequenceNumber(), 0);
     pending.touch(state);
+  }
+
+  private void raise(PersistenceIdSequenceNumbers state, long highest, long deletedTo) {
+    tally -= state.highest + state.deletedTo;
+    state.deletedTo = Math.max(state.deletedTo, deletedTo);
+    state.highest = Math.max(state.highest, highest);
+    tally += state.highest + state.deletedTo;
   }
 
   private void move(WalIndexWriteBatch pending, WalIndexUpdate.Move move) {
@@ -286,9 +368,8 @@ final class LogIndex implements AutoCloseable {
       from = chunk.getLast().sequenceNumber() + 1;
     }
     evictBelow(pending, state, Math.min(delete.keptFrom(), delete.upTo() + 1), Integer.MAX_VALUE);
-    state.deletedTo = Math.max(state.deletedTo, delete.upTo());
-    state.highest = Math.max(state.highest, Math.max(delete.highest(), delete.upTo()));
-    state.deletionSegment = delete.segment();
+    raise(state, Math.max(delete.highest(), delete.upTo()), delete.upTo());
+    state.deletionSegment = Math.max(state.deletionSegment, delete.segment());
     pending.touch(state);
   }
 
@@ -431,6 +512,15 @@ final class LogIndex implements AutoCloseable {
     }
   }
 
+  /** Closes the index, and ignores errors, since it can be rebuilt. */
+  void release() {
+    try {
+      close();
+    } catch (StorageException e) {
+      LOG.debug("failed to close the WAL index", e);
+    }
+  }
+
   private void run(Runnable call) {
     guarded(() -> {
       call.run();
@@ -449,6 +539,7 @@ final class LogIndex implements AutoCloseable {
     } catch (StorageException e) {
       throw e;
     } catch (RuntimeException e) {
+      hasFailed = true;
       throw broken(folder, e);
     } finally {
       guard.readLock().unlock();

@@ -1,6 +1,7 @@
 package io.sampo.storage.journal;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *  8  length of the whole record                   was durable when this record was written
  * 12  kind: 1 event, 2 deletion                40  timestamp, or highest sequence number at the
  * 13  flags: 1 = the next record belongs to        time of a deletion
- *     the same atomic write                    48  lengths of persistence id, serializer
+ *     the same atomic write, 2 = a copy        48  lengths of persistence id, serializer
  * 14  zero                                         manifest, event manifest, writer (2 each)
  * 16  sequence number, or deleted up to        56  these four strings in UTF-8, then the body
  * 24  number of the segment
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The record's own location and durable offset distinguish a torn write from corruption: bytes
  * below any later record's durable offset had been fsynced.
  */
-final class LogRecord {
+final class LogRecord implements SegmentReader.Item {
   static final int HEADER_BYTES = 56;
   static final int MAGIC = 0x3152_4A53;
 
@@ -47,6 +48,7 @@ final class LogRecord {
   static final int KIND_EVENT = 1;
   static final int KIND_DELETION = 2;
   static final int FLAG_MORE = 1;
+  static final int FLAG_COPY = 2;
 
   private final ByteBuffer file;
   private final int start;
@@ -56,14 +58,9 @@ final class LogRecord {
     this.start = start;
   }
 
-  /** Returns the WAL record at offset {@code start}, which must have been validated. */
+  /** Returns the WAL record at offset {@code start}, without validating it. */
   static LogRecord at(ByteBuffer file, int start) {
     return new LogRecord(file, start);
-  }
-
-  /** Describes the defect of the WAL record at offset {@code start}; {@code null} if intact. */
-  static @Nullable String problem(ByteBuffer file, int segment, int start) {
-    return problem(file, segment, start, start);
   }
 
   /**
@@ -80,7 +77,7 @@ final class LogRecord {
     }
     int length = file.getInt(start + AT_LENGTH);
     if (length < HEADER_BYTES || length > room) {
-      return "a record of %d bytes does not fit into the %d that are left".formatted(length, room);
+      return "a record of %d bytes does not fit here".formatted(length);
     }
     if (file.getInt(start + AT_CRC) != checksum(file, start, length)) {
       return "the checksum of the record does not match";
@@ -101,8 +98,46 @@ final class LogRecord {
     return (int) crc.getValue();
   }
 
-  int offset() {
-    return start;
+  /** Returns true if nothing but the length is damaged, and this is the right one. */
+  boolean isIntactWithLength(int length) {
+    var field = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN).putInt(length);
+    return isIntactWith(AT_LENGTH, field.array(), length);
+  }
+
+  /** Returns true if nothing but the persistence id is damaged, and this is the right one. */
+  boolean isIntactWithId(String persistenceId) {
+    var id = persistenceId.getBytes(StandardCharsets.UTF_8);
+    if (HEADER_BYTES + id.length > length()) {
+      return false;
+    }
+    var fields =
+        ByteBuffer.allocate(HEADER_BYTES - AT_TEXTS + id.length).order(ByteOrder.LITTLE_ENDIAN);
+    fields.putLong(file.getLong(start + AT_TEXTS)).put(id).putShort(0, (short) id.length);
+    return isIntactWith(AT_TEXTS, fields.array(), length());
+  }
+
+  private boolean isIntactWith(int at, byte[] replacement, int length) {
+    int rest = at + replacement.length;
+    var crc = new CRC32C();
+    crc.update(file.slice(start + AT_MAGIC, at - AT_MAGIC));
+    crc.update(replacement);
+    crc.update(file.slice(start + rest, length - rest));
+    return (int) crc.getValue() == crc();
+  }
+
+  /** Returns true if the strings of a damaged record can be read. */
+  boolean holdsItsTexts() {
+    return HEADER_BYTES + textOffset(4) <= length();
+  }
+
+  RecordLocation location() {
+    return new RecordLocation(
+        file.getInt(start + AT_SEGMENT), file.getInt(start + AT_OFFSET), length());
+  }
+
+  /** Returns true if compaction wrote the record, so that it may follow later events. */
+  boolean isCopy() {
+    return (file.get(start + AT_FLAGS) & FLAG_COPY) != 0;
   }
 
   int length() {

@@ -1,23 +1,19 @@
 package io.sampo.storage.journal;
 
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
-import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scans the WAL from a position to its end and updates the index. It distinguishes crash leftovers
- * from corruption:
+ * Scans the WAL from a position to its end and updates the index. It tells the leftovers of a crash
+ * from damage:
  *
  * <ul>
- *   <li>A bad record with no intact record after it is a torn tail.
- *   <li>So is one followed by intact records, unless its bytes are known to have been durable: a
- *       disk may write a group's pages in any order.
- *   <li>Anything else is corruption, and the journal does not start.
+ *   <li>A hole is damage if it is unreadable, or if the index, a later record or a later segment
+ *       shows that it had been written. The scan continues at the next intact record.
+ *   <li>Any other hole starts a torn tail, even if intact records follow: a disk may write a
+ *       group's pages in any order.
  * </ul>
  */
 final class LogRecoveryScanner {
@@ -25,43 +21,54 @@ final class LogRecoveryScanner {
 
   private final WalSegmentStore files;
   private final LogIndex index;
-  private final LogPosition proven;
+  private final WalIndexCheckpoint before;
+  private final WalLosses losses;
   private final List<WalIndexUpdate> changes = new ArrayList<>();
   private final List<WalIndexUpdate> atomic = new ArrayList<>();
+  private LogPosition written;
   private LogPosition boundary = new LogPosition(0, 0);
   private int lastOffset;
   private int lastCrc;
   private @Nullable TornTail tail;
 
-  /** Creates a scanner for a WAL that is known to have been fsynced up to {@code proven}. */
-  LogRecoveryScanner(WalSegmentStore files, LogIndex index, LogPosition proven) {
+  /**
+   * Creates a scanner.
+   *
+   * @param before the index's checkpoint
+   * @param written the position below which no write can be torn
+   */
+  LogRecoveryScanner(
+      WalSegmentStore files,
+      LogIndex index,
+      WalIndexCheckpoint before,
+      LogPosition written,
+      WalLosses losses) {
     this.files = files;
     this.index = index;
-    this.proven = proven;
+    this.before = before;
+    this.written = written;
+    this.losses = losses;
   }
 
   /** A torn tail: bytes at the end of the log that are not a complete atomic write. */
   record TornTail(LogPosition from, int bytes, int badOffset, String problem) {}
 
   /**
-   * Adds the WAL records from {@code start} to the end of the log to the index.
+   * Adds the intact records from {@code start} to the end of the log to the index.
    *
-   * @return the position after the last complete atomic write; marked as durable, so the caller
-   *     must fsync
-   * @throws StorageException if the log is corrupt
+   * @return the position before the torn tail; marked as durable, so the caller must fsync
    */
   WalIndexCheckpoint follow(List<Integer> segments, LogPosition start) throws IOException {
-    boundary = start;
     for (int segment : segments) {
-      if (segment < start.segment()) {
-        continue;
-      }
-      int from = segment == start.segment() ? start.offset() : SegmentHeader.BYTES;
-      try (var arena = Arena.ofConfined()) {
-        follow(files.map(segment, arena), segment, from, segment == segments.getLast());
+      if (segment >= start.segment()) {
+        moveTo(segment == start.segment() ? start : LogPosition.startOf(segment));
+        follow(
+            new SegmentReader(files, segment).seek(boundary.offset()),
+            segment == segments.getLast());
+        atomic.clear();
       }
     }
-    index.apply(changes, new WalIndexCheckpoint(boundary, lastOffset, lastCrc, proven), false);
+    applyChanges();
     return new WalIndexCheckpoint(boundary, lastOffset, lastCrc, boundary);
   }
 
@@ -70,74 +77,100 @@ final class LogRecoveryScanner {
     return tail;
   }
 
-  private void follow(ByteBuffer file, int segment, int from, boolean last) {
-    boundary = new LogPosition(segment, from);
-    lastOffset = 0;
-    lastCrc = 0;
-    int at = from;
-    while (at < file.limit()) {
-      String problem = LogRecord.problem(file, segment, at);
-      if (problem == null && !atomic.isEmpty() && !LogRecord.at(file, at).isEvent()) {
-        problem = "an atomic write is incomplete";
+  /**
+   * Returns the checkpoint for writes to the index during recovery. It proves no more and no less
+   * than the one before, so a recovery that is interrupted finds the same losses again.
+   */
+  WalIndexCheckpoint progress() {
+    return boundary.compareTo(before.indexed()) <= 0
+        ? before
+        : new WalIndexCheckpoint(boundary, lastOffset, lastCrc, before.forced());
+  }
+
+  private void follow(SegmentReader reader, boolean isLast) throws IOException {
+    int end = reader.end();
+    for (var item = reader.next(); item != null; item = reader.next()) {
+      switch (item) {
+        case LogRecord record -> take(record);
+        case WalHole hole when isLast && !reader.isUnreadable(hole) && !wasWritten(hole) -> {
+          tail = new TornTail(boundary, end - boundary.offset(), hole.from(), hole.problem());
+          return;
+        }
+        case WalHole hole -> skip(hole, reader);
       }
-      if (problem != null) {
-        bad(file, segment, at, problem, last);
-        return;
-      }
-      var record = LogRecord.at(file, at);
-      at += record.length();
-      take(segment, record);
     }
-    if (!atomic.isEmpty()) {
-      bad(file, segment, at, "an atomic write is incomplete", last);
+    int expected = reader.segment() == written.segment() ? written.offset() : SegmentHeader.BYTES;
+    if (end < expected || (!isLast && !atomic.isEmpty())) {
+      skip(
+          new WalHole(reader.segment(), end, WalHole.UNKNOWN_END, WalSegmentStore.ENDS_EARLY),
+          reader);
+    } else if (!atomic.isEmpty()) {
+      tail = new TornTail(boundary, end - boundary.offset(), end, "an atomic write is incomplete");
     }
   }
 
-  private void take(int segment, LogRecord record) {
+  private boolean wasWritten(WalHole hole) throws IOException {
+    var later = new SegmentReader(files, hole.segment()).seek(hole.to());
+    while (hole.start().compareTo(written) >= 0) {
+      var item = later.next();
+      if (item == null) {
+        return false;
+      }
+      if (item instanceof LogRecord record && record.forcedOffset() > hole.from()) {
+        written = new LogPosition(hole.segment(), record.forcedOffset());
+      }
+    }
+    return true;
+  }
+
+  private void take(LogRecord record) {
+    var location = record.location();
     String pid = record.persistenceId();
     if (record.isEvent()) {
-      var location = new RecordLocation(segment, record.offset(), record.length());
       atomic.add(new WalIndexUpdate.Put(pid, record.sequenceNumber(), location));
       if (record.hasMore()) {
         return;
       }
-      changes.addAll(atomic);
-      atomic.clear();
     } else {
-      changes.add(
+      atomic.add(
           new WalIndexUpdate.Delete(
-              pid, record.sequenceNumber(), record.highest(), record.retainedFrom(), segment));
+              pid,
+              record.sequenceNumber(),
+              record.highest(),
+              record.retainedFrom(),
+              location.segment()));
     }
-    boundary = new LogPosition(segment, record.offset() + record.length());
-    lastOffset = record.offset();
+    if (!record.isCopy()) {
+      losses.witness(pid);
+    }
+    moveTo(new LogPosition(location.segment(), location.offset() + location.length()));
+    lastOffset = location.offset();
     lastCrc = record.crc();
     if (changes.size() >= BATCH) {
-      index.apply(changes, new WalIndexCheckpoint(boundary, lastOffset, lastCrc, proven), false);
-      changes.clear();
+      applyChanges();
     }
   }
 
-  private void bad(ByteBuffer file, int segment, int at, String problem, boolean last) {
+  /** Steps over damage. The intact part of an atomic write before it is kept, for a salvage. */
+  private void skip(WalHole hole, SegmentReader reader) throws IOException {
+    int next = Math.min(losses.resumeOffset(hole), reader.end());
+    moveTo(new LogPosition(hole.segment(), next));
+    applyChanges();
+    losses.add(hole, reader).ifPresent(changes::add);
+    reader.seek(next);
+  }
+
+  /** Accepts all records before a position. */
+  private void moveTo(LogPosition position) {
+    changes.addAll(atomic);
     atomic.clear();
-    int durable =
-        switch (Integer.signum(Integer.compare(proven.segment(), segment))) {
-          case -1 -> 0;
-          case 0 -> proven.offset();
-          default -> Integer.MAX_VALUE;
-        };
-    boolean intactBehind = false;
-    for (int next = at + 1; next <= file.limit() - LogRecord.HEADER_BYTES; next++) {
-      if (file.getInt(next + LogRecord.AT_MAGIC) == LogRecord.MAGIC
-          && LogRecord.problem(file, segment, next) == null) {
-        var record = LogRecord.at(file, next);
-        intactBehind = true;
-        durable = Math.max(durable, record.forcedOffset());
-        next += record.length() - 1;
-      }
-    }
-    if (!last || (intactBehind && at < durable)) {
-      throw new StorageException(new StorageFailure.Corrupt(files.path(segment), at, problem));
-    }
-    tail = new TornTail(boundary, file.limit() - boundary.offset(), at, problem);
+    boundary = position;
+    lastOffset = 0;
+    lastCrc = 0;
+  }
+
+  private void applyChanges() {
+    index.apply(changes, progress(), false);
+    changes.clear();
   }
 }

@@ -1,9 +1,11 @@
 package io.sampo.storage.journal;
 
+import java.util.concurrent.atomic.AtomicLong;
+
 /**
  * The watermarks of one replica's events in the shared WAL: the last sequence number written, the
  * last one truncated, and the first one still readable. Pekko calls the replica's key a persistence
- * id. Only the commit loop writes; any thread may read the volatile fields.
+ * id. Only the commit loop moves them; any thread may read the volatile fields.
  */
 final class PersistenceIdSequenceNumbers {
   /**
@@ -22,6 +24,9 @@ final class PersistenceIdSequenceNumbers {
    * that are retained for catch-up.
    */
   volatile long keptFrom = 1;
+
+  /** The last event that a reader has found damaged or missing, or 0. It is not stored. */
+  final AtomicLong lastLost = new AtomicLong();
 
   /** Progress of WAL index cleanup: the entries up to this sequence number have been removed. */
   long trimmedTo;

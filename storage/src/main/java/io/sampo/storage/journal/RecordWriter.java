@@ -76,7 +76,7 @@ final class RecordWriter {
   static RecordLocation copy(ByteBuffer out, RecordDestination place, LogRecord original) {
     int start = out.position();
     out.put(original.bytes());
-    out.put(start + LogRecord.AT_FLAGS, (byte) 0);
+    out.put(start + LogRecord.AT_FLAGS, (byte) LogRecord.FLAG_COPY);
     return seal(out, place, start);
   }
 

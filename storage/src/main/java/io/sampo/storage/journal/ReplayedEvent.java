@@ -1,5 +1,6 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.io.StorageFailure;
 import java.util.concurrent.Callable;
 
 /**
@@ -10,6 +11,12 @@ import java.util.concurrent.Callable;
 public final class ReplayedEvent {
   /** Marker for serializers whose replayed events are decoded by the actor, not by the journal. */
   public interface Deferring {}
+
+  /**
+   * Is replayed in place of a damaged event. Only the actor knows whether it has flushed the event,
+   * and it must fail its recovery if not.
+   */
+  public record Lost(long sequenceNumber, StorageFailure.Corrupt damage) {}
 
   private final Callable<Object> decoder;
 

@@ -2,6 +2,7 @@ package io.sampo.storage.journal;
 
 import com.typesafe.config.Config;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
 
   private static Started start(JournalSettings settings, HistoryHolds holds, JournalExtension log) {
     try {
-      var journal = Journal.open(settings, log.listener(), System::nanoTime, holds);
+      var journal = Journal.open(settings, log.listener(), System::nanoTime, holds, log.owner());
       log.succeeded(journal);
       return new Started.Open(journal);
     } catch (StorageException e) {
@@ -144,8 +145,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
               fromSequenceNr,
               toSequenceNr,
               max,
-              (sequenceNumber, meta, body) ->
-                  replayCallback.accept(event(persistenceId, sequenceNumber, meta, body)));
+              sinkOf(persistenceId, replayCallback));
           done.complete(null);
         } catch (Exception | Error e) {
           done.completeExceptionally(e);
@@ -155,7 +155,24 @@ public final class ReplicaJournal extends AsyncWriteJournal {
     });
   }
 
-  private PersistentRepr event(
+  private ReplayEventSink sinkOf(String persistenceId, Consumer<PersistentRepr> actor) {
+    return new ReplayEventSink() {
+      @Override
+      public void event(long number, EventSerializationMetadata meta, ByteBuffer body)
+          throws Exception {
+        actor.accept(messageOf(persistenceId, number, meta, body));
+      }
+
+      @Override
+      public void lost(long number, StorageFailure.Corrupt damage) {
+        var lost = new ReplayedEvent.Lost(number, damage);
+        actor.accept(
+            PersistentRepr.apply(lost, number, persistenceId, "", false, ActorRef.noSender(), ""));
+      }
+    };
+  }
+
+  private PersistentRepr messageOf(
       String persistenceId, long sequenceNumber, EventSerializationMetadata meta, ByteBuffer body)
       throws Exception {
     Callable<Object> decoder =

@@ -24,9 +24,6 @@ final class SegmentHeader {
 
   /** Validates the header. Returns the defect, or {@code null} if it is intact. */
   static @Nullable String problem(ByteBuffer file, int segment) {
-    if (file.limit() < BYTES) {
-      return "the file is too short for a WAL segment header";
-    }
     if (file.getLong(4) != MAGIC || file.getInt(0) != checksum(file)) {
       return "invalid WAL segment header";
     }
@@ -37,6 +34,11 @@ final class SegmentHeader {
       return "the header belongs to WAL segment %d".formatted(file.getInt(16));
     }
     return null;
+  }
+
+  /** Returns true for an intact header that a later release wrote. */
+  static boolean isOfUnknownFormat(ByteBuffer file) {
+    return file.getInt(0) == checksum(file) && file.getInt(12) != VERSION;
   }
 
   private static int checksum(ByteBuffer file) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,6 +36,7 @@ final class WalGroupCommitLoop {
   private final WalIndexHolder indexes;
   private final LogCleaner reclaimer;
   private final GroupCommitAppender appender;
+  private final Consumer<WalHole> damage;
 
   private @Nullable StorageException stopped;
   private boolean indexIsBroken;
@@ -53,6 +55,7 @@ final class WalGroupCommitLoop {
   private int commitsSinceStep;
   private long lastForceNanos;
   private long nextDiskCheckNanos;
+  private long nextSegmentCheckNanos;
   private int syncedSegment;
 
   WalGroupCommitLoop(
@@ -63,7 +66,9 @@ final class WalGroupCommitLoop {
       LongSupplier nanoTime,
       WalWriter log,
       WalIndexHolder indexes,
-      HistoryHolds holds) {
+      HistoryHolds holds,
+      Consumer<WalHole> damage) {
+    this.damage = damage;
     this.queue = queue;
     this.files = files;
     this.settings = settings;
@@ -71,11 +76,12 @@ final class WalGroupCommitLoop {
     this.nanoTime = nanoTime;
     this.log = log;
     this.indexes = indexes;
-    this.reclaimer = new LogCleaner(files, settings, log, holds);
+    this.reclaimer = new LogCleaner(files, settings, log, holds, damage);
     this.appender = new GroupCommitAppender(settings, log, indexes, holds);
     this.mayResume = settings.fsync() == JournalSettings.Fsync.ALWAYS;
     this.lastForceNanos = nanoTime.getAsLong();
     this.nextDiskCheckNanos = lastForceNanos;
+    this.nextSegmentCheckNanos = lastForceNanos;
     this.syncedSegment = log.activeSegment();
   }
 
@@ -171,6 +177,7 @@ final class WalGroupCommitLoop {
     try {
       if (stopped == null) {
         restoreIndex();
+        checkActiveSegment();
         makeRoom();
       }
       while (!log(group)) {
@@ -193,10 +200,26 @@ final class WalGroupCommitLoop {
   }
 
   /**
+   * Leaves a segment whose end is lost. Appends to a deleted file would succeed, and those to an
+   * unreadable page would fail for ever.
+   */
+  private void checkActiveSegment() throws IOException {
+    if (nanoTime.getAsLong() - nextSegmentCheckNanos >= 0) {
+      nextSegmentCheckNanos = nanoTime.getAsLong() + DISK_CHECK_INTERVAL_NANOS;
+      var hole = log.findLostEnd();
+      if (hole.isPresent()) {
+        log.roll();
+        damage.accept(hole.get());
+      }
+    }
+  }
+
+  /**
    * Writes a batch of requests to the WAL as one group commit. Requests that are waiting in the
    * queue join the batch until it is full.
    *
-   * @return false if the disk was full and old WAL events were evicted, so the caller should retry
+   * @return false if the disk was full and old WAL events were evicted, or if the index broke and
+   *     was restored, so the caller should retry
    */
   private boolean log(CommitGroup group) throws IOException {
     try {
@@ -218,6 +241,13 @@ final class WalGroupCommitLoop {
         settle(group, settings.fsync() == JournalSettings.Fsync.ALWAYS);
       }
       return true;
+    } catch (StorageException e) {
+      if (!indexIsBroken || group.isRetry) {
+        throw e;
+      }
+      log.rollback();
+      restoreIndex();
+      return false;
     } catch (IOException e) {
       if (!(log.failure(e).failure() instanceof StorageFailure.DiskFull)) {
         throw e;
@@ -303,6 +333,7 @@ final class WalGroupCommitLoop {
     switch (request) {
       case CommitRequest.Append append -> append(append, group);
       case CommitRequest.Delete delete -> appender.delete(delete, group);
+      case CommitRequest.Retire retire -> appender.retire(retire, group);
       case CommitRequest.Highest(var pid, var response) ->
           group.responses.add(() -> response.complete(indexes.current().highest(pid)));
       case CommitRequest.Close(var reply) -> {
@@ -372,6 +403,7 @@ final class WalGroupCommitLoop {
 
   /** Rolls back the group's records and fails its requests. */
   private void abandon(CommitGroup group, StorageException failure) {
+    noticeFailedLookup();
     boolean passes = failure.failure() instanceof StorageFailure.DiskFull || indexIsBroken;
     try {
       log.rollback();
@@ -393,14 +425,25 @@ final class WalGroupCommitLoop {
         case CommitRequest.Highest(var pid, var response) when !indexIsBroken ->
             response.complete(indexes.current().highest(pid));
         case CommitRequest.Close(var reply) -> reply.complete(null);
-        case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
+        case CommitRequest.Append _,
+            CommitRequest.Delete _,
+            CommitRequest.Highest _,
+            CommitRequest.Retire _ ->
             reject(request, failure);
       }
     }
   }
 
+  private void noticeFailedLookup() {
+    if (!indexIsBroken && indexes.current().hasFailed()) {
+      indexIsBroken = true;
+      restoreAgainNanos = nanoTime.getAsLong();
+    }
+  }
+
   /** Reopens a broken index, or rebuilds it from the log. */
   private void restoreIndex() throws IOException {
+    noticeFailedLookup();
     if (!indexIsBroken) {
       return;
     }
@@ -409,7 +452,8 @@ final class WalGroupCommitLoop {
           new StorageFailure.Lost(settings.folder(), "the index of the replica log is broken"));
     }
     restoreAgainNanos = nanoTime.getAsLong() + RESTORE_PAUSE_NANOS;
-    indexes.reopen(log.end());
+    log.force();
+    indexes.reopen(log.end()).forEach(damage);
     indexIsBroken = false;
   }
 
@@ -462,7 +506,10 @@ final class WalGroupCommitLoop {
       }
       case CommitRequest.Highest(var pid, var reply) when !indexIsBroken ->
           reply.complete(indexes.current().highest(pid));
-      case CommitRequest.Append _, CommitRequest.Delete _, CommitRequest.Highest _ ->
+      case CommitRequest.Append _,
+          CommitRequest.Delete _,
+          CommitRequest.Highest _,
+          CommitRequest.Retire _ ->
           request.response().completeExceptionally(failure);
     }
   }
@@ -477,6 +524,7 @@ final class WalGroupCommitLoop {
         log.force();
         if (files.usableBytes() >= settings.reserveBytes()) {
           indexes.current().apply(List.of(), log.checkpoint(), true);
+          indexes.current().markClosed();
         }
       }
     } catch (IOException e) {

@@ -13,8 +13,8 @@ public sealed interface WalHistoryReadResult {
   record Stopped(long last) implements WalHistoryReadResult {}
 
   /**
-   * The next requested event is no longer in the WAL. Events are available from sequence number
-   * {@code firstKept} on.
+   * The next requested event is no longer in the WAL, or is damaged. Events are available from
+   * sequence number {@code firstKept} on.
    */
   record NotRetained(long firstKept) implements WalHistoryReadResult {}
 }

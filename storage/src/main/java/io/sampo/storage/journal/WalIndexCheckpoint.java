@@ -8,4 +8,12 @@ package io.sampo.storage.journal;
  * @param lastCrc that record's checksum, which proves that index and log belong together
  * @param forced all records before it were durable
  */
-record WalIndexCheckpoint(LogPosition indexed, int lastOffset, int lastCrc, LogPosition forced) {}
+record WalIndexCheckpoint(LogPosition indexed, int lastOffset, int lastCrc, LogPosition forced) {
+  /** The checkpoint of an empty index, which is before all segments. */
+  static final WalIndexCheckpoint NONE = at(new LogPosition(0, 0));
+
+  /** Returns the checkpoint of a log that is indexed and durable up to a position. */
+  static WalIndexCheckpoint at(LogPosition end) {
+    return new WalIndexCheckpoint(end, 0, 0, end);
+  }
+}

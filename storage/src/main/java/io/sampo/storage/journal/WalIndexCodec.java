@@ -1,6 +1,7 @@
 package io.sampo.storage.journal;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /** Encodes the keys and values of the {@link LogIndex}. */
 final class WalIndexCodec {
@@ -8,6 +9,7 @@ final class WalIndexCodec {
   static final byte NAME = 'n';
   static final byte STATE = 's';
   static final int EVENT_KEY_BYTES = 13;
+  private static final int CHECKPOINT_BYTES = 24;
 
   private WalIndexCodec() {}
 
@@ -36,12 +38,19 @@ final class WalIndexCodec {
     return new RecordLocation(in.getInt(), in.getInt(), in.getInt());
   }
 
-  static byte[] bytesOf(WalIndexCheckpoint checkpoint) {
-    var out = ByteBuffer.allocate(24);
+  static byte[] bytesOf(WalIndexCheckpoint checkpoint, long tally) {
+    var out = ByteBuffer.allocate(CHECKPOINT_BYTES + Long.BYTES);
     putPosition(out, checkpoint.indexed());
     out.putInt(checkpoint.lastOffset()).putInt(checkpoint.lastCrc());
     putPosition(out, checkpoint.forced());
-    return out.array();
+    return out.putLong(tally).array();
+  }
+
+  /** Returns the tally that follows a checkpoint. Releases up to 0.5.0 wrote none. */
+  static OptionalLong tally(ByteBuffer in) {
+    return in.limit() > CHECKPOINT_BYTES
+        ? OptionalLong.of(in.getLong(CHECKPOINT_BYTES))
+        : OptionalLong.empty();
   }
 
   static void putPosition(ByteBuffer out, LogPosition position) {

@@ -3,19 +3,24 @@ package io.sampo.storage.journal;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Function;
 
 /** Holds the current WAL index, which the commit loop replaces if it breaks. */
 final class WalIndexHolder implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(WalIndexHolder.class);
+  /** A reader's first wait may end with a commit that began before the index broke. */
+  private static final int READ_ATTEMPTS = 3;
 
   private final WalSegmentStore files;
   private final JournalSettings settings;
+  private final Runnable awaitCommit;
   private volatile LogIndex current;
 
-  WalIndexHolder(WalSegmentStore files, JournalSettings settings, LogIndex index) {
+  /** {@code awaitCommit} blocks until the commit loop has handled one more request. */
+  WalIndexHolder(
+      WalSegmentStore files, JournalSettings settings, LogIndex index, Runnable awaitCommit) {
+    this.awaitCommit = awaitCommit;
     this.files = files;
     this.settings = settings;
     this.current = index;
@@ -25,10 +30,28 @@ final class WalIndexHolder implements AutoCloseable {
     return current;
   }
 
-  /** Reopens or rebuilds the WAL index, and verifies that the log still ends at {@code end}. */
-  void reopen(LogPosition end) throws IOException {
+  /** Runs a lookup, and repeats it on the restored index if it fails. Not for the commit loop. */
+  <T> T read(Function<LogIndex, T> lookup) {
+    for (int attempt = 1; attempt < READ_ATTEMPTS; attempt++) {
+      try {
+        return lookup.apply(current);
+      } catch (StorageException _) {
+        awaitCommit.run();
+      }
+    }
+    return lookup.apply(current);
+  }
+
+  /**
+   * Reopens or rebuilds the WAL index, and verifies that the log still ends at {@code end}.
+   *
+   * @return the damage that was found in the log
+   */
+  List<WalHole> reopen(LogPosition end) throws IOException {
     close();
-    var recovered = new WalRecovery(files, settings).recover();
+    var highest = new HashMap<String, Long>();
+    current.states().forEach((pid, state) -> highest.put(pid, state.highest));
+    var recovered = WalRecovery.whileOpen(files, settings, end, highest);
     current = recovered.index();
     current.apply(List.of(), recovered.end(), true);
     if (!recovered.end().indexed().equals(end)) {
@@ -36,14 +59,11 @@ final class WalIndexHolder implements AutoCloseable {
           new StorageFailure.Corrupt(
               files.path(end.segment()), end.offset(), "the WAL was modified while it was open"));
     }
+    return recovered.holes();
   }
 
   @Override
   public void close() {
-    try {
-      current.close();
-    } catch (StorageException e) {
-      LOG.debug("failed to close the WAL index", e);
-    }
+    current.release();
   }
 }

@@ -3,263 +3,221 @@ package io.sampo.storage.journal;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reconciles the WAL and its index at startup. The log is authoritative, the index rebuildable. */
+/**
+ * Reconciles the WAL and its index. Each is the other's witness: a damaged index is rebuilt from
+ * the log, and the index tells which events a damaged log has lost ({@link WalLosses}). Damage
+ * fails no recovery, and nothing but a torn tail is ever truncated or overwritten.
+ */
 final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
 
   static final String INDEX_FOLDER = "index-java";
 
-  /** Holds an index that release 0.4.0 or an earlier one wrote with the native LevelDB. */
-  private static final String NATIVE_INDEX_FOLDER = "index";
-
   private final WalSegmentStore files;
-  private final Path indexFolder;
+  private final JournalSettings settings;
+  private final WalIndexOpener opener;
 
-  WalRecovery(WalSegmentStore files, JournalSettings settings) {
+  /** The end of the log if a writer has it open. */
+  private final @Nullable LogPosition openEnd;
+
+  /** Returns the highest numbers that replicas may have reached in anonymous holes. */
+  private final Function<WalLosses, Map<String, Long>> bounds;
+
+  private WalRecovery(
+      WalSegmentStore files,
+      JournalSettings settings,
+      @Nullable LogPosition openEnd,
+      Function<WalLosses, Map<String, Long>> bounds) {
     this.files = files;
-    this.indexFolder = settings.folder().resolve(INDEX_FOLDER);
+    this.settings = settings;
+    this.opener = new WalIndexOpener(files, settings.folder().resolve(INDEX_FOLDER));
+    this.openEnd = openEnd;
+    this.bounds = bounds;
   }
 
-  /**
-   * A recovered log with its up-to-date index.
-   *
-   * @param closedSegments the sizes in bytes of all segments but the last
-   */
-  record Recovered(
-      LogIndex index, NavigableMap<Integer, Long> closedSegments, WalIndexCheckpoint end) {}
+  /** A recovered log with its up-to-date index, and the damage that was found on the way. */
+  record Recovered(LogIndex index, WalIndexCheckpoint end, List<WalHole> holes) {}
 
   /**
    * Finds the end of the log and updates the index. The caller must truncate any torn tail before
    * appending.
    *
-   * @throws StorageException with the location, if the log is corrupt
+   * @throws StorageException if the log has an unknown format, or no index can be written
    */
-  Recovered recover() throws IOException {
-    var segments = usableSegments();
+  static Recovered atStart(WalSegmentStore files, JournalSettings settings, WalOwner owner)
+      throws IOException {
+    return new WalRecovery(files, settings, null, losses -> losses.bounds(owner.persistenceIds()))
+        .recover();
+  }
+
+  /** Restores the index of an open log, whose durable end and highest numbers are known. */
+  static Recovered whileOpen(
+      WalSegmentStore files, JournalSettings settings, LogPosition end, Map<String, Long> highest)
+      throws IOException {
+    return new WalRecovery(files, settings, end, _ -> highest).recover();
+  }
+
+  private Recovered recover() throws IOException {
     try {
-      return follow(openIndex(segments), segments);
-    } catch (UnusableIndexException e) {
-      try {
-        return follow(recreateIndex(e.getMessage()), segments);
-      } catch (UnusableIndexException again) {
-        throw new StorageException(
-            new StorageFailure.Lost(indexFolder, String.valueOf(again.getMessage())), again);
+      return followOrRelease(opener.open());
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Lost(var file, var detail)
+          && file.startsWith(opener.folder())) {
+        return followOrRelease(opener.recreate("is unusable (%s)".formatted(detail)));
       }
+      throw e;
     }
+  }
+
+  private Recovered followOrRelease(LogIndex index) throws IOException {
+    try {
+      return follow(index);
+    } catch (IOException | RuntimeException e) {
+      index.release();
+      throw e;
+    }
+  }
+
+  /** Brings the index up to date with the log. */
+  private Recovered follow(LogIndex index) throws IOException {
+    var before = index.checkpoint().orElse(WalIndexCheckpoint.NONE);
+    var losses = new WalLosses(index, before, settings.segmentBytes());
+    var written = Objects.requireNonNullElse(openEnd, losses.indexed());
+    var holes = new ArrayList<>(checkSegments(written.segment()));
+    var segments = files.segments();
+    var first = LogPosition.startOf(segments.getFirst());
+    var start = index.durable().orElse(first);
+
+    var scanner = new LogRecoveryScanner(files, index, before, written, losses);
+    var end = scanner.follow(segments, start);
+    boolean endsInDamage = isIn(end, losses.holes());
+    if (before.indexed().compareTo(end.indexed()) > 0 && !endsInDamage) {
+      throw new StorageException(
+          new StorageFailure.Lost(
+              opener.folder(),
+              "it reaches beyond the end of the log, so writes that were acknowledged without an fsync are lost"));
+    }
+    var gaps = index.recount(segments);
+    if (start.compareTo(first) > 0 && !(gaps.isEmpty() && missing(index, segments).isEmpty())) {
+      // LevelDB skips damaged batches without an error, so the log may still have these events.
+      scanner.follow(segments, first);
+      gaps = index.recount(segments);
+    }
+    index.evictBefore(gaps);
+    if (losses.hasAnonymousHoles()) {
+      index.apply(losses.entries(gaps.live(), bounds.apply(losses)), scanner.progress(), false);
+    }
+    holes.addAll(losses.holes());
+    holes.addAll(missing(index, segments));
+    warnOfTail(scanner.tail());
+    return new Recovered(
+        index, isIn(end, holes) ? endAfterDamage(end, scanner.tail()) : end, holes);
+  }
+
+  private static boolean isIn(WalIndexCheckpoint end, List<WalHole> holes) {
+    return holes.stream().anyMatch(hole -> hole.segment() == end.indexed().segment());
   }
 
   /**
-   * Signals that the WAL index is corrupt or belongs to another log. The message is a sentence
-   * fragment that is meant to follow the words "the index".
+   * Makes sure that the log has a last segment, and returns the damaged headers. These lose
+   * nothing, because each record names its segment.
+   *
+   * @param lastKnown the last segment that is known to have been finished, or 0
    */
-  private static final class UnusableIndexException extends Exception {
-    private static final long serialVersionUID = 1L;
-
-    UnusableIndexException(String reason) {
-      super(reason);
-    }
-
-    UnusableIndexException(StorageException cause) {
-      super("is broken (%s)".formatted(cause.getMessage()), cause);
-    }
-  }
-
-  /** Returns the segments after validating their headers. Recreates a half-created last segment. */
-  private List<Integer> usableSegments() throws IOException {
+  private List<WalHole> checkSegments(int lastKnown) throws IOException {
     var segments = files.segments();
+    var holes = new ArrayList<WalHole>();
+    if (segments.isEmpty() && lastKnown == 0) {
+      WalWriter.createSegment(files, 1);
+    } else if (segments.isEmpty() || segments.getLast() < lastKnown) {
+      files.create(lastKnown).close(); // an empty file shows the loss to later recoveries too
+      files.forceFolder();
+      holes.add(new WalHole(lastKnown, 0, WalHole.UNKNOWN_END, WalSegmentStore.MISSING));
+    }
     for (int segment : segments) {
-      long size = files.size(segment);
-      var header = files.read(segment, 0, (int) Math.min(size, SegmentHeader.BYTES));
-      var problem = SegmentHeader.problem(header, segment);
-      if (problem == null) {
+      var problem = headerProblem(segment);
+      if (problem.isEmpty()) {
         continue;
       }
-      if (segment != segments.getLast() || size > SegmentHeader.BYTES) {
+      long size = files.size(segment);
+      if (segment == segments.getLast() && segment > lastKnown && size <= SegmentHeader.BYTES) {
+        LOG.warn(
+            "WAL segment {} was never finished; discarding its {} bytes",
+            files.path(segment),
+            size);
+        files.delete(segment);
+        WalWriter.createSegment(files, segment);
+      } else {
+        holes.add(new WalHole(segment, 0, SegmentHeader.BYTES, problem.get()));
+      }
+    }
+    return holes;
+  }
+
+  private Optional<String> headerProblem(int segment) throws IOException {
+    try {
+      var header = files.read(segment, 0, SegmentHeader.BYTES);
+      var problem = SegmentHeader.problem(header, segment);
+      if (problem != null && SegmentHeader.isOfUnknownFormat(header)) {
         throw new StorageException(new StorageFailure.Corrupt(files.path(segment), 0, problem));
       }
+      return Optional.ofNullable(problem);
+    } catch (IOException e) {
+      return Optional.of(WalSegmentStore.damageOf(e).orElseThrow(() -> e));
+    }
+  }
+
+  /** Returns the missing segments that the index refers to. */
+  private static List<WalHole> missing(LogIndex index, List<Integer> segments) {
+    var needed = new TreeSet<Integer>();
+    index.space().liveSegments().forEach(needed::add);
+    index.states().values().forEach(state -> needed.add(state.deletionSegment));
+    return needed.stream()
+        .filter(segment -> segment > 0 && !segments.contains(segment))
+        .map(segment -> new WalHole(segment, 0, WalHole.UNKNOWN_END, WalSegmentStore.MISSING))
+        .toList();
+  }
+
+  /** Continues the log in a new segment, unless an open writer will do that itself. */
+  private WalIndexCheckpoint endAfterDamage(
+      WalIndexCheckpoint end, LogRecoveryScanner.@Nullable TornTail tail) throws IOException {
+    if (openEnd != null) {
+      return WalIndexCheckpoint.at(openEnd);
+    }
+    int damaged = end.indexed().segment();
+    try (var file = files.open(damaged)) {
+      if (tail != null) {
+        file.truncate(tail.from().offset());
+      }
+      file.force();
+    } catch (IOException e) {
+      LOG.warn("cannot finish the damaged WAL segment {}: {}", files.path(damaged), e.toString());
+    }
+    WalWriter.createSegment(files, damaged + 1);
+    return WalIndexCheckpoint.at(LogPosition.startOf(damaged + 1));
+  }
+
+  private void warnOfTail(LogRecoveryScanner.@Nullable TornTail tail) {
+    if (tail != null) {
       LOG.warn(
-          "WAL segment {} was never finished; discarding its {} bytes", files.path(segment), size);
-      files.delete(segment);
-      WalWriter.createSegment(files, segment);
+          "WAL segment {} ends in an incomplete write: {} bytes from byte {} on are discarded (at"
+              + " byte {}: {})",
+          files.path(tail.from().segment()),
+          tail.bytes(),
+          tail.from().offset(),
+          tail.badOffset(),
+          tail.problem());
     }
-    if (segments.isEmpty()) {
-      WalWriter.createSegment(files, 1);
-      return List.of(1);
-    }
-    return segments;
-  }
-
-  private LogIndex openIndex(List<Integer> segments) throws IOException, UnusableIndexException {
-    adoptNativeIndex();
-    LogIndex index;
-    try {
-      index = LogIndex.open(indexFolder);
-    } catch (StorageException e) {
-      throw new UnusableIndexException(e);
-    }
-    try {
-      var reason = mismatch(index, segments);
-      if (reason != null) {
-        throw new UnusableIndexException(reason);
-      }
-      return index;
-    } catch (StorageException e) {
-      release(index);
-      throw new UnusableIndexException(e);
-    } catch (IOException | RuntimeException | UnusableIndexException e) {
-      release(index);
-      throw e;
-    }
-  }
-
-  private static void release(LogIndex index) {
-    try {
-      index.close();
-    } catch (StorageException e) {
-      LOG.debug("failed to close the WAL index", e);
-    }
-  }
-
-  private LogIndex recreateIndex(@Nullable String reason) {
-    if (reason != null && !reason.isEmpty()) {
-      LOG.warn("the index {} {}: it is rebuilt from the WAL", indexFolder, reason);
-    }
-    LogIndex.destroy(indexFolder);
-    return LogIndex.open(indexFolder);
-  }
-
-  /**
-   * Takes over the index of an earlier release. The Java LevelDB reads the native one's files, but
-   * not the other way round, so the folder gets a name that the native library never opens.
-   */
-  private void adoptNativeIndex() throws IOException {
-    var nativeFolder = indexFolder.resolveSibling(NATIVE_INDEX_FOLDER);
-    if (Files.exists(nativeFolder)) {
-      LogIndex.destroy(indexFolder);
-      Files.move(nativeFolder, indexFolder);
-    }
-  }
-
-  /**
-   * Returns why the WAL's index does not match the log, or {@code null} if it matches. Returns an
-   * empty string at first startup, when both are empty.
-   */
-  private @Nullable String mismatch(LogIndex index, List<Integer> segments) throws IOException {
-    var checkpoint = index.checkpoint();
-    var durable = index.durable();
-    if (checkpoint.isEmpty() || durable.isEmpty()) {
-      return logIsEmpty(segments) ? "" : "is empty although the log is not";
-    }
-    var indexed = checkpoint.get().indexed();
-    if (!segments.contains(indexed.segment())) {
-      return "refers to missing WAL segment %d".formatted(indexed.segment());
-    }
-    if (segments.contains(durable.get().segment())
-        && files.size(durable.get().segment()) < durable.get().offset()) {
-      return beyondTheEnd(checkpoint.get());
-    }
-    int at = checkpoint.get().lastOffset();
-    if (at > 0
-        && at + LogRecord.HEADER_BYTES <= files.size(indexed.segment())
-        && files.read(indexed.segment(), at + LogRecord.AT_CRC, Integer.BYTES).getInt(0)
-            != checkpoint.get().lastCrc()) {
-      return "belongs to another log";
-    }
-    return null;
-  }
-
-  private static String beyondTheEnd(WalIndexCheckpoint checkpoint) {
-    return "reaches to segment %d byte %d, beyond the end of the log (what was acknowledged there is lost)"
-        .formatted(checkpoint.indexed().segment(), checkpoint.indexed().offset());
-  }
-
-  private boolean logIsEmpty(List<Integer> segments) throws IOException {
-    return segments.size() == 1 && files.size(segments.getFirst()) == SegmentHeader.BYTES;
-  }
-
-  /** Brings the index up to date with the log. Closes the index on failure. */
-  private Recovered follow(LogIndex index, List<Integer> segments)
-      throws IOException, UnusableIndexException {
-    try {
-      var before = index.checkpoint();
-      var first = LogPosition.startOf(segments.getFirst());
-      var start = index.durable().orElse(first);
-      var proven = before.map(WalIndexCheckpoint::forced).orElse(first);
-
-      var follower = new LogRecoveryScanner(files, index, proven);
-      var end = follower.follow(segments, existing(start, segments));
-      if (before.isPresent() && before.get().indexed().compareTo(end.indexed()) > 0) {
-        throw new UnusableIndexException(beyondTheEnd(before.get()));
-      }
-      index.recount(segments);
-      warnOfTail(follower.tail(), proven);
-      requireLiveSegments(index, segments);
-      return new Recovered(index, closedSegments(segments), end);
-    } catch (StorageException e) {
-      release(index);
-      boolean ofIndex =
-          e.failure() instanceof StorageFailure.Lost(var file, _) && file.equals(indexFolder);
-      if (ofIndex) {
-        throw new UnusableIndexException(e);
-      }
-      throw e;
-    } catch (IOException | RuntimeException | UnusableIndexException e) {
-      release(index);
-      throw e;
-    }
-  }
-
-  /** Returns the first existing position at or after {@code start}, skipping deleted segments. */
-  private static LogPosition existing(LogPosition start, List<Integer> segments) {
-    return segments.stream()
-        .filter(segment -> segment >= start.segment())
-        .findFirst()
-        .map(segment -> segment == start.segment() ? start : LogPosition.startOf(segment))
-        .orElse(LogPosition.startOf(segments.getLast()));
-  }
-
-  private void warnOfTail(LogRecoveryScanner.@Nullable TornTail tail, LogPosition proven) {
-    if (tail == null) {
-      return;
-    }
-    boolean wasDurable = tail.from().compareTo(proven) < 0;
-    LOG.warn(
-        "WAL segment {} ends in an incomplete write: {} bytes from byte {} on are discarded (at"
-            + " byte {}: {}){}",
-        files.path(tail.from().segment()),
-        tail.bytes(),
-        tail.from().offset(),
-        tail.badOffset(),
-        tail.problem(),
-        wasDurable ? "; they had been durable, so acknowledged writes are lost" : "");
-  }
-
-  private void requireLiveSegments(LogIndex index, List<Integer> segments) {
-    for (int segment : index.space().liveSegments()) {
-      if (!segments.contains(segment)) {
-        throw new StorageException(
-            new StorageFailure.Lost(
-                files.path(segment),
-                "the segment is missing, with %d bytes of live events"
-                    .formatted(index.space().live(segment))));
-      }
-    }
-  }
-
-  private NavigableMap<Integer, Long> closedSegments(List<Integer> segments) throws IOException {
-    var sizes = new TreeMap<Integer, Long>();
-    for (int segment : segments.subList(0, segments.size() - 1)) {
-      sizes.put(segment, files.size(segment));
-    }
-    return sizes;
   }
 }

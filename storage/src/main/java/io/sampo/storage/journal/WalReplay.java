@@ -1,7 +1,5 @@
 package io.sampo.storage.journal;
 
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
@@ -9,8 +7,8 @@ import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays one replica's undeleted events from the memory-mapped WAL files, on the calling thread.
- * Does not block WAL writes.
+ * Replays one replica's undeleted events from the WAL, on the calling thread. Does not block WAL
+ * writes.
  */
 final class WalReplay {
   /** Index entries fetched per lookup, so that the index is not locked for long. */
@@ -18,33 +16,36 @@ final class WalReplay {
 
   private final WalIndexHolder indexes;
   private final WalSegmentStore files;
+  private final WalEventReader events;
   private final String persistenceId;
   private int mappedSegment;
   private @Nullable ByteBuffer mapped;
 
-  WalReplay(WalIndexHolder indexes, WalSegmentStore files, String persistenceId) {
+  WalReplay(
+      WalIndexHolder indexes, WalSegmentStore files, WalEventReader events, String persistenceId) {
+    this.events = events;
     this.indexes = indexes;
     this.files = files;
     this.persistenceId = persistenceId;
   }
 
-  /**
-   * Passes up to {@code max} undeleted events of an inclusive sequence range to the sink.
-   *
-   * @throws StorageException if an event is corrupt
-   */
+  /** Passes up to {@code max} undeleted events of an inclusive sequence range to the sink. */
   void run(long from, long to, long max, ReplayEventSink sink) throws Exception {
     long next = from;
     long left = max;
     while (left > 0 && next <= to) {
-      var chunk = indexes.current().entries(persistenceId, next, to, (int) Math.min(CHUNK, left));
+      long first = next;
+      int count = (int) Math.min(CHUNK, left);
+      var chunk = indexes.read(index -> index.entries(persistenceId, first, to, count));
       if (chunk.isEmpty()) {
         return;
       }
-      for (var entry : chunk) {
-        var record = read(entry);
-        if (record != null) {
-          sink.event(entry.sequenceNumber(), record.meta(), record.body());
+      for (int i = 0; i < chunk.size(); i++) {
+        long number = chunk.get(i).sequenceNumber();
+        switch (events.read(chunk, i)) {
+          case LogRecord record -> sink.event(number, record.meta(), mappedBody(record));
+          case WalHole hole -> sink.lost(number, hole.failure(files));
+          case null -> {} // deleted meanwhile
         }
       }
       left -= chunk.size();
@@ -52,39 +53,17 @@ final class WalReplay {
     }
   }
 
-  /** Reads an event, or returns {@code null} if it has been deleted meanwhile. */
-  private @Nullable LogRecord read(LogIndex.Entry entry) throws IOException {
-    var location = entry.location();
-    while (true) {
-      try {
-        return read(entry.sequenceNumber(), location);
-      } catch (NoSuchFileException gone) {
-        var now = indexes.current().find(persistenceId, entry.sequenceNumber());
-        if (now.isEmpty()) {
-          return null;
-        }
-        if (now.get().equals(location)) {
-          throw new StorageException(
-              new StorageFailure.Lost(files.path(location.segment()), "the WAL segment is missing"),
-              gone);
-        }
-        location = now.get();
-      }
+  /** Returns a verified record's body outside the heap, since it may wait in a mailbox. */
+  private ByteBuffer mappedBody(LogRecord record) throws IOException {
+    var body = record.body();
+    var at = record.location();
+    try {
+      return mapped(at)
+          .slice(at.offset() + at.length() - body.limit(), body.limit())
+          .order(body.order());
+    } catch (NoSuchFileException _) {
+      return body; // compaction has just deleted the segment
     }
-  }
-
-  private LogRecord read(long sequenceNumber, RecordLocation location) throws IOException {
-    var file = mapped(location);
-    String problem = LogRecord.problem(file, location.segment(), location.offset());
-    if (problem == null) {
-      var record = LogRecord.at(file, location.offset());
-      if (record.isEvent(persistenceId, sequenceNumber)) {
-        return record;
-      }
-      problem = "this is not event %d of %s".formatted(sequenceNumber, persistenceId);
-    }
-    throw new StorageException(
-        new StorageFailure.Corrupt(files.path(location.segment()), location.offset(), problem));
   }
 
   private ByteBuffer mapped(RecordLocation location) throws IOException {

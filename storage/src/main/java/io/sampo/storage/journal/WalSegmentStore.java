@@ -1,16 +1,39 @@
 package io.sampo.storage.journal;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * All access to the WAL's segment files, so that tests can inject disk faults. Only {@link #map}
- * and {@link #read} are thread-safe.
+ * All access to the WAL's segment files, so that tests can inject disk faults. Only the methods
+ * that read are thread-safe.
  */
 interface WalSegmentStore extends AutoCloseable {
+  String MISSING = "the file is missing";
+  String ENDS_EARLY = "the file ends early";
+
+  /**
+   * Describes the damage that made a read fail. Returns empty for an error that says nothing about
+   * the file's content, such as an interrupt, a missing permission or too many open files.
+   */
+  static Optional<String> damageOf(IOException error) {
+    return switch (error) {
+      case NoSuchFileException _ -> Optional.of(MISSING);
+      case EOFException _ -> Optional.of(ENDS_EARLY);
+      case ClosedChannelException _ -> Optional.empty();
+      case FileSystemException open when !"Input/output error".equals(open.getReason()) ->
+          Optional.empty();
+      case IOException _ -> Optional.of("it cannot be read: " + error.getMessage());
+    };
+  }
+
   /** Returns the existing segment numbers in ascending order. */
   List<Integer> segments() throws IOException;
 
@@ -36,7 +59,14 @@ interface WalSegmentStore extends AutoCloseable {
    */
   ByteBuffer read(int segment, int offset, int length) throws IOException;
 
-  /** Returns the size of a segment in bytes. */
+  /**
+   * Like {@link #read}, but bypasses the page cache.
+   *
+   * @throws io.sampo.storage.io.StorageException {@code Corrupt} if the range cannot be read
+   */
+  ByteBuffer readUncached(int segment, int offset, int length);
+
+  /** Returns the size of a segment in bytes; 0 if it is missing. */
   long size(int segment) throws IOException;
 
   /** Returns the time of the last write to a segment, in epoch milliseconds; 0 if it is missing. */

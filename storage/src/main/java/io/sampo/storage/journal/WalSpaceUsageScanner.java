@@ -1,7 +1,9 @@
 package io.sampo.storage.journal;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -18,6 +20,11 @@ final class WalSpaceUsageScanner {
 
   /** The next expected sequence number of each replica's events, for detecting gaps in the WAL. */
   private final Map<PersistenceIdSequenceNumbers, Long> expected = new HashMap<>();
+
+  private final Map<PersistenceIdSequenceNumbers, Long> lastLive = new HashMap<>();
+
+  /** The last number of each gap among a replica's live events. */
+  private final Map<PersistenceIdSequenceNumbers, List<Long>> liveGaps = new HashMap<>();
 
   private int deletes;
 
@@ -48,6 +55,7 @@ final class WalSpaceUsageScanner {
     var location = WalIndexCodec.location(value);
     if (number > state.deletedTo) {
       space.addLive(location);
+      reachLive(state, number);
       return;
     }
     space.addHistory(state.number, number, location);
@@ -59,8 +67,29 @@ final class WalSpaceUsageScanner {
     expected.put(state, number + 1);
   }
 
+  private void reachLive(PersistenceIdSequenceNumbers state, long number) {
+    var previous = lastLive.put(state, number);
+    if (number - 1 > (previous == null ? state.deletedTo : previous)) {
+      liveGaps.computeIfAbsent(state, _ -> new ArrayList<>()).add(number - 1);
+    }
+  }
+
+  /** Returns the gaps of these replicas. Call it once, after the last entry. */
+  WalGaps gaps(Map<String, PersistenceIdSequenceNumbers> states) {
+    var live = new ArrayList<WalGaps.Gap>();
+    var historyFrom = new HashMap<String, Long>();
+    states.forEach((pid, state) -> {
+      reachLive(state, state.highest + 1);
+      liveGaps.getOrDefault(state, List.of()).forEach(last -> live.add(new WalGaps.Gap(pid, last)));
+      if (retainedFrom(state) > state.keptFrom) {
+        historyFrom.put(pid, retainedFrom(state));
+      }
+    });
+    return new WalGaps(live, historyFrom);
+  }
+
   /** Returns the lowest sequence number from which the WAL holds this replica's events gap-free. */
-  long retainedFrom(PersistenceIdSequenceNumbers state) {
+  private long retainedFrom(PersistenceIdSequenceNumbers state) {
     boolean reachesTheEnd = expected.getOrDefault(state, state.keptFrom) == state.deletedTo + 1;
     return reachesTheEnd ? retainedFrom.getOrDefault(state, state.keptFrom) : state.deletedTo + 1;
   }

@@ -9,13 +9,14 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The append side of the WAL: encodes records into a reused direct buffer and writes them from
- * there. Commit loop only.
+ * there. Commit loop only, except for {@link #committedEnds}.
  *
  * <p>{@link #rollback} discards everything appended since the last {@link #commit}.
  */
@@ -26,7 +27,7 @@ final class WalWriter implements AutoCloseable {
   private final LongSupplier nanoTime;
 
   /** Sizes of the closed segments, by number. */
-  private final NavigableMap<Integer, Long> closedSegments;
+  private final NavigableMap<Integer, Long> closedSegments = new ConcurrentSkipListMap<>();
 
   private ByteBuffer buffer;
   private WalSegmentFile file;
@@ -38,7 +39,7 @@ final class WalWriter implements AutoCloseable {
   /** Segment offset below which the log is durable. */
   private int forcedOffset;
 
-  private LogPosition committed;
+  private volatile LogPosition committed;
   private int lastRecordOffset;
   private int lastRecordCrc;
   private long bytesSinceCommit;
@@ -49,7 +50,6 @@ final class WalWriter implements AutoCloseable {
   /**
    * Reopens a log for appending.
    *
-   * @param closedSegments the sizes of all segments but the last
    * @param end the end of the last segment, which is truncated there and fsynced
    */
   WalWriter(
@@ -57,14 +57,17 @@ final class WalWriter implements AutoCloseable {
       JournalSettings settings,
       JournalListener listener,
       LongSupplier nanoTime,
-      NavigableMap<Integer, Long> closedSegments,
       LogPosition end)
       throws IOException {
     this.files = files;
     this.settings = settings;
     this.listener = listener;
     this.nanoTime = nanoTime;
-    this.closedSegments = new TreeMap<>(closedSegments);
+    for (int existing : files.segments()) {
+      if (existing < end.segment()) {
+        closedSegments.put(existing, files.size(existing));
+      }
+    }
     this.buffer = allocate(settings.bufferBytes());
     this.segment = end.segment();
     this.lastEventSegment = segment;
@@ -320,8 +323,30 @@ final class WalWriter implements AutoCloseable {
 
   /** Deletes a closed segment that has no retained events. */
   void drop(int closedSegment) throws IOException {
+    closedSegments.remove(closedSegment); // first, or the scrub could report it as missing
     files.delete(closedSegment);
-    closedSegments.remove(closedSegment);
+  }
+
+  /** Returns the end of the committed records of each segment, in order. Thread-safe. */
+  List<LogPosition> committedEnds() {
+    var last = committed;
+    var ends = new ArrayList<LogPosition>();
+    closedSegments
+        .headMap(last.segment())
+        .forEach((closed, size) -> ends.add(new LogPosition(closed, size.intValue())));
+    ends.add(last);
+    return ends;
+  }
+
+  /** Returns the hole at the end of the active segment, if its last byte cannot be read. */
+  Optional<WalHole> findLostEnd() {
+    try {
+      files.read(segment, writtenOffset - 1, 1);
+      return Optional.empty();
+    } catch (IOException e) {
+      return WalSegmentStore.damageOf(e)
+          .map(problem -> new WalHole(segment, writtenOffset - 1, writtenOffset, problem));
+    }
   }
 
   /**

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.runtime.ChainedExecutor;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -73,7 +74,8 @@ class ChainedCommitTest {
     var settings = JournalFixture.settings(folder, JournalSettings.Fsync.INTERVAL);
     var clock = new AtomicLong();
     try (var journal =
-            Journal.open(files, settings, new JournalStats(), clock::get, JournalFixture.NO_HOLDS);
+            Journal.open(
+                files, settings, new JournalStats(), clock::get, JournalFixture.NO_HOLDS, Set::of);
         var gate = new FsyncGate()) {
       files.beforeForce = gate;
       clock.set(settings.fsyncInterval().toNanos());

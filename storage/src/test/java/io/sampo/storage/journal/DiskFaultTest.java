@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -193,7 +194,8 @@ class DiskFaultTest {
         JournalFixture.settings(folder),
         new JournalStats(),
         nanos::get,
-        JournalFixture.NO_HOLDS);
+        JournalFixture.NO_HOLDS,
+        Set::of);
   }
 
   @ParameterizedTest

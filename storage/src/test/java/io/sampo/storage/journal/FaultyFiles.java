@@ -27,6 +27,9 @@ final class FaultyFiles implements WalSegmentStore {
   /** While set, every truncation fails with this error. */
   volatile @Nullable IOException truncate;
 
+  /** While set, every read of this byte fails. */
+  volatile @Nullable LogPosition unreadable;
+
   volatile @Nullable Runnable beforeForce;
   volatile @Nullable Runnable beforeRead;
 
@@ -71,7 +74,19 @@ final class FaultyFiles implements WalSegmentStore {
     if (before != null) {
       before.run();
     }
+    var bad = unreadable;
+    if (bad != null
+        && bad.segment() == segment
+        && bad.offset() >= offset
+        && bad.offset() < offset + length) {
+      throw new IOException("Input/output error");
+    }
     return disk.read(segment, offset, length);
+  }
+
+  @Override
+  public ByteBuffer readUncached(int segment, int offset, int length) {
+    return disk.readUncached(segment, offset, length);
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Benchmarks the cost of 256 MiB of WAL history for startup, deletions, replays and history reads,
@@ -55,7 +56,8 @@ final class HistoryCost {
     var stats = new JournalStats();
     long nanosOfDeletions = 0;
     long start = System.nanoTime();
-    try (var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
+    try (var journal =
+        Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS, Set::of)) {
       for (long n = 1; n <= events; n += GROUP) {
         for (int replica = 0; replica < REPLICAS; replica++) {
           var writes = new ArrayList<List<WalSerializableEvent>>();
@@ -73,7 +75,8 @@ final class HistoryCost {
     }
     for (int round = 0; round < 3; round++) {
       start = System.nanoTime();
-      try (var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
+      try (var journal =
+          Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS, Set::of)) {
         System.out.printf("  history of %d MiB%n", stats.historyBytes() >> 20);
         tell("started", System.nanoTime() - start, stats.events());
         start = System.nanoTime();
@@ -102,7 +105,7 @@ final class HistoryCost {
     }
     LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER));
     start = System.nanoTime();
-    var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS);
+    var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS, Set::of);
     tell("started without index", System.nanoTime() - start, stats.events());
     journal.close();
   }

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -95,7 +96,8 @@ class HistoryTest {
   void heldEventsOutliveTheirReplicaUntilTheyAreTooOld() throws IOException {
     var since = new AtomicLong();
     var holds = new HistoryHolds(1 << 30, pid -> pid.equals("held") ? since.get() : Long.MAX_VALUE);
-    try (var journal = Journal.open(settings(0), new JournalStats(), System::nanoTime, holds)) {
+    try (var journal =
+        Journal.open(settings(0), new JournalStats(), System::nanoTime, holds, Set::of)) {
       churn(journal, "held", 1, 100);
       churn(journal, "other", 1, 100);
       get(journal.deleteTo("held", Long.MAX_VALUE));
@@ -120,7 +122,7 @@ class HistoryTest {
     files.usable = byLimit ? Long.MAX_VALUE : room;
     var holds = new HistoryHolds(byLimit ? room : Long.MAX_VALUE, _ -> 0);
     try (var journal =
-        Journal.open(files, settings(0), new JournalStats(), System::nanoTime, holds)) {
+        Journal.open(files, settings(0), new JournalStats(), System::nanoTime, holds, Set::of)) {
       churn(journal, "held", 1, 60 * PER_SEGMENT);
       letReclaim(journal);
 
@@ -163,7 +165,7 @@ class HistoryTest {
   void theOldestSegmentsAreGivenUpWhenThereIsEnoughHistory() throws IOException {
     var stats = new JournalStats();
     try (var journal =
-        Journal.open(settings(4), stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
+        Journal.open(settings(4), stats, System::nanoTime, JournalFixture.NO_HOLDS, Set::of)) {
       churn(journal, "idle", 1, 20);
       long before = 0;
       for (int round = 0; round < 10; round++) {
@@ -337,7 +339,7 @@ class HistoryTest {
     }
     var stats = new JournalStats();
     try (var journal =
-        Journal.open(settings(3), stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
+        Journal.open(settings(3), stats, System::nanoTime, JournalFixture.NO_HOLDS, Set::of)) {
       assertThat(stats.historyBytes()).isGreaterThanOrEqualTo(3L * SEGMENT_BYTES);
       assertThat(numbers(journal, "a")).containsExactly(150L);
       assertThat(assertKept(journal, "a")).isLessThanOrEqualTo(first);
@@ -446,10 +448,13 @@ class HistoryTest {
     bytes[SegmentHeader.BYTES + LogRecord.HEADER_BYTES + 20] ^= 1;
     Files.write(segment, bytes);
     try (var journal = open(settings(4))) {
-      assertThatThrownBy(() -> history(journal, "a", 1, 5, new ArrayList<>()))
-          .isInstanceOfSatisfying(
-              StorageException.class,
-              e -> assertThat(e.failure()).isInstanceOf(StorageFailure.Corrupt.class));
+      var delivered = new ArrayList<Long>();
+      assertThat(history(journal, "a", 1, 5, delivered))
+          .isEqualTo(new WalHistoryReadResult.NotRetained(2));
+      assertThat(delivered).isEmpty();
+      assertThat(journal.damage())
+          .extracting(StorageFailure.Corrupt::file)
+          .containsExactly(segment);
     }
   }
 
@@ -482,7 +487,7 @@ class HistoryTest {
     var settings = settings(1000);
     var stats = new JournalStats();
     try (var journal =
-        Journal.open(files, settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
+        Journal.open(files, settings, stats, System::nanoTime, JournalFixture.NO_HOLDS, Set::of)) {
       churn(journal, "a", 1, 100);
       assertThat(stats.historyBytes()).isGreaterThan(5L * SEGMENT_BYTES);
       files.usable = settings.reserveBytes() - 1;

@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -118,7 +119,8 @@ final class JournalCost {
             2);
     var stats = new JournalStats();
     long wall = System.nanoTime();
-    try (var journal = Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
+    try (var journal =
+        Journal.open(settings, stats, System::nanoTime, JournalFixture.NO_HOLDS, Set::of)) {
       long before = commitThreadNanos();
       long here = THREADS.getCurrentThreadCpuTime();
       var waiting = new ArrayDeque<CompletableFuture<?>>();

@@ -16,6 +16,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
@@ -24,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /** Shared helpers for journal tests. */
 final class JournalFixture {
   static final HistoryHolds NO_HOLDS = new HistoryHolds(0, _ -> Long.MAX_VALUE);
+
+  private static final WalOwner OWNER = () -> Set.of("a");
 
   private JournalFixture() {}
 
@@ -63,11 +66,11 @@ final class JournalFixture {
   }
 
   static Journal open(JournalSettings settings) {
-    return Journal.open(settings, new JournalStats(), System::nanoTime, NO_HOLDS);
+    return Journal.open(settings, new JournalStats(), System::nanoTime, NO_HOLDS, OWNER);
   }
 
   static Journal open(WalSegmentStore files, JournalSettings settings) {
-    return Journal.open(files, settings, new JournalStats(), System::nanoTime, NO_HOLDS);
+    return Journal.open(files, settings, new JournalStats(), System::nanoTime, NO_HOLDS, OWNER);
   }
 
   static <T> T get(CompletableFuture<T> future) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import kamon.metric.Distribution;
 import kamon.metric.MetricBuilding;
 import kamon.metric.MetricRegistry;
@@ -58,7 +59,11 @@ class JournalMetricsTest {
     var both = new Both(stats, new JournalMetrics(instruments));
     try (var journal =
         Journal.open(
-            JournalFixture.settings(folder), both, System::nanoTime, JournalFixture.NO_HOLDS)) {
+            JournalFixture.settings(folder),
+            both,
+            System::nanoTime,
+            JournalFixture.NO_HOLDS,
+            Set::of)) {
       write(journal, "a", 1, 10);
       get(journal.append(TestEvent.singles("a", 11, 20)));
     }

@@ -12,6 +12,7 @@ import io.sampo.storage.io.StorageException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -293,7 +294,11 @@ class JournalTest {
     var stats = new JournalStats();
     try (var journal =
         Journal.open(
-            JournalFixture.settings(folder), stats, System::nanoTime, JournalFixture.NO_HOLDS)) {
+            JournalFixture.settings(folder),
+            stats,
+            System::nanoTime,
+            JournalFixture.NO_HOLDS,
+            Set::of)) {
       write(journal, "a", 1, 10);
       get(journal.append(TestEvent.singles("a", 11, 20)));
     }

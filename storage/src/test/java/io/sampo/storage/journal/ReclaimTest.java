@@ -215,7 +215,10 @@ class ReclaimTest {
             assertThat(texts(journal, "idle", 2, 3, 9)).containsExactly("idle#2", "idle#3");
           }
         });
-    assertThat(warnings).singleElement().asString().contains("skipping its compaction");
+    assertThat(warnings)
+        .singleElement()
+        .asString()
+        .contains("0000000001.log is damaged at byte 32");
   }
 
   @Test

@@ -16,6 +16,8 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.operation.LoggedOperation;
 import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -88,7 +91,7 @@ class ReplicaJournalTest {
   private void withSystem(Body body) throws Exception {
     var system = ActorSystem.create("journal-test", config());
     try {
-      JournalExtension.install(system, _ -> Long.MAX_VALUE, stats);
+      JournalExtension.install(system, _ -> Long.MAX_VALUE, stats, Set::of);
       body.run(system);
     } finally {
       TestKit.shutdownActorSystem(system);
@@ -334,9 +337,9 @@ class ReplicaJournalTest {
     try {
       assertThatThrownBy(() -> JournalExtension.get(system)).hasMessageContaining("not installed");
 
-      JournalExtension.install(system, _ -> 7, stats);
+      JournalExtension.install(system, _ -> 7, stats, Set::of);
 
-      assertThatThrownBy(() -> JournalExtension.install(system, _ -> 8, stats))
+      assertThatThrownBy(() -> JournalExtension.install(system, _ -> 8, stats, Set::of))
           .hasMessageContaining("already installed");
       assertThat(JournalExtension.get(system).holds().applyAsLong("a")).isEqualTo(7);
     } finally {
@@ -441,14 +444,15 @@ class ReplicaJournalTest {
   }
 
   @Test
-  void aDamagedLogRejectsEveryRequestWithTheReason() throws Exception {
+  void aLogOfAnUnknownFormatRejectsEveryRequestWithTheReason() throws Exception {
     withSystem(system -> {
       get(JournalExtension.start(system));
       JournalProbe.with(system).writeAndWait("a", 1, 3);
     });
     var segment = JournalFixture.segments(folder).getFirst();
     var bytes = Files.readAllBytes(segment);
-    bytes[4] ^= 1;
+    var header = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(12, 2);
+    header.putInt(0, LogRecord.checksum(header, 0, SegmentHeader.BYTES));
     Files.write(segment, bytes);
 
     withSystem(system -> {

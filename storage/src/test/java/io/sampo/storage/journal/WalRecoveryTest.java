@@ -9,6 +9,7 @@ import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -39,6 +40,13 @@ class WalRecoveryTest {
   /** Opens and closes the journal, and returns the warnings that it logged. */
   private static List<String> warningsOfStart(Path folder) {
     return JournalFixture.warnings(() -> open(folder).close());
+  }
+
+  /** Opens the journal, which must succeed, and replays the id "a". */
+  private static void replay(Path folder) {
+    try (var journal = assertDoesNotThrow(() -> open(folder))) {
+      numbers(journal, "a");
+    }
   }
 
   /** Builds a journal directory as a power loss leaves it: the index lags behind the WAL. */
@@ -182,7 +190,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void aTruncatedTailThatTheIndexCoversIsRepairedAndReportedAsDataLoss() throws IOException {
+  void aTruncatedTailThatTheIndexCoversIsReportedAsDataLoss() throws IOException {
     var home = temp.resolve("home");
     try (var journal = open(home)) {
       write(journal, "a", 1, 10);
@@ -193,13 +201,14 @@ class WalRecoveryTest {
 
     assertThat(warnings).anyMatch(line -> line.contains("acknowledged"));
     try (var journal = open(home)) {
-      assertThat(numbers(journal, "a")).isEqualTo(upTo(9));
-      assertThat(get(journal.highest("a"))).isEqualTo(9);
+      assertThat(texts(journal, "a", 1, 9, 9)).hasSize(9);
+      assertThat(get(journal.highest("a"))).isEqualTo(10);
+      assertThatExceptionOfType(StorageException.class).isThrownBy(() -> numbers(journal, "a"));
     }
   }
 
   @Test
-  void aFlippedBitInTheMiddleStopsTheStart() throws IOException {
+  void aFlippedBitInTheMiddleFailsTheReplay() throws IOException {
     long seed = Long.getLong("seed", 815L);
     System.out.println("RecoveryTest seed " + seed);
     var random = new Random(seed);
@@ -220,10 +229,10 @@ class WalRecoveryTest {
 
       assertThatExceptionOfType(StorageException.class)
           .as("flipped at %d", at)
-          .isThrownBy(() -> open(folder))
+          .isThrownBy(() -> replay(folder))
           .satisfies(e -> {
             var corrupt = (StorageFailure.Corrupt) e.failure();
-            assertThat(corrupt.file()).isEqualTo(last(folder));
+            assertThat(corrupt.file()).isEqualTo(folder.resolve("0000000001.log"));
             assertThat(corrupt.offsetBytes()).isLessThanOrEqualTo(at).isGreaterThan(at - 200);
           });
       LogIndex.destroy(folder);
@@ -246,7 +255,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void aDamagedSegmentBeforeTheLastStopsTheStart() throws IOException {
+  void aDamagedSegmentBeforeTheLastFailsTheReplay() throws IOException {
     var home = temp.resolve("home");
     try (var journal = open(home)) {
       for (int n = 1; n <= 40; n++) {
@@ -262,11 +271,11 @@ class WalRecoveryTest {
       switch (kind) {
         case 0 -> flip(first, Files.size(first) - 1, 0);
         case 1 -> cut(first, Files.size(first) - 1);
-        default -> flip(first, 13, 0);
+        default -> flip(first, SegmentHeader.BYTES, 0);
       }
 
       assertThatExceptionOfType(StorageException.class)
-          .isThrownBy(() -> open(folder))
+          .isThrownBy(() -> replay(folder))
           .satisfies(e -> {
             assertThat(e.failure()).isInstanceOf(StorageFailure.Corrupt.class);
             assertThat(e.getMessage()).contains(first.toString()).doesNotContain("\n");
@@ -321,7 +330,7 @@ class WalRecoveryTest {
     // torn tail.
     var damaged = crashed("damaged", old, home);
     flip(last(damaged), sixth + record, 0);
-    assertThatExceptionOfType(StorageException.class).isThrownBy(() -> open(damaged));
+    assertThatExceptionOfType(StorageException.class).isThrownBy(() -> replay(damaged));
 
     // Likewise, an index that covers the group proves that the group itself was durable.
     var known = temp.resolve("known");
@@ -563,7 +572,7 @@ class WalRecoveryTest {
   }
 
   @Test
-  void aSegmentWithLiveEventsThatIsGoneStopsTheStart() throws IOException {
+  void aSegmentWithLiveEventsThatIsGoneFailsTheReplay() throws IOException {
     var home = temp.resolve("home");
     try (var journal = open(home)) {
       for (int n = 1; n <= 40; n++) {
@@ -573,8 +582,8 @@ class WalRecoveryTest {
     Files.delete(JournalFixture.segments(home).getFirst());
 
     assertThatExceptionOfType(StorageException.class)
-        .isThrownBy(() -> open(home))
-        .satisfies(e -> assertThat(e.failure()).isInstanceOf(StorageFailure.Lost.class));
+        .isThrownBy(() -> replay(home))
+        .withMessageContainingAll("0000000001.log", "missing");
   }
 
   private Path filled() throws IOException {

@@ -15,6 +15,7 @@ import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
 import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
+import io.sampo.cluster.data.hosting.LocalWalOwner;
 import io.sampo.cluster.data.hosting.OrphanSweeper;
 import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
@@ -113,8 +114,6 @@ final class DataPlane {
     catalog = services.metadata().catalog();
     retention =
         new HistoryRetention(catalog::state, archivers::unarchivedSince, clock, settings.clock());
-    JournalExtension.install(
-        system, retention::sinceMillis, services.health().watching(settings.metrics().journal()));
     schemas =
         new CatalogSchemas(catalog, () -> services.peers().isUpToDate(), settings.scheduler());
     registry = new ReplicaRegistry(settings.scheduler(), settings.memory(), schemas);
@@ -122,6 +121,11 @@ final class DataPlane {
     settings.metrics().watch(registry);
     folders = new ShardFolders(settings.storagePath());
     CollectionFolderMigration.run(folders, catalog.state());
+    JournalExtension.install(
+        system,
+        retention::sinceMillis,
+        services.health().watching(settings.metrics().journal()),
+        new LocalWalOwner(disk, folders, registry));
     copies =
         new CollectionInfoFileWriter(
             disk,
@@ -167,6 +171,7 @@ final class DataPlane {
             settings.get(StorageKeys.SCRUB_BYTES_PER_SECOND),
             settings.clock(),
             settings.nanoTime());
+    scrubber.add(settings.storagePath().resolve("journal"), JournalExtension.get(system)::scrub);
     var moving = new ReshardingMergeThrottle(settings.nanoTime());
     moves = moving.watching(executors.moves());
     FreeDiskSpaceProvider space = settings.diskBudget()::claim;

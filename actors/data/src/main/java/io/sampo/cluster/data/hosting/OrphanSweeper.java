@@ -8,8 +8,6 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -47,7 +45,7 @@ public record OrphanSweeper(
   void sweep() {
     try {
       // A shard is in the catalog before it has a folder, so the folders are listed first.
-      var stored = stored();
+      var stored = new ShardFolderOwnerMarker(disk, folders).stored();
       var state = catalog.get();
       stored.forEach((folder, id) -> sweep(folder, id, state));
     } catch (StorageException e) {
@@ -66,19 +64,5 @@ public record OrphanSweeper(
       wal.truncate(id.persistenceId(), Long.MAX_VALUE);
       copies.markers().forget(id);
     }
-  }
-
-  private Map<Path, ReplicaId> stored() {
-    var owners = new ShardFolderOwnerMarker(disk, folders);
-    var stored = new LinkedHashMap<Path, ReplicaId>();
-    for (var collection : ShardFolders.subfolders(folders.collections())) {
-      for (var folder : ShardFolders.shardsIn(collection)) {
-        owners
-            .owner(folder)
-            .ifPresent(
-                owner -> stored.put(folder, new ReplicaId(owner, ShardFolders.shardOf(folder))));
-      }
-    }
-    return stored;
   }
 }

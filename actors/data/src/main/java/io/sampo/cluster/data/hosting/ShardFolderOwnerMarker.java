@@ -1,9 +1,12 @@
 package io.sampo.cluster.data.hosting;
 
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -58,6 +61,19 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
   /** Returns the collection that owns a shard's folder, unless an older release has left it. */
   Optional<UUID> owner(Path folder) {
     return marker(folder).map(marker -> UUID.fromString(marker.substring(MARKER.length())));
+  }
+
+  /** Returns the replica of each shard folder that names its owner. */
+  Map<Path, ReplicaId> stored() {
+    var stored = new LinkedHashMap<Path, ReplicaId>();
+    for (var collection : ShardFolders.subfolders(folders.collections())) {
+      for (var folder : ShardFolders.shardsIn(collection)) {
+        owner(folder)
+            .ifPresent(
+                owner -> stored.put(folder, new ReplicaId(owner, ShardFolders.shardOf(folder))));
+      }
+    }
+    return stored;
   }
 
   /**

@@ -1,0 +1,30 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.shard.actor.LocalReplica;
+import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.journal.WalOwner;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** This node's replicas, as the WAL sees them when it has found damage. */
+public record LocalWalOwner(Disk disk, ShardFolders folders, ReplicaRegistry registry)
+    implements WalOwner {
+
+  /** Lists the folders, because the catalog may be behind when the WAL opens. */
+  @Override
+  public Set<String> persistenceIds() {
+    return new ShardFolderOwnerMarker(disk, folders)
+        .stored().values().stream().map(ReplicaId::persistenceId).collect(Collectors.toSet());
+  }
+
+  @Override
+  public void flushAll() {
+    for (var replica : registry.resident().values()) {
+      if (replica instanceof LocalReplica local) {
+        local.flushSoon();
+      }
+    }
+  }
+}
