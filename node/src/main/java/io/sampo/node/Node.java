@@ -40,6 +40,7 @@ import io.sampo.node.warmup.Warmup;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.keyvalue.LostStoreException;
 import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;
@@ -318,6 +319,8 @@ final class Node {
       return LocalNode.start(system, local).toCompletableFuture().join();
     } catch (ClusterJoinException e) {
       throw StartFailure.consensus(String.valueOf(e.getMessage()), e);
+    } catch (LostStoreException e) {
+      throw lostMetadata(settings, e);
     } catch (PeerBindException e) {
       throw StartFailure.consensus(
           "%s %d cannot be listened on: another process may use it"
@@ -334,6 +337,15 @@ final class Node {
     } catch (CompletionException e) {
       throw unreadable(settings, e);
     }
+  }
+
+  private static StartFailure lostMetadata(NodeSettings settings, LostStoreException e) {
+    return new StartFailure(
+        ("%s. Nothing was changed, and the points do not depend on raft/. To get them back, move %s"
+                + " to OLD, start again, and run 'sampo import OLD/collections/NAME' for each"
+                + " collection. A member of a cluster is refilled if you start it with --bootstrap")
+            .formatted(e.getMessage(), settings.storagePath()),
+        e);
   }
 
   static StartFailure unreadable(NodeSettings settings, RuntimeException e) {

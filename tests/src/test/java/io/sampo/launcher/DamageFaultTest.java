@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests startup with corrupt files. A corrupt shard is quarantined while other collections keep
- * serving. Corrupt metadata aborts startup with exit code 1 and one line that names the file.
+ * serving. Metadata beyond repair abort startup with exit code 1 and one line that names the file.
  */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("extended")
@@ -126,23 +126,32 @@ class DamageFaultTest {
   @Tag("long")
   void metadataThatCannotBeReadEndTheStart() throws IOException {
     var metadata = storage.resolve("raft");
-    Files.writeString(metadata.resolve("native/CURRENT"), "nothing\n");
+    Files.writeString(database().resolve("CURRENT"), "nothing\n");
+    Files.writeString(metadata.resolve("mirror"), "nothing\n");
 
     startFails(metadata);
   }
 
   @Test
-  void metadataWithADamagedBlockEndTheStart() throws IOException {
+  void metadataWithADamagedBlockAreRepaired() throws IOException {
     var metadata = storage.resolve("raft");
     LevelDbStore.open(metadata).close(); // flushes the store's log into an SST file
-    try (var files = Files.list(metadata.resolve("native"))) {
-      var table = files.filter(file -> file.toString().endsWith(".sst")).findFirst().orElseThrow();
+    try (var files = Files.list(database())) {
+      var table =
+          files.filter(file -> file.toString().matches(".*\\.(sst|ldb)")).findFirst().orElseThrow();
       var content = Files.readAllBytes(table);
       content[content.length / 3] ^= 1;
       Files.write(table, content);
     }
 
-    startFails(metadata);
+    try (var server = SampoProcess.start(folder, Map.of("SAMPO_BUILD", "never"))) {
+      assertThat(count(server, "kept")).contains("\"count\":" + POINTS);
+    }
+  }
+
+  private Path database() {
+    return storage.resolve(
+        Files.exists(storage.resolve("raft/java")) ? "raft/java" : "raft/native");
   }
 
   @Test

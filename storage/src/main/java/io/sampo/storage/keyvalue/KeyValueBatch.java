@@ -25,6 +25,15 @@ public final class KeyValueBatch {
     return List.copyOf(list);
   }
 
+  /** Returns the size of the keys and values of some changes. */
+  static long sizeBytes(List<Change> changes) {
+    long bytes = 0;
+    for (var change : changes) {
+      bytes += change.key().length + (change.value() == null ? 0 : change.value().length);
+    }
+    return bytes;
+  }
+
   public boolean isEmpty() {
     return list.isEmpty();
   }

@@ -9,10 +9,7 @@ import java.util.regex.Pattern;
 import org.fusesource.leveldbjni.JniDBFactory;
 import org.iq80.leveldb.CompressionType;
 import org.iq80.leveldb.DB;
-import org.iq80.leveldb.DBException;
 import org.iq80.leveldb.Options;
-import org.iq80.leveldb.fileenv.EnvImpl;
-import org.iq80.leveldb.fileenv.MmapLimiter;
 import org.iq80.leveldb.impl.DbImpl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,33 +36,26 @@ public final class LevelDb {
   private static final long BLOCK_CACHE_BYTES = 1 << 20;
   private static final int MAX_OPEN_FILES = 64;
 
-  /** Prefix of the native library's corruption errors. */
-  private static final String DAMAGE = "Corruption:";
-
   private static final Pattern LOG_NAME = Pattern.compile("\\d+\\.log");
   private static final Pattern DATA_NAME = Pattern.compile("\\d+\\.(log|sst|ldb)");
-  private static final Pattern MANIFEST_NAME = Pattern.compile("MANIFEST-\\d+");
 
   /**
-   * Opens or creates a database in an existing directory. A batch torn by a process crash is
-   * discarded.
+   * Opens or creates a database in an existing directory. The Java library skips a torn or damaged
+   * batch of its log, and the native one may reject either.
    *
    * @param withNative true to use the native library, which requires {@link #nativeWorks}
    * @throws IOException if the database is corrupt or locked
    */
   public static DB open(Path folder, boolean withNative) throws IOException {
+    return open(folder, withNative, WRITE_BUFFER_BYTES);
+  }
+
+  static DB open(Path folder, boolean withNative, int writeBufferBytes) throws IOException {
     requireCurrent(folder);
-    if (!withNative) {
-      return openPure(folder.toFile());
-    }
-    try {
-      return openNative(folder);
-    } catch (IOException | DBException e) {
-      if (!isDamage(e) || !cutTornBatches(folder)) {
-        throw e;
-      }
-      return openNative(folder);
-    }
+    var options = options().writeBufferSize(writeBufferBytes);
+    return withNative
+        ? JniDBFactory.factory.open(folder.toFile(), options)
+        : openPure(folder.toFile(), options);
   }
 
   /**
@@ -74,31 +64,18 @@ public final class LevelDb {
    */
   private static void requireCurrent(Path folder) throws IOException {
     var names = LocalDisk.INSTANCE.list(folder);
-    if (!names.contains(CURRENT) && names.stream().anyMatch(DATA_NAME.asMatchPredicate())) {
-      throw new IOException("%s the file %s is missing".formatted(DAMAGE, CURRENT));
+    if (!names.contains(CURRENT) && names.stream().anyMatch(LevelDb::holdsData)) {
+      throw new IOException("Corruption: the file %s is missing".formatted(CURRENT));
     }
   }
 
-  private static DB openNative(Path folder) throws IOException {
-    return JniDBFactory.factory.open(folder.toFile(), options());
+  static boolean isLog(String name) {
+    return LOG_NAME.matcher(name).matches();
   }
 
-  /** Returns true for corruption, as opposed to a locked database or an I/O error. */
-  private static boolean isDamage(Exception e) {
-    return e.toString().contains(DAMAGE);
-  }
-
-  static boolean cutTornBatches(Path folder) {
-    var disk = LocalDisk.INSTANCE;
-    boolean any = false;
-    for (var name : disk.list(folder)) {
-      boolean isLog = LOG_NAME.matcher(name).matches() || MANIFEST_NAME.matcher(name).matches();
-      if (isLog && TornLogRepair.repair(disk, folder.resolve(name))) {
-        LOG.info("{}: discarded an incomplete last write batch", name);
-        any = true;
-      }
-    }
-    return any;
+  /** Returns true for the name of a log or a table. */
+  static boolean holdsData(String name) {
+    return DATA_NAME.matcher(name).matches();
   }
 
   /**
@@ -108,7 +85,7 @@ public final class LevelDb {
   public static void force(Path folder) {
     var disk = LocalDisk.INSTANCE;
     for (var name : disk.list(folder)) {
-      if (LOG_NAME.matcher(name).matches()) {
+      if (isLog(name)) {
         var log = folder.resolve(name);
         try (var open = disk.open(log)) {
           open.force();
@@ -122,10 +99,9 @@ public final class LevelDb {
     }
   }
 
-  private static DB openPure(File folder) throws IOException {
+  private static DB openPure(File folder, Options options) throws IOException {
     try {
-      return new DbImpl(
-          options(), folder.getAbsolutePath(), EnvImpl.createEnv(MmapLimiter.newLimiter(0)));
+      return new DbImpl(options, folder.getAbsolutePath(), new WholeWriteEnv());
     } catch (NoSuchMethodError e) {
       throw new IllegalStateException(
           "leveldb-api has to stand before leveldbjni-all on the class path, which brings an older"
@@ -141,7 +117,6 @@ public final class LevelDb {
         .createIfMissing(true)
         .paranoidChecks(true)
         .compressionType(CompressionType.NONE)
-        .writeBufferSize(WRITE_BUFFER_BYTES)
         .cacheSize(BLOCK_CACHE_BYTES)
         .maxOpenFiles(MAX_OPEN_FILES);
   }

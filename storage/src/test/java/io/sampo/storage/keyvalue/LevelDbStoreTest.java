@@ -2,7 +2,9 @@ package io.sampo.storage.keyvalue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
@@ -10,13 +12,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LevelDbStoreTest {
@@ -26,11 +29,21 @@ class LevelDbStoreTest {
   private final AtomicLong usable = new AtomicLong(1L << 40);
 
   private LevelDbStore open(boolean nativeWorks) {
-    return LevelDbStore.open(temp.resolve("store"), nativeWorks, usable::get, RESERVE);
+    return open(temp.resolve("store"), nativeWorks);
+  }
+
+  private LevelDbStore open(Path folder, boolean nativeWorks) {
+    LocalDisk.INSTANCE.createFolder(folder);
+    return LevelDbStore.open(
+        new StoreRecovery(
+            new StoreFolder(LocalDisk.INSTANCE, folder),
+            new StoreSpace(folder, _ -> usable.get(), RESERVE),
+            nativeWorks && LevelDb.nativeWorks(),
+            damage -> fail(damage.describe())));
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @MethodSource(TestStores.LIBRARIES)
   void keepsWhatWasWrittenOverAReopening(boolean nativeWorks) {
     try (var store = open(nativeWorks)) {
       store.write(
@@ -46,24 +59,7 @@ class LevelDbStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aWriteFailsBeforeItReachesTheLibraryIfFilesCannotBeOpenedForWriting(boolean nativeWorks)
-      throws IOException {
-    try (var store = open(nativeWorks)) {
-      // Permissions do not stop root, but no user can open a directory for writing.
-      var current =
-          temp.resolve("store").resolve(nativeWorks ? "native" : "java").resolve("CURRENT");
-      Files.delete(current);
-      Files.createDirectory(current);
-
-      assertThatThrownBy(() -> store.write(new KeyValueBatch().put(bytes("a"), bytes("1")), true))
-          .isInstanceOf(StorageException.class);
-      assertThat(store.get(bytes("a"))).isNull();
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @MethodSource(TestStores.LIBRARIES)
   void ofOneKeyTheLastChangeWins(boolean nativeWorks) {
     try (var store = open(nativeWorks)) {
       store.write(
@@ -79,7 +75,7 @@ class LevelDbStoreTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
+  @MethodSource(TestStores.LIBRARIES)
   void scansOnePrefixInTheOrderOfUnsignedBytes(boolean nativeWorks) {
     try (var store = open(nativeWorks)) {
       var high = new byte[] {'p', (byte) 0x80};
@@ -100,60 +96,26 @@ class LevelDbStoreTest {
     }
   }
 
-  /**
-   * When LevelDB rotates its log file, it syncs only the new one. Until the old one is flushed to a
-   * table, a power loss can truncate it.
-   */
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void afterAPowerCutNoWriteIsThereWithoutThoseBeforeIt(boolean nativeWorks) throws Exception {
-    var folder = temp.resolve("data");
-    Files.createDirectories(folder);
-    var db = LevelDb.open(folder, nativeWorks);
-    var store = new LevelDbStore(folder, db, usable::get, RESERVE);
-    db.suspendCompactions();
-    try {
-      store.write(new KeyValueBatch().put(bytes("a"), bytes("1")), false);
-      store.write(
-          new KeyValueBatch().put(bytes("b"), bytes("1")).put(bytes("a"), bytes("2")), false);
-      db.put(bytes("more than one log file takes"), new byte[LevelDb.WRITE_BUFFER_BYTES]);
-      store.write(new KeyValueBatch().put(bytes("c"), bytes("1")), true);
-      PowerCut.copy(folder, temp.resolve("cut"), Map.of());
-    } finally {
-      db.resumeCompactions();
-      store.close();
-    }
-
-    var cut = LevelDb.open(temp.resolve("cut"), nativeWorks);
-    try (var rest = new LevelDbStore(temp.resolve("cut"), cut, usable::get, RESERVE)) {
-      assertThat(scanned(rest, "")).containsExactly("a=2", "b=1", "c=1");
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aDamagedBlockIsAFailureThatNamesTheFolder(boolean nativeWorks) throws IOException {
+  @MethodSource(TestStores.LIBRARIES)
+  void manyWritesKeepTheFilesSmall(boolean nativeWorks) throws IOException {
+    var random = new Random(1);
+    var model = new TreeMap<String, byte[]>();
     try (var store = open(nativeWorks)) {
-      var many = new KeyValueBatch();
-      for (int i = 0; i < 100; i++) {
-        many.put(bytes("key %03d".formatted(i)), new byte[1000]);
+      for (int i = 0; i < 400; i++) {
+        var value = new byte[random.nextInt(100_000)];
+        random.nextBytes(value);
+        var deleted = "key " + random.nextInt(20);
+        var key = "key " + random.nextInt(20);
+        store.write(new KeyValueBatch().delete(bytes(deleted)).put(bytes(key), value), true);
+        model.remove(deleted);
+        model.put(key, value);
       }
-      store.write(many, true);
     }
-    open(nativeWorks).close(); // flushes the log into an SST file
-    var folder = temp.resolve("store").resolve(nativeWorks ? "native" : "java");
-    try (var files = Files.list(folder)) {
-      var table =
-          files.filter(it -> it.toString().matches(".*\\.(sst|ldb)")).findAny().orElseThrow();
-      var content = Files.readAllBytes(table);
-      content[content.length / 2] ^= 1;
-      Files.write(table, content);
-    }
-
+    assertThat(Files.size(temp.resolve("store/mirror"))).isLessThan(3 * LevelDbStore.REOPEN_BYTES);
     try (var store = open(nativeWorks)) {
-      assertThatThrownBy(() -> scanned(store, "key"))
-          .isInstanceOf(StorageException.class)
-          .hasMessageContaining(folder.toString());
+      assertThat(scanned(store, "")).hasSize(model.size());
+      model.forEach((key, value) -> assertThat(store.get(bytes(key))).isEqualTo(value));
     }
   }
 
@@ -169,35 +131,24 @@ class LevelDbStoreTest {
   }
 
   @Test
-  void aNativeStoreOfAKilledProcessMovesToAMachineWithoutTheLibraryAndBack() throws IOException {
+  void aStoreOfAKilledProcessMovesToAMachineWithoutTheNativeLibraryAndBack() {
     try (var store = open(true)) {
       store.write(new KeyValueBatch().put(bytes("a"), bytes("in a table")), true);
     }
     var moved = temp.resolve("moved");
-    var files = Files.createDirectories(moved.resolve("native"));
-    try (var store = open(true);
-        var open = Files.list(temp.resolve("store/native"))) {
+    try (var store = open(true)) {
       store.write(new KeyValueBatch().put(bytes("b"), bytes("in the log")), true);
-      store.write(new KeyValueBatch().put(bytes("torn"), new byte[100_000]), true);
-      for (var file : open.toList()) {
-        var content = Files.readAllBytes(file);
-        if (file.toString().endsWith(".log")) {
-          Arrays.fill(content, 50_000, content.length, (byte) 0);
-        }
-        Files.write(files.resolve(file.getFileName()), content);
-      }
+      TestStores.copy(temp.resolve("store"), moved);
     }
-    Files.writeString(
-        Files.createDirectories(moved.resolve("java.new")).resolve("CURRENT"), "interrupted");
 
-    try (var store = LevelDbStore.open(moved, false, usable::get, RESERVE)) {
+    try (var store = open(moved, false)) {
       store.write(new KeyValueBatch().put(bytes("c"), bytes("on ARM")), true);
     }
 
-    try (var store = LevelDbStore.open(moved, true, usable::get, RESERVE)) {
+    try (var store = open(moved, true)) {
       assertThat(scanned(store, "")).containsExactly("a=in a table", "b=in the log", "c=on ARM");
     }
-    assertThat(moved.toFile().list()).containsExactly("java");
+    assertThat(moved.toFile().list()).contains("java").doesNotContain("native");
   }
 
   /** The first values fill tables, and the last one is only in the log. */
@@ -210,9 +161,9 @@ class LevelDbStoreTest {
       store.write(new KeyValueBatch().put(bytes(key), large), true);
     }
     store.write(new KeyValueBatch().put(bytes("k1"), bytes("1")), false);
-    assertThat(temp.resolve("store/native")).exists();
+    assertThat(Files.exists(temp.resolve("store/native"))).isEqualTo(LevelDb.nativeWorks());
 
-    usable.set(LevelDbStore.NATIVE_RESERVE_FACTOR * RESERVE - 1);
+    usable.set(StoreSpace.NATIVE_RESERVE_FACTOR * RESERVE - 1);
     if (!isOpen) {
       store.close();
       store = open(true);
@@ -273,24 +224,6 @@ class LevelDbStoreTest {
         .isInstanceOfSatisfying(
             StorageException.class,
             e -> assertThat(e.failure()).isInstanceOf(StorageFailure.DiskFull.class));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aStoreThatHasLostItsCurrentFileIsNotTakenForANewOne(boolean withNative) throws IOException {
-    try (var store = open(withNative)) {
-      store.write(new KeyValueBatch().put(bytes("a"), bytes("1")), true);
-    }
-    open(withNative).close(); // moves the entry from the log into a table
-    var data = temp.resolve("store").resolve(withNative ? "native" : "java");
-    var current = Files.move(data.resolve("CURRENT"), temp.resolve("CURRENT"));
-
-    assertThatThrownBy(() -> open(withNative)).hasMessageContaining("CURRENT is missing");
-
-    Files.move(current, data.resolve("CURRENT"));
-    try (var store = open(withNative)) {
-      assertThat(scanned(store, "")).containsExactly("a=1");
-    }
   }
 
   @Test

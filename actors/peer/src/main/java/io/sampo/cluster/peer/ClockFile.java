@@ -3,9 +3,9 @@ package io.sampo.cluster.peer;
 import io.sampo.runtime.ClockHistory;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Scheduler;
+import io.sampo.storage.io.CheckedFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -27,28 +27,22 @@ final class ClockFile {
   /** After a crash, the time since the last save counts as downtime. */
   private static final Duration SAVE_INTERVAL = Duration.ofMinutes(5);
 
-  private final Disk disk;
-  private final Path file;
+  private final CheckedFile file;
   private ClockHistory saved = ClockHistory.EMPTY;
   private boolean isClosed;
 
   ClockFile(Disk disk, Path storage) {
-    this.disk = disk;
-    file = storage.resolve("clock_history");
+    file = new CheckedFile(disk, storage.resolve("clock_history"));
   }
 
   /** Returns an empty history if the file is missing or damaged. */
   ClockHistory read() {
     try {
-      return disk.exists(file)
-          ? new ClockHistory(
-              new String(disk.read(file), StandardCharsets.US_ASCII)
-                  .lines()
-                  .map(ClockFile::parse)
-                  .toList())
-          : ClockHistory.EMPTY;
+      return file.read(text -> text.matches("[-\\d \n]+"))
+          .map(text -> new ClockHistory(text.lines().map(ClockFile::parse).toList()))
+          .orElse(ClockHistory.EMPTY);
     } catch (StorageException | IllegalArgumentException e) {
-      LOG.warn("Ignoring {}: {}", file, e.getMessage());
+      LOG.warn("Ignoring {}: {}", file.path(), e.getMessage());
       return ClockHistory.EMPTY;
     }
   }
@@ -102,9 +96,9 @@ final class ClockFile {
                 span.untilMillis() + " " + span.minOffsetMillis() + " " + span.maxOffsetMillis())
             .collect(Collectors.joining("\n", "", "\n"));
     try {
-      disk.replace(file, text.getBytes(StandardCharsets.US_ASCII));
+      file.write(text);
     } catch (StorageException e) {
-      LOG.debug("Cannot save {}: {}", file, e.getMessage());
+      LOG.debug("Cannot save {}: {}", file.path(), e.getMessage());
     }
   }
 }

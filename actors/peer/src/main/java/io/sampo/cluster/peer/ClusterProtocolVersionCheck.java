@@ -5,10 +5,10 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.storage.io.CheckedFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -31,7 +31,7 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
   private final PeerId self;
   private final ClusterStateHolder metadata;
   private final PeerNetwork network;
-  private final Path file;
+  private final CheckedFile file;
   private volatile Map<String, Integer> stored = Map.of();
 
   ClusterProtocolVersionCheck(
@@ -39,14 +39,16 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
     this.self = self;
     this.metadata = metadata;
     this.network = network;
-    this.file = storage.resolve("peer_protocols");
-    if (LocalDisk.INSTANCE.exists(file)) {
+    this.file = new CheckedFile(LocalDisk.INSTANCE, storage.resolve("peer_protocols"));
+    try {
       stored =
-          LINE.matcher(new String(LocalDisk.INSTANCE.read(file), StandardCharsets.US_ASCII))
+          LINE.matcher(file.read(text -> text.matches("[\\d \n]*")).orElse(""))
               .results()
               .collect(
                   Collectors.toMap(
                       line -> line.group(1), line -> Integer.valueOf(line.group(2)), Math::min));
+    } catch (StorageException e) {
+      LOG.warn("Ignoring the stored protocol versions of the peers: {}", e.getMessage());
     }
   }
 
@@ -67,7 +69,7 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
     versions.forEach(
         (member, version) -> text.append(member).append(' ').append(version).append('\n'));
     try {
-      LocalDisk.INSTANCE.replace(file, text.toString().getBytes(StandardCharsets.US_ASCII));
+      file.write(text.toString());
     } catch (StorageException e) {
       LOG.warn("Cannot store the protocol versions of the peers: {}", e.getMessage());
     }

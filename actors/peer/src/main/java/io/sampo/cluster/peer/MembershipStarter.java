@@ -5,6 +5,7 @@ import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.StoredMembership;
 import io.sampo.cluster.control.start.PeerSurvey;
+import io.sampo.cluster.control.start.Refill;
 import io.sampo.cluster.control.start.StartAdvice;
 import io.sampo.cluster.control.start.StartEvidence;
 import io.sampo.cluster.control.start.StartFacts;
@@ -15,8 +16,8 @@ import io.sampo.cluster.control.start.StartRules;
 import io.sampo.cluster.control.start.StoredVolume;
 import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.keyvalue.LostStoreException;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Collections;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
 final class MembershipStarter {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipStarter.class);
   private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** A refill waits this many times as long as other starts, for a majority that starts with it. */
+  private static final int REFILL_PATIENCE = 4;
 
   /**
    * The way to other peers.
@@ -64,12 +68,12 @@ final class MembershipStarter {
     this.flags = flags;
     this.stored = stored;
     this.kind = stored.classify();
-    var recorded = volume.peerId().read();
     this.self =
         stored
             .current()
+            .or(stored::remembered)
             .map(membership -> membership.member().peer())
-            .or(() -> recorded)
+            .or(volume.peerId()::read)
             .orElseGet(() -> new PeerId(settings.peerIds().getAsLong()));
   }
 
@@ -87,6 +91,7 @@ final class MembershipStarter {
    *
    * @param contacts may be empty for a standalone node that is no member
    * @throws ClusterJoinException if the start is refused
+   * @throws LostStoreException if the node has lost its metadata, and has no cluster to join
    */
   Started start(Optional<Contacts> contacts) {
     boolean returns = kind == Volume.DETACHED && flags.uri().isPresent();
@@ -131,13 +136,39 @@ final class MembershipStarter {
   private Started startWithoutMetadata(Optional<Contacts> contacts) {
     var rule = StartRules.decide(StartFacts.withoutMetadata(kind, flags));
     if (rule == StartRule.NO_METADATA) {
-      throw new StorageException(
-          new StorageFailure.Lost(
-              volume.raftFolder(), "there are collections, and no metadata of them"));
+      throw loss();
+    }
+    if (rule == StartRule.REFILL) {
+      return refill(contacts.orElseThrow());
     }
     return rule == StartRule.JOIN
         ? join(contacts.orElseThrow(), flags.bootstrap().orElseThrow(), null)
         : new Started(volume.found(self, settings.uuids().get()), false);
+  }
+
+  private LostStoreException loss() {
+    var raft = volume.raftFolder();
+    var missing = new StorageFailure.Lost(raft, "this node's metadata are missing");
+    return stored.loss().orElseGet(() -> new LostStoreException(raft, List.of(missing)));
+  }
+
+  private Started refill(Contacts contacts) {
+    var loss = loss().getMessage();
+    LOG.warn("{}. Asking the other members to refill this peer", loss);
+    var unasked =
+        StartEvidence.of(kind, stored.remembered().orElseThrow(), flags, contacts.survey().run());
+    long deadlineNanos = settings.scheduler().nanoTime() + REFILL_PATIENCE * patience().toNanos();
+    while (true) {
+      switch (Refill.decide(ask(contacts.survey(), unasked), stored.loss().isPresent())) {
+        case Refill.Join(var source) -> {
+          return join(contacts, source);
+        }
+        case Refill.Wait _ when settings.scheduler().nanoTime() - deadlineNanos < 0 ->
+            settings.scheduler().pause(PAUSE).toCompletableFuture().join();
+        case Refill.Wait(var advice) -> throw new ClusterJoinException(loss + ". " + advice);
+        case Refill.Refuse(var advice) -> throw new ClusterJoinException(loss + ". " + advice);
+      }
+    }
   }
 
   private Started carryOut(StartRule rule, StartEvidence evidence, Optional<Contacts> contacts) {
@@ -155,12 +186,11 @@ final class MembershipStarter {
       case DETACH ->
           kept(evidence.self().isSole() ? evidence.self() : volume.detach(settings.uuids().get()));
       case REINIT -> kept(reinit(evidence));
-      case FOUND, WAIT -> throw new IllegalStateException(rule + " with " + kind);
+      case FOUND, REFILL, WAIT -> throw new IllegalStateException(rule + " with " + kind);
     };
   }
 
   private Started kept(StoredMembership membership) {
-    volume.peerId().write(self);
     if (kind == Volume.MEMBER) {
       volume.markLostIfWiped(membership);
     }
@@ -211,7 +241,11 @@ final class MembershipStarter {
             cluster,
             volume.listReplicas(self));
     try {
-      return new Started(volume.join(contacts.joins().join(request, address, timeout)), true);
+      var admitted = contacts.joins().join(request, address, timeout);
+      if (stored.loss().isPresent()) {
+        volume.setRaftAside();
+      }
+      return new Started(volume.join(admitted), true);
     } catch (JoinClient.JoinFailedException e) {
       throw new ClusterJoinException(String.valueOf(e.getMessage()));
     }

@@ -42,6 +42,7 @@ final class MetadataBootstrap {
   private final LocalNode.Settings settings;
   private final PeerVolume volume;
   private final MembershipStarter starter;
+  private final MetadataFiles files;
 
   private MetadataBootstrap(LocalNode.Settings settings, Disk disk) {
     this.settings = settings;
@@ -54,11 +55,14 @@ final class MetadataBootstrap {
             .map(DistributedModeSettings::volume)
             .orElseGet(() -> PeerVolume.read(disk, settings.storagePath()));
     this.starter = new MembershipStarter(settings, volume, stored, flags);
+    this.files = new MetadataFiles(volume);
+    stored.repairs().forEach(files::report);
+    stored.loss().ifPresent(loss -> loss.damage().forEach(files::report));
   }
 
   /**
    * Starts Raft, and returns the node that {@code assemble} builds on it. Throws a {@link
-   * ClusterJoinException}, or a {@code StorageException} if the log is corrupt.
+   * ClusterJoinException}, or a {@code LostStoreException} if the metadata are lost.
    */
   static LocalNode start(
       ActorSystem<?> system,
@@ -67,14 +71,17 @@ final class MetadataBootstrap {
       NodeExecutors executors,
       BiFunction<PeerId, MetadataServices, LocalNode> assemble) {
     var boot = new MetadataBootstrap(settings, disk);
-    return settings.cluster().isPresent()
-        ? boot.clustered(settings.cluster().get(), executors, assemble)
-        : assemble.apply(boot.starter.self(), boot.single(system, executors));
+    var node =
+        settings.cluster().isPresent()
+            ? boot.clustered(settings.cluster().get(), executors, assemble)
+            : assemble.apply(boot.starter.self(), boot.single(system, executors));
+    node.dataPlane().scrubber().add(boot.volume.raftFolder(), boot.files);
+    return node;
   }
 
   private MetadataServices single(ActorSystem<?> system, NodeExecutors executors) {
     var membership = startStandalone().membership();
-    var metadata = publish(membership);
+    var metadata = publish(membership, executors);
     var group = startRaft(membership, SINGLE, new NoTransport(), metadata);
     return StandaloneMetadataServices.start(
         system, settings, starter.self(), group, metadata, newHealth(executors));
@@ -104,13 +111,15 @@ final class MetadataBootstrap {
         new PeerSurvey(network, client), new JoinClient(client, settings.nanoTime()), version);
   }
 
-  private ClusterStateHolder publish(StoredMembership membership) {
+  private ClusterStateHolder publish(StoredMembership membership, NodeExecutors executors) {
     LOG.info(
         "Starting as member {} of cluster {}, with metadata at position {}",
         membership.member(),
         membership.cluster(),
         membership.index());
-    return new ClusterStateHolder(membership.state(), settings.scheduler());
+    var metadata = new ClusterStateHolder(membership.state(), settings.scheduler());
+    files.follow(membership, metadata, executors.chores());
+    return metadata;
   }
 
   private RaftGroup startRaft(
@@ -120,7 +129,7 @@ final class MetadataBootstrap {
       ClusterStateHolder metadata) {
     var start = new RaftStartMode.Restored(membership.member(), membership.cluster());
     return MetadataRaftGroupFactory.start(
-        volume.raftFolder(), start, raft, transport, metadata, settings.metrics().raft());
+        files::openStore, start, raft, transport, metadata, settings.metrics().raft());
   }
 
   private LocalNode clustered(
@@ -144,7 +153,7 @@ final class MetadataBootstrap {
     var started = starter.start(Optional.of(contacts));
     var membership = started.membership();
     new StaleShardArchiver(volume.disk(), volume.storage()).warn();
-    var metadata = publish(membership);
+    var metadata = publish(membership, executors);
     PeerAuthActivator.start(
         setup.network().auth(),
         starter.self(),

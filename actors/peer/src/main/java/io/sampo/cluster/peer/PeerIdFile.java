@@ -1,37 +1,38 @@
 package io.sampo.cluster.peer;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.sampo.storage.io.CheckedFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The file {@code peer_id}, which keeps a peer's id while it has no Raft state. */
 record PeerIdFile(Disk disk, Path storage) {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerIdFile.class);
+
+  /** Throws {@link StorageException} if the file is damaged. */
   Optional<PeerId> read() {
-    if (!disk.exists(file())) {
-      return Optional.empty();
-    }
-    var text = new String(disk.read(file()), UTF_8).strip();
-    try {
-      return Optional.of(new PeerId(Long.parseLong(text)));
-    } catch (NumberFormatException e) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(file(), 0, "it holds no peer id but " + text), e);
-    }
+    return file()
+        .read(text -> text.strip().matches("\\d{1,18}"))
+        .map(text -> new PeerId(Long.parseLong(text.strip())));
   }
 
   /** Writes the id unless the file has it. */
   void write(PeerId id) {
-    if (!read().equals(Optional.of(id))) {
-      disk.replace(file(), (id + "\n").getBytes(UTF_8));
+    try {
+      if (read().equals(Optional.of(id))) {
+        return;
+      }
+    } catch (StorageException e) {
+      LOG.warn("{}. Writing it again", e.getMessage());
     }
+    file().write(id + "\n");
   }
 
-  private Path file() {
-    return storage.resolve("peer_id");
+  private CheckedFile file() {
+    return new CheckedFile(disk, storage.resolve("peer_id"));
   }
 }

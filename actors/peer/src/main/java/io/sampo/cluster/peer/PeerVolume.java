@@ -4,6 +4,7 @@ import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.membership.StoredReplica;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.MembersFile;
 import io.sampo.cluster.control.metadata.MembershipStore;
 import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
 import io.sampo.cluster.control.metadata.StoredMembership;
@@ -14,17 +15,19 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.keyvalue.LevelDbStore;
+import io.sampo.storage.keyvalue.LostStoreException;
 import io.sampo.storage.model.PeerId;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * A storage folder before Raft runs on it: what it holds, and the changes that a start can make.
@@ -39,26 +42,54 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
     return new PeerIdFile(disk, storage);
   }
 
+  MembersFile members() {
+    return new MembersFile(disk, storage);
+  }
+
   PeerRemovedMarkerFile removal() {
     return PeerRemovedMarkerFile.in(disk, storage);
   }
 
-  /** Reads a storage folder, and creates nothing in it. */
+  /** Reads a storage folder, and changes nothing in it except to repair its Raft store. */
   static StoredVolume read(Disk disk, Path storage) {
     var collections = storage.resolve("collections");
     boolean hasShards = disk.exists(collections) && !disk.list(collections).isEmpty();
     var raft = MembershipStore.folder(storage);
-    if (!disk.exists(raft)) {
-      return new StoredVolume(Optional.empty(), Optional.empty(), false, hasShards);
+    Optional<StoredMembership> current = Optional.empty();
+    Optional<StoredMembership> saved = Optional.empty();
+    Optional<LostStoreException> loss = Optional.empty();
+    var repairs = new ArrayList<StorageFailure>();
+    if (disk.exists(raft)) {
+      try (var store = LevelDbStore.open(raft, repairs::add)) {
+        current = new MembershipStore(store).read();
+        saved = new MembershipStore(store).readSaved();
+      } catch (LostStoreException e) {
+        loss = Optional.of(e);
+      } catch (UncheckedIOException e) {
+        throw new StorageException(new StorageFailure.Corrupt(raft, 0, e.toString()), e);
+      }
     }
-    boolean isRemoved = PeerRemovedMarkerFile.in(disk, storage).isSet();
-    return open(
-        raft, store -> new StoredVolume(store.read(), store.readSaved(), isRemoved, hasShards));
+    return new StoredVolume(
+        current,
+        saved,
+        PeerRemovedMarkerFile.in(disk, storage).isSet(),
+        hasShards,
+        current.isPresent() ? Optional.empty() : new MembersFile(disk, storage).read(),
+        loss,
+        repairs);
   }
 
   static boolean hasMetadata(Disk disk, Path storage) {
-    var raft = MembershipStore.folder(storage);
-    return disk.exists(raft) && open(raft, MembershipStore::hasCurrent);
+    return disk.exists(MembershipStore.folder(storage))
+        && (new MembersFile(disk, storage).read().isPresent()
+            || read(disk, storage).current().isPresent());
+  }
+
+  /** Moves a Raft store that is beyond repair to {@code raft.damaged}, in place of an older one. */
+  void setRaftAside() {
+    var kept = storage.resolve("raft.damaged");
+    disk.delete(kept);
+    ImmutableFileOperations.publish(raftFolder(), kept);
   }
 
   List<StoredReplica> listReplicas(PeerId self) {
@@ -130,19 +161,10 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
   }
 
   private StoredMembership change(Consumer<MembershipStore> change) {
-    return open(
-        raftFolder(),
-        store -> {
-          change.accept(store);
-          return store.read().orElseThrow();
-        });
-  }
-
-  private static <T> T open(Path raft, Function<MembershipStore, T> task) {
-    try (var store = LevelDbStore.open(raft)) {
-      return task.apply(new MembershipStore(store));
-    } catch (UncheckedIOException e) {
-      throw new StorageException(new StorageFailure.Corrupt(raft, 0, e.toString()), e);
+    try (var store = LevelDbStore.open(raftFolder())) {
+      var memberships = new MembershipStore(store);
+      change.accept(memberships);
+      return memberships.read().orElseThrow();
     }
   }
 }

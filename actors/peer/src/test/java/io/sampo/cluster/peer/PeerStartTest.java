@@ -11,6 +11,7 @@ import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.control.metadata.MembersFile;
 import io.sampo.cluster.control.metadata.StoredMembership;
 import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.wire.FreePortAllocator;
@@ -71,6 +72,47 @@ class PeerStartTest {
 
     awaitCluster(1, 2);
     assertThat(count(2)).isEqualTo(POINTS);
+  }
+
+  @Test
+  @Tag("extended")
+  void theFirstPeerIsRefilledWhileTheOthersRepairTheirOwnMetadata() throws IOException {
+    form(3, 3, 1);
+    stopAll();
+    damage(1, "raft/mirror", "raft/witness", "peer_id");
+    damage(2, "raft/mirror", "members", "peer_id", "peer_protocols", "clock_history");
+    damage(3, "raft/witness");
+
+    List.of(3, 2, 1).forEach(id -> start(id, plain(id)));
+
+    awaitCluster(1, 2, 3);
+    assertThat(count(1)).isEqualTo(POINTS);
+    assertThat(running.values())
+        .map(peer -> peer.node().metadataPlane().group().view().self().incarnation())
+        .containsExactly(1, 0, 0);
+    assertThat(volume(1).resolve("raft.damaged/mirror")).hasContent("damaged");
+    assertThat(new PeerIdFile(LocalDisk.INSTANCE, volume(2)).read()).contains(new PeerId(2));
+    assertThat(new MembersFile(LocalDisk.INSTANCE, volume(2)).read()).isPresent();
+  }
+
+  @Test
+  @Tag("long")
+  void aPeerWithoutItsRaftStoreIsRefilledByTheSurvivorOfTwo() {
+    form(2, 2, 1);
+    stopAll();
+    LocalDisk.INSTANCE.delete(volume(1).resolve("raft"));
+
+    start(2, reinit(2, Optional.empty()));
+    start(1, plain(1));
+
+    awaitCluster(1, 2);
+    assertThat(count(1)).isEqualTo(POINTS);
+  }
+
+  private void damage(int id, String... files) throws IOException {
+    for (var file : files) {
+      Files.writeString(volume(id).resolve(file), "damaged");
+    }
   }
 
   @Test

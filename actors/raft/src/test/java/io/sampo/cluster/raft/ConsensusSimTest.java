@@ -3,6 +3,8 @@ package io.sampo.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -24,6 +26,18 @@ class ConsensusSimTest {
   @Timeout(300)
   void committedEntriesSurviveWithMoreSeeds() {
     runSeeds(16, 300);
+  }
+
+  @Test
+  void aMemberThatVotesAfterALossMakesTheGroupForgetAnEntry() {
+    var bug = RaftSimulation.InjectedBug.NO_REFILL;
+    var violation =
+        LongStream.rangeClosed(1, 15)
+            .mapToObj(seed -> new RaftSimulation(seed, 0, bug, null).run().violation())
+            .flatMap(Optional::stream)
+            .findFirst();
+
+    assertThat(violation.orElseThrow()).startsWith("OneHistory");
   }
 
   private static void runSeeds(long first, long last) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A deterministic, single-threaded simulation of the real Raft group with faulty disks, network and
  * threads. Checks safety while faults are injected, and liveness after they stop. Finally, one
- * member restarts from an old copy of its disk.
+ * member restarts from an old copy of its disk, and one loses its store.
  */
 final class RaftSimulation {
   /** Default number of steps per run. */
@@ -78,7 +78,14 @@ final class RaftSimulation {
     static final InjectedBug VOTES_NOT_FORCED =
         new InjectedBug("FORCED_VOTES", MicroRaftWorkaroundFlag.ALL, true);
 
+    /** A member that has lost acknowledged entries goes on with the rest, and is not replaced. */
+    static final InjectedBug NO_REFILL =
+        new InjectedBug("REFILL", MicroRaftWorkaroundFlag.ALL, false);
+
     static InjectedBug without(String what) {
+      if (what.equals(NO_REFILL.name)) {
+        return NO_REFILL;
+      }
       return what.equals(VOTES_NOT_FORCED.name)
           ? VOTES_NOT_FORCED
           : without(MicroRaftWorkaroundFlag.valueOf(what));
@@ -158,6 +165,9 @@ final class RaftSimulation {
       }
       if (history.violation() == null) {
         rollBack();
+      }
+      if (history.violation() == null) {
+        loseStore();
       }
     } catch (RuntimeException | AssertionError e) {
       history.violated("the simulation failed: " + e);
@@ -461,6 +471,59 @@ final class RaftSimulation {
     trace.add("roll back", copy.member().id());
     copy.member().rollBack(copy.data());
     converge(CATCH_UP_NANOS);
+  }
+
+  /**
+   * Has a voter lose its store at the worst time: a bare majority with it has committed an entry,
+   * and the rest of that majority is down. Its peer then returns as a new member.
+   */
+  private void loseStore() {
+    var leader = newestLeader().orElseThrow();
+    var voters = leader.group().view().voters();
+    if (voters.size() < 3) {
+      return;
+    }
+    var followers =
+        members.values().stream()
+            .filter(one -> voters.contains(one.id()) && one != leader)
+            .toList();
+    var victim = followers.getFirst();
+    var outsiders = followers.subList(voters.size() / 2, followers.size());
+    var remains = victim.disk().copy();
+    outsiders.forEach(SimMember::crash);
+    propose(leader, _ -> {});
+    pass(SECOND);
+    trace.add("lose store", victim.id());
+    leader.crash();
+    followers.forEach(SimMember::crash);
+    if (faulty.equals(InjectedBug.NO_REFILL)) {
+      victim.rollBack(remains);
+    }
+    var successor = newLife(peerOf(victim.id()));
+    outsiders.forEach(SimMember::start);
+    pass(CATCH_UP_NANOS);
+    newestLeader().ifPresent(elected -> propose(elected, _ -> {}));
+    pass(SECOND);
+    leader.start();
+    followers.stream().filter(one -> one != victim).forEach(SimMember::start);
+    enforce(
+        new MembershipChange.Remove(victim.id()), view -> !view.members().contains(victim.id()));
+    enforce(new MembershipChange.AddLearner(successor), view -> view.members().contains(successor));
+    enforce(new MembershipChange.Promote(successor), view -> view.voters().contains(successor));
+    converge(CATCH_UP_NANOS);
+  }
+
+  /** Repeats a change until the leader's view shows it. */
+  private void enforce(MembershipChange change, Predicate<RaftMemberStatus> isMade) {
+    var deadline = scheduler.nowNanos() + HEALING_NANOS;
+    while (history.violation() == null
+        && newestLeader().filter(leader -> isMade.test(leader.group().view())).isEmpty()) {
+      if (scheduler.nowNanos() > deadline) {
+        history.violated("NoWedge: no " + change + ": " + describe());
+      }
+      newestLeader().ifPresent(leader -> change(leader, change));
+      pass(SECOND);
+    }
   }
 
   /** Commits one more entry and waits until all members have applied it. */

@@ -6,6 +6,7 @@ import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.terminal.Table;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.keyvalue.LostStoreException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -56,7 +57,7 @@ final class InspectCommand {
               CommandFailure.usage(
                   storage + " holds no metadata of a peer",
                   "Name the folder of storage.storage_path, which contains raft/."));
-    } catch (IOException | UncheckedIOException | StorageException e) {
+    } catch (IOException | UncheckedIOException | StorageException | LostStoreException e) {
       throw CommandFailure.failed(
           "The metadata in %s cannot be read: %s".formatted(storage, e),
           "Run the command as the server's user. If the peer is running, try again.");

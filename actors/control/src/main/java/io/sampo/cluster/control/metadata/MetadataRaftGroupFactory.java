@@ -8,16 +8,16 @@ import io.sampo.cluster.raft.RaftSettings;
 import io.sampo.cluster.raft.RaftStartMode;
 import io.sampo.cluster.raft.RaftThread;
 import io.sampo.cluster.raft.RaftTransport;
-import io.sampo.storage.keyvalue.LevelDbStore;
-import java.nio.file.Path;
+import io.sampo.storage.keyvalue.KeyValueStore;
 import java.util.Random;
+import java.util.function.Supplier;
 
 /** Starts this node's member of the metadata Raft group. */
 public final class MetadataRaftGroupFactory {
   private MetadataRaftGroupFactory() {}
 
   public static RaftGroup start(
-      Path folder,
+      Supplier<KeyValueStore> openStore,
       RaftStartMode start,
       RaftSettings settings,
       RaftTransport transport,
@@ -27,7 +27,7 @@ public final class MetadataRaftGroupFactory {
         start,
         settings,
         new RaftGroupDependencies(
-            () -> LevelDbStore.open(folder),
+            openStore,
             store -> new MetadataStateMachine(store, metadata),
             transport,
             RaftThread.named("sampo-raft"),

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Persists the cluster state incrementally. It shares the Raft log's store under its own key
- * prefix, so the log's next fsync also makes it durable.
+ * prefix.
  *
  * <pre>
  * c c name  → collection     c a alias → collection name     c k key → JSON     c h → the rest
@@ -199,9 +199,8 @@ public final class MetadataStore {
   }
 
   /**
-   * Stores the changes from {@code before} to {@code after}. Most writes are not fsynced, because
-   * the log restores them. Changes to collections with fencing tokens are: a replica that has
-   * enforced a token must still know it after a power failure.
+   * Durably stores the changes from {@code before} to {@code after}. The log cannot stand in for
+   * that: a peer without a majority does not replay it, and {@code --reinit} discards it.
    */
   public void save(ClusterState before, ClusterState after, long applied) {
     var changes = new KeyValueBatch();
@@ -221,10 +220,7 @@ public final class MetadataStore {
             after.formation(),
             after.journal());
     changes.put(HEAD, RaftLogEntryCodec.bytes(head, WrittenHead.class));
-    boolean fenced =
-        collections.stream()
-            .anyMatch(change -> change.after() != null && !change.entry().epochs().isEmpty());
-    store.write(changes, fenced);
+    store.write(changes, true);
     for (var change : collections) {
       if (change.after() == null) {
         split.remove(change.entry().uuid());

@@ -13,7 +13,7 @@ public final class StartAdvice {
     var bootstrap = evidence.flags().bootstrap().orElse("");
     return Optional.ofNullable(
         switch (rule) {
-          case FOUND, RESUME, JOIN, WAIT, NO_METADATA -> null;
+          case FOUND, RESUME, JOIN, REFILL, WAIT, NO_METADATA -> null;
           case NEEDLESS_REINIT ->
               "Ignoring --reinit, because this peer's cluster has a majority with it. Remove the"
                   + " flag. To go on without the other peers, stop them first";

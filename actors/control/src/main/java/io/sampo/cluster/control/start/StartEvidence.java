@@ -35,7 +35,7 @@ public record StartEvidence(
 
   /** Returns the same for a peer that is running. */
   static StartEvidence ofRunning(StoredMembership self, StartFlags flags, UUID run) {
-    var volume = new StoredVolume(Optional.of(self), Optional.empty(), false, true).classify();
+    var volume = StoredVolume.of(self).classify();
     return of(volume, self, flags, run);
   }
 

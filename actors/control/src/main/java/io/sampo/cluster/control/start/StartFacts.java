@@ -27,8 +27,10 @@ public record StartFacts(
   public enum Volume {
     /** Neither metadata nor shards. */
     EMPTY,
-    /** Shards without metadata. */
+    /** Shards without metadata, or metadata that are damaged beyond repair. */
     ORPHAN,
+    /** A member whose metadata are missing or beyond repair, and that remembers other members. */
+    LOST,
     /** A node that has always been alone, without data. */
     BLANK,
     /** A node that has always been alone, with data. */
@@ -108,7 +110,7 @@ public record StartFacts(
     FOREIGN
   }
 
-  /** Returns the facts of an empty or orphaned volume, which lists no peers to survey. */
+  /** Returns the facts of a volume without usable metadata. */
   public static StartFacts withoutMetadata(Volume volume, StartFlags flags) {
     return new StartFacts(
         volume,

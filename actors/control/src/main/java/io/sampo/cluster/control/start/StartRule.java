@@ -18,6 +18,7 @@ public enum StartRule {
   REINIT(Action.REINIT),
   JOIN(Action.JOIN),
   FOLLOW(Action.FOLLOW),
+  REFILL(Action.REFILL),
   WAIT(Action.WAIT),
   NO_METADATA(Action.REFUSE),
   /** A member was started standalone while its cluster runs. */
@@ -52,6 +53,8 @@ public enum StartRule {
     JOIN,
     /** It becomes a new member of the rival cluster. */
     FOLLOW,
+    /** It becomes a new member of the cluster that {@link Refill} finds. */
+    REFILL,
     /** It asks the other peers again. */
     WAIT,
     /** It exits, and changes nothing. */

@@ -32,6 +32,7 @@ import java.util.Optional;
 ///
 /// | facts | decided by |
 /// |---|---|
+/// | It is a member that has lost its metadata. | {@link Refill} |
 /// | The volume has no metadata. | It joins, founds a cluster, or refuses if it has shards. |
 /// | `cluster.enabled` is off. | {@link #standalone} |
 /// | It is a copy that has run standalone, and no cluster misses it. | It stays on its own. |
@@ -45,6 +46,7 @@ import java.util.Optional;
 /// `StartRulesTest` checks these for all inputs:
 ///
 /// - Only an empty volume founds a cluster.
+/// - A member that has lost its metadata never runs again. Its peer can only join.
 /// - A member never parts from a cluster that has a majority with it. A copy may, while its
 ///   original runs there.
 /// - No second process runs as a member that is heard.
@@ -80,6 +82,9 @@ public final class StartRules {
 
   private static StartRule choose(StartFacts facts) {
     var volume = facts.volume();
+    if (volume == Volume.LOST) {
+      return facts.isClustered() ? StartRule.REFILL : StartRule.NO_METADATA;
+    }
     if (volume == Volume.EMPTY || volume == Volume.ORPHAN) {
       if (facts.isClustered() && facts.hasBootstrap()) {
         return StartRule.JOIN;

@@ -123,9 +123,9 @@ class MetadataStoreTest {
   }
 
   @Test
-  void onlyAChangeOfACollectionWithFencingTokensIsSynced() {
+  void everyChangeIsSynced() {
     save(ShardKeyFixtures.withTenants(100));
-    assertThat(disk.wasSynced()).isFalse();
+    assertThat(disk.wasSynced()).isTrue();
 
     apply(
         new CatalogCommand.ClaimLeadership(
@@ -133,6 +133,6 @@ class MetadataStoreTest {
     assertThat(disk.wasSynced()).isTrue();
 
     apply(new CatalogCommand.SetKey("k", "1"));
-    assertThat(disk.wasSynced()).isFalse();
+    assertThat(disk.wasSynced()).isTrue();
   }
 }

@@ -78,6 +78,29 @@ class StartEvidenceTest {
   }
 
   @Test
+  void onlyItsOwnClusterOrASuccessorRefillsAPeer() {
+    var follower = answer(2, Phase.RUNNING);
+    var foreign = leader(3, Lineage.of(new UUID(7, 7)));
+    var survivor = leader(4, successor(1, 0));
+
+    assertThat(Refill.decide(evidence(follower, foreign), true)).isInstanceOf(Refill.Wait.class);
+    assertThat(Refill.decide(evidence(follower, foreign, survivor), true))
+        .isEqualTo(new Refill.Join(survivor));
+    assertThat(Refill.decide(evidence(survivor, leader(5, OLD)), true))
+        .isEqualTo(new Refill.Join(leader(5, OLD)));
+  }
+
+  @Test
+  void aRemovedPeerIsNotRefilled() {
+    var standing =
+        new PeerStanding(
+            new UUID(8, 2), 2, OLD, 0, Phase.RUNNING, true, VOTERS, null, null, true, List.of());
+
+    assertThat(Refill.decide(evidence(new Answer(uri(2), standing)), true))
+        .isInstanceOf(Refill.Refuse.class);
+  }
+
+  @Test
   void peersThatAreStartingCountAgainstReinit() {
     reinit = true;
 

@@ -69,7 +69,13 @@ class StartRulesTest {
   }
 
   private static boolean hasMetadata(StartFacts facts) {
-    return facts.volume() != Volume.EMPTY && facts.volume() != Volume.ORPHAN;
+    return !EnumSet.of(Volume.EMPTY, Volume.ORPHAN, Volume.LOST).contains(facts.volume());
+  }
+
+  @Test
+  void aMemberThatHasLostItsMetadataNeverRunsAgain() {
+    assertActions(facts -> facts.volume() == Volume.LOST && facts.isClustered(), Action.REFILL);
+    assertActions(facts -> facts.volume() == Volume.LOST && !facts.isClustered(), Action.REFUSE);
   }
 
   @Test

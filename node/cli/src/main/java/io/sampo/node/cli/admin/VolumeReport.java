@@ -8,6 +8,7 @@ import io.sampo.storage.keyvalue.LevelDbStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -59,7 +60,11 @@ public record VolumeReport(
 
   private static void copyTree(Path from, Path to) throws IOException {
     try (var files = Files.walk(from)) {
-      for (var file : files.filter(Files::isRegularFile).toList()) {
+      // A running peer writes mirror, database and witness in this order, so copy them backwards.
+      var order =
+          Comparator.comparing((Path file) -> file.endsWith("mirror"))
+              .thenComparing(file -> !file.endsWith("witness"));
+      for (var file : files.filter(Files::isRegularFile).sorted(order).toList()) {
         var target = to.resolve(from.relativize(file));
         Files.createDirectories(target.resolveSibling(""));
         try (var in = Files.newInputStream(file)) { // the copy must be writable, whatever the file

@@ -1,0 +1,155 @@
+package io.sampo.storage.keyvalue;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Predicate;
+import org.iq80.leveldb.DB;
+import org.iq80.leveldb.DBException;
+import org.iq80.leveldb.ReadOptions;
+import org.iq80.leveldb.WriteOptions;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open LevelDB of a {@link LevelDbStore}. Methods throw {@link StorageException}. Not
+ * thread-safe.
+ *
+ * <p>The native library maps its files, so an I/O error in it ends the process. It is therefore
+ * given only files that were just verified, and a memtable that never fills. After the opening it
+ * then starts no compaction for writes, and touches only the end of one log.
+ */
+final class Database implements AutoCloseable {
+  /** The largest memtable that the native library accepts. It allocates only what it uses. */
+  private static final int NATIVE_WRITE_BUFFER_BYTES = 1 << 30;
+
+  private static final int PROBE_BYTES = 64 << 10;
+
+  private final Disk disk;
+  private final Path folder;
+  private final DB db;
+
+  /** Null with the Java library. */
+  private @Nullable Path mappedLog;
+
+  private long mappedBytes;
+  private long writtenBytes;
+
+  private Database(Disk disk, Path folder, boolean isNative, int writeBufferBytes) {
+    this.disk = disk;
+    this.folder = folder;
+    try {
+      db = LevelDb.open(folder, isNative, writeBufferBytes);
+    } catch (IOException | DBException e) {
+      throw failure(folder, e);
+    }
+  }
+
+  /** Opens a database, and checks that the library has found its last batch. */
+  static Database open(LevelDbFiles files, Stamp last) {
+    boolean isNative = files.isNative();
+    int bufferBytes = isNative ? NATIVE_WRITE_BUFFER_BYTES : LevelDb.WRITE_BUFFER_BYTES;
+    var database = new Database(files.disk(), files.folder(), isNative, bufferBytes);
+    try {
+      var stamp = last.toChange();
+      var _ = database.get(stamp.key(), value -> Arrays.equals(value, stamp.value()));
+      files.disk().forceFolder(files.folder());
+      database.mappedLog = isNative ? files.logs().getLast() : null;
+      return database;
+    } catch (RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  /** Fills an empty folder with a durable database that has the entries of a copy. */
+  static void build(Disk disk, Path folder, boolean isNative, StoreCopy from) {
+    try (var database = new Database(disk, folder, isNative, LevelDb.WRITE_BUFFER_BYTES)) {
+      from.export(database::write);
+    }
+    disk.forceFolder(folder);
+  }
+
+  boolean isNative() {
+    return mappedLog != null;
+  }
+
+  /** Returns the size of the keys and values that were written since the opening. */
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  /** Returns the value of a key that must exist. */
+  byte[] get(byte[] key, Predicate<byte[]> isExpected) {
+    byte[] value;
+    try {
+      value = db.get(key, new ReadOptions().verifyChecksums(true));
+    } catch (RuntimeException e) { // the Java library reports damaged files in many ways
+      throw failure(folder, e);
+    }
+    if (value == null || !isExpected.test(value)) {
+      throw new StorageException(
+          new StorageFailure.Corrupt(folder, 0, "an entry does not match its checksum"));
+    }
+    return value;
+  }
+
+  /** Throws if the mapped end of the log is missing or unreadable. Call it before a write. */
+  void probe() {
+    if (mappedLog != null) {
+      try (var log = disk.open(mappedLog)) {
+        var buffer = ByteBuffer.allocate(PROBE_BYTES);
+        for (long at = writtenBytes; at < mappedBytes; at += PROBE_BYTES) {
+          log.read(buffer.clear().limit((int) Math.min(PROBE_BYTES, mappedBytes - at)), at);
+        }
+      }
+    }
+  }
+
+  /** Writes a batch atomically and durably. */
+  void write(List<KeyValueBatch.Change> changes) {
+    try (var batch = db.createWriteBatch()) {
+      for (var change : changes) {
+        var value = change.value();
+        if (value == null) {
+          batch.delete(change.key());
+        } else {
+          batch.put(change.key(), value);
+        }
+      }
+      var options = new WriteOptions().sync(true);
+      // Opening for writing fails once an error has made the file system read-only.
+      disk.open(folder.resolve(LevelDb.CURRENT)).close();
+      db.write(batch, options);
+    } catch (IOException | DBException e) {
+      throw failure(folder, e);
+    }
+    writtenBytes += KeyValueBatch.sizeBytes(changes);
+    if (mappedLog != null) {
+      mappedBytes = Math.max(mappedBytes, ImmutableFileOperations.size(mappedLog));
+    }
+  }
+
+  @Override
+  public void close() {
+    try {
+      db.close();
+    } catch (IOException | DBException e) {
+      throw failure(folder, e);
+    }
+  }
+
+  private static StorageException failure(Path folder, Exception e) {
+    Throwable first = e;
+    while (first.getCause() != null) {
+      first = first.getCause();
+    }
+    return StorageException.of(
+        folder, first instanceof IOException io ? io : new IOException(first.getMessage(), e));
+  }
+}

@@ -1,0 +1,87 @@
+package io.sampo.storage.keyvalue;
+
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** The layout of the folder of a {@link LevelDbStore}. */
+record StoreFolder(Disk disk, Path path) {
+  Mirror mirror() {
+    return new Mirror(disk, path.resolve("mirror"));
+  }
+
+  Witness witness() {
+    return new Witness(disk, path.resolve("witness"));
+  }
+
+  /** Returns the current database. An earlier release may have left a native one beside it. */
+  LevelDbFiles database() {
+    return new LevelDbFiles(disk, databaseOf(isNative()), isNative());
+  }
+
+  boolean isNative() {
+    return !disk.exists(databaseOf(false));
+  }
+
+  Path databaseOf(boolean isNative) {
+    return path.resolve(isNative ? "native" : "java");
+  }
+
+  /** Returns where a database is built. While that exists, the current one may be missing. */
+  Path unfinished() {
+    return path.resolve("unfinished");
+  }
+
+  /** Moves a damaged part to {@code damaged/}, where it replaces the previous one of its name. */
+  void setAside(Path part) {
+    if (disk.exists(part)) {
+      var damaged = path.resolve("damaged");
+      var kept = damaged.resolve(part.getFileName());
+      disk.createFolder(damaged);
+      disk.delete(kept);
+      ImmutableFileOperations.rename(part, kept);
+    }
+  }
+
+  /** Deletes a database, in such a way that a crash leaves all of it or nothing. */
+  void discard(Path database) {
+    var discarded = path.resolve("discarded");
+    disk.delete(discarded);
+    if (disk.exists(database)) {
+      ImmutableFileOperations.rename(database, discarded);
+      disk.forceFolder(path);
+      disk.delete(discarded);
+    }
+  }
+
+  /** Keeps other users out of the store until the result is closed. */
+  Closeable lock() {
+    var file = path.resolve("LOCK");
+    try {
+      var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+      boolean isLocked = false;
+      try {
+        isLocked = channel.tryLock() != null;
+      } catch (OverlappingFileLockException _) {
+        // This process has the lock already.
+      } finally {
+        if (!isLocked) {
+          channel.close();
+        }
+      }
+      if (!isLocked) {
+        throw new StorageException(new StorageFailure.Lost(file, "the store is in use"));
+      }
+      return channel;
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+}

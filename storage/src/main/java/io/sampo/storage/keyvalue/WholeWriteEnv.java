@@ -1,0 +1,95 @@
+package io.sampo.storage.keyvalue;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import org.iq80.leveldb.Logger;
+import org.iq80.leveldb.env.DbLock;
+import org.iq80.leveldb.env.Env;
+import org.iq80.leveldb.env.File;
+import org.iq80.leveldb.env.RandomInputFile;
+import org.iq80.leveldb.env.SequentialFile;
+import org.iq80.leveldb.env.WritableFile;
+import org.iq80.leveldb.fileenv.EnvImpl;
+import org.iq80.leveldb.fileenv.MmapLimiter;
+import org.iq80.leveldb.util.Slice;
+
+/**
+ * The file access of the Java LevelDB, without mappings, and with writes that complete or throw.
+ * The library's own writer ignores a short write, as on a full disk, and reports success.
+ */
+final class WholeWriteEnv implements Env {
+  private final Env library = EnvImpl.createEnv(MmapLimiter.newLimiter(0));
+
+  /** Unlike a channel, a stream continues a short write. */
+  private record Output(FileOutputStream stream) implements WritableFile {
+    @Override
+    public void append(Slice data) throws IOException {
+      stream.write(data.getRawArray(), data.getRawOffset(), data.length());
+    }
+
+    @Override
+    public void force() throws IOException {
+      stream.getChannel().force(false);
+    }
+
+    @Override
+    public void close() throws IOException {
+      stream.close();
+    }
+  }
+
+  @Override
+  public WritableFile newWritableFile(File file) throws IOException {
+    return new Output(new FileOutputStream(file.getPath()));
+  }
+
+  @Override
+  public WritableFile newAppendableFile(File file) throws IOException {
+    return new Output(new FileOutputStream(file.getPath(), true));
+  }
+
+  @Override
+  public long nowMicros() {
+    return library.nowMicros();
+  }
+
+  @Override
+  public File toFile(String name) {
+    return library.toFile(name);
+  }
+
+  @Override
+  public File createTempDir(String prefix) {
+    return library.createTempDir(prefix);
+  }
+
+  @Override
+  public SequentialFile newSequentialFile(File file) throws IOException {
+    return library.newSequentialFile(file);
+  }
+
+  @Override
+  public RandomInputFile newRandomAccessFile(File file) throws IOException {
+    return library.newRandomAccessFile(file);
+  }
+
+  @Override
+  public void writeStringToFileSync(File file, String content) throws IOException {
+    library.writeStringToFileSync(file, content);
+  }
+
+  @Override
+  public String readFileToString(File file) throws IOException {
+    return library.readFileToString(file);
+  }
+
+  @Override
+  public Logger newLogger(File file) throws IOException {
+    return library.newLogger(file);
+  }
+
+  @Override
+  public DbLock tryLock(File file) throws IOException {
+    return library.tryLock(file);
+  }
+}
