@@ -189,6 +189,20 @@ public final class QuotaAndIssueJsonCodec {
                           ("Unless it will grow much, reshard it to a shard_number of %d, and"
                                   + " raise replication_factor to spread searches over the peers")
                               .formatted(advised)));
+      case Issue.LinkedBackup(var backup, var reason, _) ->
+          members
+              .field("id", "LINKED_BACKUP/" + backup)
+              .field(
+                  "description",
+                  "Backup %s shares files with live data, so damage to one affects both: %s"
+                      .formatted(backup, reason))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "Free space in snapshots_path, and the files are copied within a minute."
+                              + " If one is damaged, take a new backup and delete this one"));
       case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
       case Issue.LowRecall(var report, _) -> lowRecall(report, members);
       case Issue.TooManyCollections(var collections, _) ->

@@ -55,6 +55,9 @@ public sealed interface Issue {
   record MisplacedShardKey(String collection, ShardKey key, List<PeerId> peers, Instant seen)
       implements Issue {}
 
+  /** A backup of an earlier release has hard links to live files, which could not be replaced. */
+  record LinkedBackup(String backup, String reason, Instant seen) implements Issue {}
+
   /** The measured recall of a kind of search is below its target, or low without one. */
   record LowRecall(RecallReport report, Instant seen) implements Issue {}
 
@@ -78,7 +81,7 @@ public sealed interface Issue {
       case MisplacedShardKey key -> key.collection();
       case SmallShards shards -> shards.collection();
       case LowRecall low -> low.report().collection();
-      case PeerFault _, TooManyCollections _ -> null;
+      case PeerFault _, TooManyCollections _, LinkedBackup _ -> null;
     };
   }
 }

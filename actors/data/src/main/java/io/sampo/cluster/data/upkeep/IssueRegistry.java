@@ -71,6 +71,8 @@ public final class IssueRegistry {
   /** The collections whose small shards were an issue when the issues were last cleared. */
   private volatile Set<UUID> acceptedLayouts = Set.of();
 
+  private volatile Map<String, String> linkedBackups = Map.of();
+
   private record Field(UUID collection, JsonPath path) {}
 
   private record Pair(ReplicaId replica, PeerId peer) {}
@@ -134,6 +136,11 @@ public final class IssueRegistry {
     differing.remove(new Pair(replica, peer));
   }
 
+  /** Records, by backup, why it still shares files with live data. Replaces the earlier record. */
+  public void setLinkedBackups(Map<String, String> reasons) {
+    linkedBackups = Map.copyOf(reasons);
+  }
+
   private static Optional<CollectionEntry> entry(CatalogState state, ReplicaId replica) {
     return state.collection(replica.collection());
   }
@@ -151,6 +158,8 @@ public final class IssueRegistry {
     var all = new ArrayList<Issue>(faults.get());
     all.addAll(fields.values());
     all.addAll(differing.values());
+    linkedBackups.forEach(
+        (backup, reason) -> all.add(new Issue.LinkedBackup(backup, reason, clock.instant())));
     all.addAll(repairs.list(state));
     recall.get().stream()
         .filter(RecallReport::low)
