@@ -363,7 +363,7 @@ cluster:
     # 0 means never.
     max_shard_size_mb: 0
   recovery:
-    # Seconds after which the replicas of an unreachable peer are rebuilt elsewhere. 0 means never.
+    # Seconds after which a replica that is out of service is rebuilt elsewhere. 0 means never.
     grace_s: 600
   consensus:
     # Time without a heartbeat after which a peer is considered down.

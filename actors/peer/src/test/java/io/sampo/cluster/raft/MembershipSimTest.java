@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 class MembershipSimTest {
   @Test
   void clustersShrinkToOnePeerAndGrowAgain() {
-    var reports = runClean(1, 12);
+    var reports = runClean(1, 24);
 
     assertThat(reports).anyMatch(report -> report.regrowths() > 0 && report.crashes() > 0);
     assertThat(reports).anyMatch(report -> report.wipes() > 0);
@@ -25,7 +25,7 @@ class MembershipSimTest {
   @Test
   @Tag("long")
   void clustersShrinkAndGrowWithMoreSeeds() {
-    runClean(13, 300);
+    runClean(25, 300);
   }
 
   @Test

@@ -280,12 +280,16 @@ final class SimMemberProcess {
     cluster.trace().add("decide", self, decision);
     CompletionStage<?> steps = CompletableFuture.completedStage(true);
     if (decision instanceof JoinDecision.Admit admit) {
-      for (var holder : admit.evicted()) {
-        boolean holds = state().catalog().hostingPeers().contains(holder.value());
-        steps = steps.thenCompose(_ -> execute(new CatalogCommand.RemovePeer(holder, holds)));
-      }
       for (var command : admit.commands()) {
         steps = steps.thenCompose(_ -> execute(command));
+      }
+      for (var holder : admit.evicted()) {
+        boolean holds = state().catalog().hostingPeers().contains(holder.value());
+        var eviction =
+            cluster.isUpgraded() && cluster.has(Guard.STAGED_REMOVAL)
+                ? new CatalogCommand.ReplacePeer(holder, admit.peer().asSuccessor())
+                : new CatalogCommand.RemovePeer(holder, holds);
+        steps = steps.thenCompose(_ -> execute(eviction));
       }
       steps = steps.thenCompose(_ -> commit(new RaftLogOperation.Announce(admit.peer())));
     }

@@ -204,6 +204,7 @@ public final class QuotaAndIssueJsonCodec {
                           "Free space in snapshots_path, and the files are copied within a minute."
                               + " If one is damaged, take a new backup and delete this one"));
       case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
+      case Issue.IncompleteListener listener -> incompleteListener(listener, members);
       case Issue.LowRecall(var report, _) -> lowRecall(report, members);
       case Issue.TooManyCollections(var collections, _) ->
           members
@@ -222,6 +223,24 @@ public final class QuotaAndIssueJsonCodec {
     members
         .field("timestamp", issue.seen().toString())
         .optional("related_collection", issue.relatedCollection());
+  }
+
+  private static void incompleteListener(Issue.IncompleteListener issue, JsonObjectWriter members)
+      throws IOException {
+    var shards = issue.shards();
+    members
+        .field("id", "INCOMPLETE_LISTENER/" + issue.collection() + "/" + issue.peer())
+        .field(
+            "description",
+            "Listener %s lacks %d of the shards of `%s`, starting with shard %s"
+                .formatted(issue.peer(), shards.size(), issue.collection(), shards.getFirst()))
+        .object(
+            "solution",
+            all ->
+                all.field(
+                    "refactor",
+                    "Its Dead replicas recover while it is up. Send replicate_shard for each"
+                        + " shard of which it has no replica"));
   }
 
   private static void peerFault(Issue.PeerFault issue, JsonObjectWriter members)

@@ -2,6 +2,7 @@ package io.sampo.cluster.api.upkeep;
 
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.IgnoredSetting;
@@ -58,6 +59,10 @@ public sealed interface Issue {
   /** A backup of an earlier release has hard links to live files, which could not be replaced. */
   record LinkedBackup(String backup, String reason, Instant seen) implements Issue {}
 
+  /** A listener has no whole copy of these shards, so its snapshots cannot hold them. */
+  record IncompleteListener(String collection, PeerId peer, List<ShardId> shards, Instant seen)
+      implements Issue {}
+
   /** The measured recall of a kind of search is below its target, or low without one. */
   record LowRecall(RecallReport report, Instant seen) implements Issue {}
 
@@ -79,6 +84,7 @@ public sealed interface Issue {
       case DamagedVectors vectors -> vectors.collection();
       case IneffectiveSetting setting -> setting.collection();
       case MisplacedShardKey key -> key.collection();
+      case IncompleteListener listener -> listener.collection();
       case SmallShards shards -> shards.collection();
       case LowRecall low -> low.report().collection();
       case PeerFault _, TooManyCollections _, LinkedBackup _ -> null;

@@ -80,6 +80,25 @@ public final class ListenerRules {
     return new CatalogCommandDecision(events, decision.result(), decision.rejection());
   }
 
+  /**
+   * Returns the shards of which a listener should have a whole copy, but has none. A shard without
+   * an in-sync replica does not count, because it is still being created or is lost.
+   */
+  public static List<ShardId> missingShards(
+      CatalogState state, CollectionEntry entry, PeerId listener) {
+    if (state.keys().containsKey(CatalogState.DRAIN_PREFIX + listener)) {
+      return List.of();
+    }
+    return entry.shardIds().stream()
+        .filter(shard ->
+            entry
+                .stateAt(listener, shard)
+                .map(replica -> !replica.holdsData())
+                .orElseGet(() -> ShardKeyPlacement.of(state, entry, shard).allows(listener)))
+        .filter(entry::hasActive)
+        .toList();
+  }
+
   private CatalogEvent extend(CatalogEvent event) {
     if (event instanceof CollectionCreated(var index, var entry) && !entry.shards().isEmpty()) {
       var shards = extend(entry.shards(), listeners, ReplicaState.LISTENER);

@@ -94,6 +94,28 @@ class ListenerRulesTest {
     }
   }
 
+  @Test
+  void aListenerLacksTheFilledShardsThatItsPlacementsAllow() {
+    state = CatalogState.EMPTY;
+    create(ShardingMethod.CUSTOM, Map.of());
+    createKey(new ShardKey.Num(1), ACTIVE, null);
+    publishListeners();
+    createKey(new ShardKey.Num(2), ACTIVE, null);
+    createKey(new ShardKey.Num(3), ACTIVE, null);
+    createKey(SEVEN, PARTIAL, null);
+    createKey(A, ACTIVE, peers(1));
+    var uuid = entry(state).uuid();
+    var listener = new PeerId(8);
+    execute(new CatalogCommand.SetKey(ShardKeyPlacement.name(uuid, A), "{\"peers\":[1]}"));
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            uuid, List.of(new ShardId(3)), listener, LISTENER, DEAD));
+
+    assertThat(ListenerRules.missingShards(state, entry(state), listener))
+        .containsExactly(new ShardId(1), new ShardId(3));
+    assertThat(ListenerRules.missingShards(state, entry(state), new PeerId(9))).isEmpty();
+  }
+
   private void create(ShardingMethod method, Map<ShardId, List<PeerId>> placement) {
     var config = ShardKeyFixtures.collection("c", method).config();
     execute(

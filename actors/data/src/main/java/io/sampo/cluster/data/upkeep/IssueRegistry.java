@@ -10,6 +10,7 @@ import io.sampo.cluster.api.upkeep.Issue.UnopenableShard;
 import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ListenerRules;
 import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
@@ -173,6 +174,12 @@ public final class IssueRegistry {
         var outside = ShardKeyPlacement.outside(state, entry, key);
         if (!outside.isEmpty()) {
           all.add(new Issue.MisplacedShardKey(entry.name(), key.key(), outside, clock.instant()));
+        }
+      }
+      for (var listener : state.listeners()) {
+        var missing = ListenerRules.missingShards(state, entry, listener);
+        if (!missing.isEmpty()) {
+          all.add(new Issue.IncompleteListener(entry.name(), listener, missing, clock.instant()));
         }
       }
       for (var ignored : IgnoredSetting.in(entry.config())) {

@@ -12,6 +12,8 @@ import io.sampo.shard.handle.ReplicaStats;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.Distance;
@@ -101,6 +103,23 @@ class IssueRegistryTest {
 
     var issue = new Issue.SmallShards("c", shards, shards * points, advised, Instant.EPOCH);
     assertThat(issues.list()).isEqualTo(advised == 0 ? List.of() : List.of(issue));
+  }
+
+  @Test
+  void aListenerIsAnIssueUntilItHasEveryShard() {
+    sharded(new UUID(0, 1), 1);
+    state =
+        CatalogStateMachine.evolve(
+            state, new CatalogEvent.KeySet(2, "sampo/peer/8", "{\"listener\":true}"));
+    assertThat(issues.list())
+        .containsExactly(
+            new Issue.IncompleteListener(
+                "c", new PeerId(8), List.of(new ShardId(0)), Instant.EPOCH));
+
+    state =
+        CatalogStateMachine.evolve(
+            state, new CatalogEvent.ReplicaStateSet(3, "c", 0, 8, ReplicaState.LISTENER));
+    assertThat(issues.list()).isEmpty();
   }
 
   @Test

@@ -148,7 +148,7 @@ public final class ClusterInspector {
     issues
         .valueStream()
         .filter(issue -> !PeerFaults.isFault(issue))
-        .forEach(issue -> problems.add(recommendation(issue)));
+        .forEach(issue -> problems.add(problemOf(issue, named)));
     return new ClusterReport(
         Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
   }
@@ -261,9 +261,13 @@ public final class ClusterInspector {
         "Check the logs of its peers");
   }
 
-  private static Problem recommendation(JsonNode issue) {
+  /** An issue is only a recommendation, unless a listener lacks shards of a reported collection. */
+  private static Problem problemOf(JsonNode issue, List<String> named) {
+    boolean degrades =
+        issue.path("id").asText().startsWith("INCOMPLETE_LISTENER/")
+            && (named.isEmpty() || named.contains(issue.path("related_collection").asText()));
     return new Problem(
-        Health.HEALTHY,
+        degrades ? Health.DEGRADED : Health.HEALTHY,
         issue.path("description").asText(),
         issue.at("/solution/refactor").asText(issue.at("/solution/immediate/message").asText()));
   }

@@ -81,6 +81,16 @@ class PrintedJsonTest {
   }
 
   @Test
+  void printsAnIncompleteListenerAsDegraded() throws Exception {
+    Stream.of("/cluster", "/collections").forEach(path -> server.results("GET " + path, "{}"));
+    server.results(
+        "GET /issues",
+        "{'issues': [{'id': 'INCOMPLETE_LISTENER/c/8', 'description': 'Listener 8 lacks shards'}]}");
+
+    assertThat(json("status")).contains("'degraded'", "Listener 8 lacks shards");
+  }
+
+  @Test
   void reportsAResultOfAnotherShape() throws Exception {
     server.results("GET /backups", "true");
 
