@@ -24,6 +24,15 @@ public record WriteOptions(
     return new WriteOptions(await, ordering, timeout, step);
   }
 
+  /** Returns these options with what is left of their timeout. */
+  public WriteOptions after(Duration elapsed) {
+    if (timeout == null) {
+      return this;
+    }
+    var left = timeout.minus(elapsed);
+    return new WriteOptions(await, ordering, left.isNegative() ? Duration.ZERO : left, profile);
+  }
+
   /** Qdrant's write ordering level, which determines the peer that timestamps a write. */
   public enum Ordering {
     WEAK,

@@ -468,12 +468,13 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
    */
   private CompletionStage<UpdateResult> changeSchema(
       String collection, CatalogCommand command, WriteOptions options) {
-    // A short timeout limits only the wait for the replicas, and may be zero.
-    var timeout = options.timeout();
-    boolean isLong =
-        timeout != null && timeout.compareTo(MetadataCommandClient.DEFAULT_TIMEOUT) > 0;
-    return propagation
-        .after(dependencies.commands().execute(command, isLong ? timeout : null), timeout)
-        .thenCompose(_ -> about(collection, entry -> dependencies.schemas().await(entry, options)));
+    var schemas = dependencies.schemas();
+    long startNanos = schemas.scheduler().nanoTime();
+    Supplier<WriteOptions> remaining = () -> options.after(Duration.ofNanos(schemas.scheduler().nanoTime() - startNanos));
+    // A timeout of zero asks not to wait for the replicas, and would fail every commit.
+    var timeout = Duration.ZERO.equals(options.timeout()) ? null : options.timeout();
+    return dependencies.commands().execute(command, timeout)
+        .thenCompose(_ -> propagation.await(remaining.get().timeout()))
+        .thenCompose(_ -> about(collection, entry -> schemas.await(entry, remaining.get())));
   }
 }
