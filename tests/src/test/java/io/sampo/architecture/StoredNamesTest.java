@@ -50,6 +50,8 @@ class StoredNamesTest {
           // Values of the catalog's keys
           "QuotaConfig",
           "ShardKeyPlacement",
+          "Arrivals",
+          "Deletion",
           "StoredBackupSchedule.Definition",
           "StoredBackupSchedule.LastRun",
           "ArchiveSession",

@@ -65,7 +65,9 @@ class QuorumFaultTest {
             Optional.of("{\"field_name\": \"n\", \"field_schema\": \"integer\"}"),
             READY_LIMIT);
     assertThat(index.toString()).containsAnyOf("within 11s", "set at: 11 seconds");
-    var hasty = survivor.send("DELETE", "/collections/before/index/n?timeout=2", Optional.empty(), READY_LIMIT);
+    var hasty =
+        survivor.send(
+            "DELETE", "/collections/before/index/n?timeout=2", Optional.empty(), READY_LIMIT);
     assertThat(hasty.toString()).containsAnyOf("within 2s", "set at: 2 seconds");
     assertThat(survivor.view()).isPresent();
     assertThat(survivor.isReady()).isTrue();

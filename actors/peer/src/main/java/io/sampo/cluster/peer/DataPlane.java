@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.RunningArchivers;
@@ -16,12 +17,12 @@ import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
 import io.sampo.cluster.data.hosting.LocalWalOwner;
-import io.sampo.cluster.data.hosting.OrphanSweeper;
 import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.UnusedDataFinder;
+import io.sampo.cluster.data.hosting.VolumeReconciler;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
@@ -84,7 +85,7 @@ final class DataPlane {
   private final ReplicaClient client;
   private final InSyncReplicaProbe probe;
   private final DeferredReplicaDeleter departing;
-  private final OrphanSweeper orphans;
+  private final VolumeReconciler volume;
   private final ReplicationComponents replication;
   private final ActorRef<LocalReplicaManager.Command> host;
   private final DefaultLocalReplicaFileStore files;
@@ -140,15 +141,20 @@ final class DataPlane {
     departing =
         new DeferredReplicaDeleter(
             registry, client, services.peers(), self, settings.scheduler(), executors.chores());
-    orphans =
-        new OrphanSweeper(
-            disk,
-            folders,
-            copies,
-            new PekkoWalTruncator(system),
-            catalog::state,
-            this::hasCurrentCatalog,
-            id -> registry.find(id).isPresent());
+    volume =
+        new VolumeReconciler(
+            new VolumeReconciler.Dependencies(
+                system,
+                disk,
+                folders,
+                copies,
+                catalog,
+                probe,
+                services.commands(),
+                this::hasCurrentCatalog,
+                command -> host().tell(command),
+                settings.scheduler(),
+                executors.chores()));
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
     replication = newReplication(sets, committed);
@@ -275,6 +281,7 @@ final class DataPlane {
                 (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
             settings.uuids()),
         copies,
+        volume,
         scrubber,
         repairs::add);
   }
@@ -310,15 +317,16 @@ final class DataPlane {
    *
    * @param loaded completed when each of these replicas is serving or has failed to open
    */
-  void openShards(CompletableFuture<Void> loaded) {
+  void openShards(CompletableFuture<Void> loaded, ReplicaPromotionApi promotions) {
     retention.markComplete();
+    volume.start(departing, promotions);
     var desired =
         new ReplicaAssignmentPublisher(
             catalog,
             folders,
             self,
             settings.optimizers(),
-            host::tell,
+            volume::assign,
             departing,
             replica -> ImmutableFileOperations.isFolder(replica.folder()));
     var reporter =
@@ -345,7 +353,6 @@ final class DataPlane {
     desired.publish(loaded);
     copies.refresh();
     reporter.reportAll();
-    orphans.start(settings.scheduler(), executors.chores());
   }
 
   /** Returns the shard files that this peer keeps although it does not serve them. Blocks. */

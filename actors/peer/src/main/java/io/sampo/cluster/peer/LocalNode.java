@@ -530,7 +530,7 @@ public final class LocalNode {
     openings.know(catalog.state());
     catalog.listenToCollections(openings::know);
     data.registry().onOpened(openings::opened);
-    data.openShards(loaded);
+    data.openShards(loaded, incarnations);
     loaded.whenComplete((_, _) -> {
       standby.start();
       backups.start();

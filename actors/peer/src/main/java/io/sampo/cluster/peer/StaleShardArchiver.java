@@ -23,7 +23,8 @@ final class StaleShardArchiver {
    * The folders to archive, in order. The Raft folder is last, so that after a crash the peer
    * repeats the join and archives the remaining folders.
    */
-  private static final List<String> MOVED = List.of("collections", "journal", "replicas", "raft");
+  private static final List<String> MOVED =
+      List.of("collections", "journal", "replicas", "arrivals", "raft");
 
   private static final String PEER_ID = "peer_id";
 

@@ -437,7 +437,7 @@ class BackupsTest {
     return LocalDisk.INSTANCE.exists(place) ? LocalDisk.INSTANCE.list(place) : List.of();
   }
 
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     try (var files = Files.walk(from)) {
       for (var file : files.toList()) {
         var place = to.resolve(from.relativize(file).toString());

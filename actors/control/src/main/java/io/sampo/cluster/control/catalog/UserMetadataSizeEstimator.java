@@ -11,9 +11,12 @@ final class UserMetadataSizeEstimator {
 
   private UserMetadataSizeEstimator() {}
 
-  /** Returns the size of an alias or a cluster metadata key; 0 if the value is null. */
+  /**
+   * Returns the size of an alias or a cluster metadata key; 0 for a null value, or a key of {@link
+   * VolumeRules}.
+   */
   static long bytes(String name, @Nullable String value) {
-    return value == null ? 0 : ofValue(name) + ofValue(value);
+    return value == null || VolumeRules.isOwn(name) ? 0 : ofValue(name) + ofValue(value);
   }
 
   /** Returns the size of a collection's metadata; 0 if the entry is null. */

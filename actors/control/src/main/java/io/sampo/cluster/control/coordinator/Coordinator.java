@@ -10,6 +10,7 @@ import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.catalog.ReshardingReplicaStateRules;
 import io.sampo.cluster.control.catalog.ShardKeyPlacementRules;
 import io.sampo.cluster.control.catalog.VectorVersionRules;
+import io.sampo.cluster.control.catalog.VolumeRules;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.port.ShardTransferClusterClient;
@@ -249,6 +250,7 @@ public final class Coordinator
       decision = ListenerRules.addReplicas(state, command, decision, cluster.peers()::stays);
     }
     decision = ShardKeyPlacementRules.record(state, command, decision);
+    decision = VolumeRules.record(state, decision);
     var change =
         VectorVersionRules.record(
             state, ReshardingReplicaStateRules.align(state, decision).change(request.id()));

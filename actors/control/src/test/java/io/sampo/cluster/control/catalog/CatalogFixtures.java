@@ -70,6 +70,22 @@ public final class CatalogFixtures {
         fenced);
   }
 
+  /** Returns the catalog after a whole resharding to this number of shards. */
+  public static CatalogState resharded(CatalogState state, int shards) {
+    var now = opened(committed(state, resize(entry(state).shards().size(), shards, true)));
+    long number = entry(now).lastResharding();
+    for (var stage :
+        List.of(
+            ReshardingStage.HANDING_OVER,
+            ReshardingStage.READ_HASH_RING_COMMITTED,
+            ReshardingStage.WRITE_HASH_RING_COMMITTED)) {
+      long since = Objects.requireNonNull(entry(now).resharding()).since();
+      now =
+          committed(now, new CatalogCommand.AdvanceResharding(COLLECTION_ID, number, since, stage));
+    }
+    return committed(now, new CatalogCommand.EndResharding(COLLECTION_ID, number, Map.of()));
+  }
+
   /** Returns a catalog with that many shards, each Active on peer 1. */
   public static CatalogState withShards(int shards) {
     return with(Collections.nCopies(shards, Map.of(1L, ReplicaState.ACTIVE)), List.of());
@@ -86,6 +102,13 @@ public final class CatalogFixtures {
             new PeerId(change.peer()),
             ReplicaState.PARTIAL,
             ReplicaState.ACTIVE));
+  }
+
+  /** As {@link #after}, but also records the command's id and what {@link VolumeRules} adds. */
+  public static CatalogState committed(CatalogState state, CatalogCommand command) {
+    var decision = CatalogStateMachine.decide(state, command, Long.MAX_VALUE);
+    var id = new UUID(state.index(), command.toString().hashCode());
+    return CatalogStateMachine.evolve(state, VolumeRules.record(state, decision).change(id));
   }
 
   /** Returns the catalog after applying the command, which must succeed. */

@@ -470,10 +470,13 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
       String collection, CatalogCommand command, WriteOptions options) {
     var schemas = dependencies.schemas();
     long startNanos = schemas.scheduler().nanoTime();
-    Supplier<WriteOptions> remaining = () -> options.after(Duration.ofNanos(schemas.scheduler().nanoTime() - startNanos));
+    Supplier<WriteOptions> remaining =
+        () -> options.after(Duration.ofNanos(schemas.scheduler().nanoTime() - startNanos));
     // A timeout of zero asks not to wait for the replicas, and would fail every commit.
     var timeout = Duration.ZERO.equals(options.timeout()) ? null : options.timeout();
-    return dependencies.commands().execute(command, timeout)
+    return dependencies
+        .commands()
+        .execute(command, timeout)
         .thenCompose(_ -> propagation.await(remaining.get().timeout()))
         .thenCompose(_ -> about(collection, entry -> schemas.await(entry, remaining.get())));
   }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.ReplicaId;
 import java.time.Instant;
@@ -61,7 +62,17 @@ public final class HistoryRetention {
     return catalog
         .get()
         .collection(id.collection())
+        .filter(entry -> entry.hasShard(id.shard()) || isRetired(entry, id))
         .flatMap(entry -> entry.config().settings().changeRetention())
         .map(retention -> Instant.ofEpochMilli(clock.horizonMillis(retention)));
+  }
+
+  /**
+   * Readers need the history of a shard that a resharding has removed, but not of a deleted key.
+   */
+  private static boolean isRetired(CollectionEntry entry, ReplicaId id) {
+    return entry.epochs().values().stream()
+        .flatMap(epochs -> epochs.retired().stream())
+        .anyMatch(retired -> retired.shard() == id.shard().value());
   }
 }

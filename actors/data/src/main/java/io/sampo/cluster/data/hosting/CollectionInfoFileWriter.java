@@ -138,12 +138,19 @@ public final class CollectionInfoFileWriter {
     return true;
   }
 
+  /** Removes a shard's folder, unless another collection has claimed it. */
+  synchronized void removeIfOwned(Path shard, UUID collection) {
+    if (new ShardFolderOwnerMarker(disk, folders).owner(shard).equals(Optional.of(collection))) {
+      remove(shard);
+    }
+  }
+
   /**
    * Removes a shard's folder, and also the collection's folder if no other shard remains in it. The
    * lock excludes concurrent file writes.
    */
   synchronized void remove(Path shard) {
-    disk.delete(shard);
+    new ShardFolderOwnerMarker(disk, folders).delete(shard);
 
     var collection = Objects.requireNonNull(shard.getParent());
     if (ImmutableFileOperations.containsOnly(
@@ -153,7 +160,9 @@ public final class CollectionInfoFileWriter {
   }
 
   private static boolean isOfCollection(String file) {
-    return file.startsWith(CONFIG) || file.startsWith(KEY_MAPPING);
+    return file.startsWith(CONFIG)
+        || file.startsWith(KEY_MAPPING)
+        || file.equals(ShardFolders.NAME);
   }
 
   /** Returns the changed shards, or any one if only the collection's own files have changed. */

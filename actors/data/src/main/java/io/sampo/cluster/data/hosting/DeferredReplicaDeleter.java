@@ -26,6 +26,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Its shard was deleted, or is in a later incarnation: the user has given up these data.
- *   <li>An in-sync replica has fetched all its writes.
+ *   <li>An in-sync replica has fetched all its writes, and one has confirmed that it holds the
+ *       shard.
  *   <li>Its writes must not or cannot be handed over, and an in-sync replica has confirmed that it
  *       holds the shard.
  * </ol>
@@ -75,6 +78,7 @@ public final class DeferredReplicaDeleter {
   private final Map<ReplicaId, Leaving> leaving = new HashMap<>();
 
   private CatalogState state = CatalogState.EMPTY;
+  private BiConsumer<ReplicaId, BooleanSupplier> watcher = (_, _) -> {};
 
   /** A removed replica that stays open. The deleter's lock guards its mutable fields. */
   private static final class Leaving {
@@ -129,10 +133,16 @@ public final class DeferredReplicaDeleter {
             new LocalReplicaAssignment(id, gone.folder(), gone.config(), ReplicaState.DEAD, false);
         var leaves = new Leaving(dead, now.index());
         leaving.put(id, leaves);
+        watcher.accept(id, () -> isCurrent(leaves));
         later(leaves, over);
       }
     }
     return leaving.values().stream().map(leaves -> leaves.replica).toList();
+  }
+
+  /** Passes each replica that leaves to {@code watcher}, with a test whether it is still kept. */
+  synchronized void watch(BiConsumer<ReplicaId, BooleanSupplier> watcher) {
+    this.watcher = watcher;
   }
 
   /** Returns true if the replica's shard was deleted, or the replica is assigned here again. */
@@ -205,6 +215,9 @@ public final class DeferredReplicaDeleter {
 
   private CompletionStage<Boolean> mayDelete(Leaving leaves) {
     var id = leaves.replica.id();
+    if (replicas.isRolledBack(id)) {
+      return probe.isHeldByCurrentPeer(id);
+    }
     if (replicas.isSuperseded(id)) {
       return CompletableFuture.completedFuture(true);
     }
@@ -216,7 +229,7 @@ public final class DeferredReplicaDeleter {
     if (here.isEmpty() || here.get().state() != ReplicaState.DEAD) {
       // The replica is still opening, may still accept a write, or cannot be opened.
       return isLate(leaves) && replicas.find(id).flatMap(ReplicaStatus::damage).isPresent()
-          ? probe.isHeldElsewhere(id)
+          ? probe.isHeldByCurrentPeer(id)
           : CompletableFuture.completedFuture(false);
     }
     return here.get()
@@ -231,7 +244,7 @@ public final class DeferredReplicaDeleter {
         leaves.isOutdated = true;
       }
     }
-    return probe.isHeldElsewhere(leaves.replica.id());
+    return probe.isHeldByCurrentPeer(leaves.replica.id());
   }
 
   private boolean isTooOldToSync(ReplicaPosition now) {
@@ -251,7 +264,11 @@ public final class DeferredReplicaDeleter {
                     .handle((all, failure) -> failure == null && all)
                     .toCompletableFuture())
             .toList();
-    return Futures.all(asked).thenApply(_ -> asked.stream().anyMatch(CompletableFuture::join));
+    return Futures.all(asked)
+        .thenCompose(_ ->
+            asked.stream().anyMatch(CompletableFuture::join)
+                ? probe.isHeldByCurrentPeer(leaves.replica.id())
+                : CompletableFuture.completedFuture(false));
   }
 
   /**

@@ -48,11 +48,24 @@ public record InSyncReplicaProbe(
    * does not count, because that catalog may say otherwise, or need this peer's files again.
    */
   CompletionStage<Boolean> isHeldElsewhere(ReplicaId id) {
+    return isHeldSince(id, 0);
+  }
+
+  /**
+   * As {@link #isHeldElsewhere}, but a peer with an earlier catalog does not count either. It may
+   * have yet to learn that its replica is rolled back.
+   */
+  CompletionStage<Boolean> isHeldByCurrentPeer(ReplicaId id) {
+    return isHeldSince(id, catalog.get().index());
+  }
+
+  private CompletionStage<Boolean> isHeldSince(ReplicaId id, long minIndex) {
     return ask(id)
         .thenApply(indexes -> {
           var state = catalog.get();
           return holders(state, id).stream()
-              .anyMatch(peer -> indexes.getOrDefault(peer, Long.MAX_VALUE) <= state.index());
+              .map(peer -> indexes.getOrDefault(peer, Long.MAX_VALUE))
+              .anyMatch(index -> minIndex <= index && index <= state.index());
         });
   }
 

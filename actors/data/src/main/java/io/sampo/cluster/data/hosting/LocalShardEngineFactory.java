@@ -24,16 +24,19 @@ public final class LocalShardEngineFactory implements EngineFactory {
   private final EngineSettings settings;
   private final CollectionInfoFileWriter copies;
   private final ReplicaMarkers markers;
+  private final VolumeReconciler volume;
   private final Scrubber scrubber;
   private final BiConsumer<UUID, VectorRepair> repairs;
 
   public LocalShardEngineFactory(
       EngineSettings settings,
       CollectionInfoFileWriter copies,
+      VolumeReconciler volume,
       Scrubber scrubber,
       BiConsumer<UUID, VectorRepair> repairs) {
     this.settings = settings;
     this.copies = copies;
+    this.volume = volume;
     this.markers = copies.markers();
     this.scrubber = scrubber;
     this.repairs = repairs;
@@ -60,6 +63,16 @@ public final class LocalShardEngineFactory implements EngineFactory {
   }
 
   @Override
+  public void checkRollback(ReplicaId id, Path folder) {
+    volume.arrivals().beforeOpening(id, markers.hasShard(folder));
+  }
+
+  @Override
+  public boolean keepsFiles(ReplicaId id) {
+    return volume.keepsFiles(id);
+  }
+
+  @Override
   public void remember(ReplicaId id) {
     markers.remember(id);
   }
@@ -67,6 +80,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
   @Override
   public void forget(ReplicaId id) {
     markers.forget(id);
+    volume.arrivals().forget(id);
   }
 
   @Override

@@ -1,68 +1,188 @@
 package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.runtime.Scheduler;
+import io.sampo.cluster.control.catalog.Deletion;
+import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.WalTruncator;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.PortableFileNames;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/**
- * Moves the shards that the catalog lacks to {@code orphans/}, once after each start. A peer has
- * such shards after it has taken older metadata, or crashed while it deleted them. It cannot tell
- * which, so it deletes none.
- *
- * @param isCurrent returns true if no peer has a later catalog, which might have the shards
- * @param isHosted tests whether a replica is open, or still being removed
- */
-public record OrphanSweeper(
-    Disk disk,
-    ShardFolders folders,
-    CollectionInfoFileWriter copies,
-    WalTruncator wal,
-    Supplier<CatalogState> catalog,
-    BooleanSupplier isCurrent,
-    Predicate<ReplicaId> isHosted) {
-  private static final Logger LOG = LoggerFactory.getLogger(OrphanSweeper.class);
+/// Disposes of the files of shards that the catalog lacks. Not thread-safe; blocks.
+///
+/// | The shard | Its files |
+/// |---|---|
+/// | Has a {@linkplain DeletionTracker proven} deletion | Are deleted, with its WAL and its copies
+/// | Was removed by a resharding | Likewise, once its {@linkplain HeirProbe heirs} are confirmed |
+/// | Is unknown, or has an heir that is lost | Move to `orphans/` |
+///
+/// Every step can be repeated, so the sweep after each start finishes what a crash has left.
+final class OrphanSweeper {
+  private final Dependencies dependencies;
+  private final ShardFolders folders;
+  private final CollectionInfoFileWriter copies;
+  private final ShardFolderOwnerMarker owners;
+  private final Map<Deletion, CompletableFuture<HeirProbe.Verdict>> verdicts = new HashMap<>();
 
-  /** The sweep follows a current catalog by this time, in which deleted shards are removed. */
-  private static final Duration PAUSE = Duration.ofSeconds(1);
+  /** False until a sweep has left nothing to do in {@code collections/}. */
+  private boolean isSwept;
 
-  /** Sweeps on the executor as soon as the catalog is current. */
-  public void start(Scheduler scheduler, Executor executor) {
-    Runnable next = isCurrent.getAsBoolean() ? this::sweep : () -> start(scheduler, executor);
-    scheduler.later(PAUSE, executor, next);
+  /**
+   * What a sweeper uses.
+   *
+   * @param logged returns the replicas of which the WAL retains events
+   * @param isHosted tests whether a replica is open, or still being removed
+   * @param onDeleted called for a replica whose files and WAL are gone
+   */
+  record Dependencies(
+      Disk disk,
+      ShardFolders folders,
+      CollectionInfoFileWriter copies,
+      WalTruncator wal,
+      Supplier<List<ReplicaId>> logged,
+      Supplier<CatalogState> catalog,
+      DeletionTracker deletions,
+      Function<Deletion, CompletionStage<HeirProbe.Verdict>> heirs,
+      Predicate<ReplicaId> isHosted,
+      Consumer<ReplicaId> onDeleted) {}
+
+  OrphanSweeper(Dependencies dependencies) {
+    this.dependencies = dependencies;
+    folders = dependencies.folders();
+    copies = dependencies.copies();
+    owners = new ShardFolderOwnerMarker(dependencies.disk(), folders);
   }
 
-  void sweep() {
-    try {
-      // A shard is in the catalog before it has a folder, so the folders are listed first.
-      var stored = new ShardFolderOwnerMarker(disk, folders).stored();
-      var state = catalog.get();
-      stored.forEach((folder, id) -> sweep(folder, id, state));
-    } catch (StorageException e) {
-      LOG.warn("Cannot move unknown shards to {}: {}", folders.orphans(), e.failure().describe());
+  /** Returns false if it must be repeated. No peer may have a later catalog. */
+  boolean sweep() {
+    var deferred = new HashSet<>(dependencies.deletions().deferred());
+    // A shard is in the catalog before it has a folder or a WAL, so those are listed first.
+    var stored = isSwept && deferred.isEmpty() ? Map.<Path, ReplicaId>of() : owners.stored();
+    var logged = dependencies.logged().get();
+    var state = dependencies.catalog().get();
+    var proofs = dependencies.deletions().proofs(state);
+    var waiting = new HashSet<ReplicaId>();
+    stored.forEach((folder, id) -> {
+      if (lacks(state, id) && !sweep(folder, id, state, proofs.apply(id))) {
+        waiting.add(id);
+      }
+    });
+    Predicate<ReplicaId> isDeleted =
+        id -> lacks(state, id) && proofs.apply(id).filter(proof -> !proof.resharded()).isPresent();
+    logged.stream()
+        .filter(isDeleted)
+        .filter(dependencies.isHosted().negate())
+        .forEach(this::forget);
+    sweepSalvaged(state, isDeleted);
+    sweepKept(id -> isDeleted.test(id) && proofs.apply(id).orElseThrow().coversCollection());
+    verdicts
+        .values()
+        .removeIf(verdict ->
+            waiting.isEmpty() || (verdict.isDone() && verdict.join() == HeirProbe.Verdict.UNKNOWN));
+    deferred.removeAll(waiting);
+    dependencies.deletions().settle(deferred);
+    isSwept = waiting.isEmpty();
+    return isSwept;
+  }
+
+  /** Returns false if the folder must stay for now. */
+  private boolean sweep(Path folder, ReplicaId id, CatalogState state, Optional<Deletion> proof) {
+    if (dependencies.isHosted().test(id)) {
+      return false;
+    }
+    // A resharding may have added the shard again, in a history that the cluster has lost.
+    var verdict =
+        proof
+            .filter(deletion ->
+                !deletion.resharded() || copies.markers().stored(folder) < deletion.index())
+            .map(this::heirsOf)
+            .orElse(HeirProbe.Verdict.LOST);
+    switch (verdict) {
+      case HELD -> {
+        forget(id);
+        copies.removeIfOwned(folder, id.collection());
+      }
+      case LOST -> moveAside(folder, id, state.collection(id.collection()).isEmpty());
+      case UNKNOWN -> {}
+    }
+    return verdict != HeirProbe.Verdict.UNKNOWN;
+  }
+
+  private HeirProbe.Verdict heirsOf(Deletion deletion) {
+    return deletion.resharded()
+        ? verdicts
+            .computeIfAbsent(
+                deletion, _ -> dependencies.heirs().apply(deletion).toCompletableFuture())
+            .getNow(HeirProbe.Verdict.UNKNOWN)
+        : HeirProbe.Verdict.HELD;
+  }
+
+  /**
+   * A collection's id is never reused, so its shards and their WALs may return with it. The id of a
+   * shard may be, and the new shard must inherit nothing.
+   */
+  private void moveAside(Path folder, ReplicaId id, boolean mayReturn) {
+    dependencies.deletions().markOrphaned(id);
+    if (copies.moveAside(folder, id.collection(), mayReturn) && !mayReturn) {
+      forget(id);
     }
   }
 
-  private void sweep(Path folder, ReplicaId id, CatalogState state) {
-    var entry = state.collection(id.collection());
-    if (entry.filter(found -> found.hasShard(id.shard())).isPresent() || isHosted.test(id)) {
-      return;
+  private void forget(ReplicaId id) {
+    dependencies.wal().truncate(id.persistenceId(), Long.MAX_VALUE);
+    copies.markers().forget(id);
+    dependencies.onDeleted().accept(id);
+  }
+
+  /** Shards there may be from another history, in which only a collection's id means the same. */
+  private void sweepKept(Predicate<ReplicaId> isCollectionDeleted) {
+    var kept = owners.storedBelow(folders.orphans());
+    for (var former : ShardFolders.subfolders(folders.storage().resolve("former"))) {
+      kept.putAll(owners.storedBelow(new ShardFolders(former).collections()));
     }
-    // A collection's id is never reused, so its shards and their WALs may come back with it. The
-    // id of a shard may be, and the new shard must inherit nothing.
-    if (copies.moveAside(folder, id.collection(), entry.isEmpty()) && entry.isPresent()) {
-      wal.truncate(id.persistenceId(), Long.MAX_VALUE);
-      copies.markers().forget(id);
+    kept.forEach((folder, id) -> {
+      if (isCollectionDeleted.test(id)) {
+        copies.remove(folder);
+      }
+    });
+  }
+
+  private void sweepSalvaged(CatalogState state, Predicate<ReplicaId> isDeleted) {
+    for (var folder : ShardFolders.subfolders(folders.salvaged())) {
+      NumberedName.parse(PortableFileNames.name(folder))
+          .filter(
+              name -> isDeleted.test(name.id()) || isRestoredSince(state, name.id(), name.number()))
+          .ifPresent(_ -> dependencies.disk().delete(folder));
     }
+  }
+
+  private static boolean isRestoredSince(CatalogState state, ReplicaId id, long index) {
+    return state
+        .collection(id.collection())
+        .filter(entry -> {
+          var restore = entry.restore();
+          return restore != null
+              && restore.stage() == RestoreStage.FINISHED
+              && restore.started() > index
+              && entry.epochsOf(id.shard()).incarnation() >= restore.started()
+              && entry.epochsOf(id.shard()).incarnation() <= restore.since();
+        })
+        .isPresent();
+  }
+
+  static boolean lacks(CatalogState state, ReplicaId id) {
+    return state.collection(id.collection()).filter(entry -> entry.hasShard(id.shard())).isEmpty();
   }
 }

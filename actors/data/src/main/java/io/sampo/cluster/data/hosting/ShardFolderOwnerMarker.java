@@ -52,6 +52,16 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
     }
   }
 
+  /** Deletes a shard's folder. The marker goes last, so that what a crash leaves has an owner. */
+  void delete(Path folder) {
+    if (ImmutableFileOperations.isFolder(folder)) {
+      disk.list(folder).stream()
+          .filter(OWNER.asMatchPredicate().negate())
+          .forEach(name -> disk.delete(folder.resolve(name)));
+    }
+    disk.delete(folder);
+  }
+
   private Optional<String> marker(Path folder) {
     return ImmutableFileOperations.isFolder(folder)
         ? disk.list(folder).stream().filter(OWNER.asMatchPredicate()).findFirst()
@@ -65,8 +75,12 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
 
   /** Returns the replica of each shard folder that names its owner. */
   Map<Path, ReplicaId> stored() {
+    return storedBelow(folders.collections());
+  }
+
+  Map<Path, ReplicaId> storedBelow(Path collections) {
     var stored = new LinkedHashMap<Path, ReplicaId>();
-    for (var collection : ShardFolders.subfolders(folders.collections())) {
+    for (var collection : ShardFolders.subfolders(collections)) {
       for (var folder : ShardFolders.shardsIn(collection)) {
         owner(folder)
             .ifPresent(

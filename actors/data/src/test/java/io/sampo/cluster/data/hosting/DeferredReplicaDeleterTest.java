@@ -113,6 +113,9 @@ class DeferredReplicaDeleterTest {
     holder.index = standby.index() + 1;
     tasks.run(1);
     assertThat(deleted).as("while the other peer has a later catalog").isFalse();
+    holder.index = standby.index() - 1;
+    tasks.run(1);
+    assertThat(deleted).as("while the other peer is catching up").isFalse();
     holder.index = standby.index();
     tasks.run(1);
 

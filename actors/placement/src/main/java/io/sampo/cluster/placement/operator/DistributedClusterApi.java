@@ -16,6 +16,7 @@ import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
+import io.sampo.cluster.control.catalog.VolumeRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
@@ -150,6 +151,7 @@ public final class DistributedClusterApi implements ClusterApi {
     return key.equals(CatalogQuotaStore.KEY)
         || Balancer.isOwn(key)
         || StandbyKey.isOwn(key)
+        || VolumeRules.isOwn(key)
         || dependencies.isFeatureKey().test(key);
   }
 

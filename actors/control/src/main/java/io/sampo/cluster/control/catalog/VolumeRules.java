@@ -1,0 +1,91 @@
+package io.sampo.cluster.control.catalog;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Maintains the metadata by which a returning peer judges its volume: it records each {@link
+ * Deletion}, and drops the {@link Arrivals} of removed replicas. Both are metadata keys, which
+ * peers of every release store and pass on.
+ */
+public final class VolumeRules {
+  static final String PREFIX = CatalogState.RESERVED_PREFIX + "volumes/";
+
+  private final List<CatalogEvent> events = new ArrayList<>();
+  private CatalogState state;
+
+  private VolumeRules(CatalogState state) {
+    this.state = state;
+  }
+
+  public static boolean isOwn(String key) {
+    return key.startsWith(PREFIX);
+  }
+
+  /** Returns the decision plus the events that update these keys. */
+  public static CatalogCommandDecision record(
+      CatalogState before, CatalogCommandDecision decision) {
+    var rules = new VolumeRules(before);
+    decision.events().forEach(rules::add);
+    var after = rules.state;
+    Deletion.between(before, after).forEach(rules::remember);
+    affectedArrivals(before, after).forEach(rules::prune);
+    return new CatalogCommandDecision(rules.events, decision.result(), decision.rejection());
+  }
+
+  private void remember(Deletion deletion) {
+    var recorded = keys(state, Deletion.PREFIX);
+    if (recorded.size() >= Deletion.MAX_RECORDED) {
+      add(new CatalogEvent.KeyRemoved(next(), recorded.iterator().next()));
+    }
+    var json = new String(CatalogCodec.write(deletion, Deletion.class), StandardCharsets.UTF_8);
+    add(new CatalogEvent.KeySet(next(), Deletion.PREFIX + "%016x".formatted(next()), json));
+  }
+
+  /** Includes new reports, because one may be committed after its replica was removed. */
+  private static Set<String> affectedArrivals(CatalogState before, CatalogState after) {
+    var keys = new TreeSet<>(Arrivals.changedKeys(before, after));
+    for (var change : after.changesSince(before)) {
+      var entry = change.before();
+      if (entry == null) {
+        continue;
+      }
+      for (var shard : change.shards()) {
+        entry
+            .holders(shard, _ -> true)
+            .filter(peer -> after.stateAt(peer, entry.replica(shard)).isEmpty())
+            .forEach(peer -> keys.add(Arrivals.key(peer, entry.replica(shard))));
+      }
+    }
+    return keys;
+  }
+
+  private void prune(String key) {
+    state
+        .value(key, Arrivals.class)
+        .ifPresent(stored -> {
+          var retained = stored.retainedIn(state);
+          if (retained.indexes().isEmpty()) {
+            add(new CatalogEvent.KeyRemoved(next(), key));
+          } else if (!retained.equals(stored)) {
+            add(new CatalogEvent.KeySet(next(), key, retained.toJson()));
+          }
+        });
+  }
+
+  static Set<String> keys(CatalogState state, String prefix) {
+    return state.keys().subMap(prefix, prefix + Character.MAX_VALUE).keySet();
+  }
+
+  private long next() {
+    return state.index() + 1;
+  }
+
+  private void add(CatalogEvent event) {
+    events.add(event);
+    state = CatalogStateMachine.evolve(state, event);
+  }
+}

@@ -1,0 +1,204 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.cluster.control.catalog.ArrivalRules;
+import io.sampo.cluster.control.catalog.Arrivals;
+import io.sampo.cluster.control.catalog.CatalogCommand;
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.shard.handle.ReplicaStatus;
+import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.model.PeerId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/// Takes the local replicas out of service that are *rolled back*: their volume is a copy from
+/// before their last {@linkplain ArrivalRules arrival}, so they lack points that are older than the
+/// copy. Thread-safe.
+///
+/// 1. The peer finds an arrival in a change of the catalog. It is then *pending*.
+/// 2. Once per process, the peer commits a barrier, so that it knows all its earlier reports.
+/// 3. When the replica is open, the peer writes a marker with the catalog index to its volume.
+/// 4. It *reports* that index in the catalog. A catch-up from a WAL is reported only when another
+///    replica is removed. Otherwise a rolling restart would invalidate the copies of all volumes.
+///
+/// A replica is rolled back if its report is above its marker, or if it has a pending arrival and
+/// no files. The second sign needs no report, which peers before 0.6.0 did not make.
+///
+/// Invariant: an intact replica's marker is durable before it is reported, so no crash looks like a
+/// rollback. {@link ArrivalReporter} runs steps 2 to 4.
+public final class ArrivalFence {
+  private final PeerId self;
+  private final ReplicaRegistry replicas;
+  private final ArrivalMarkers markers;
+  private final BooleanSupplier isSolePeer;
+  private final Runnable onRollback;
+  private final Map<ReplicaId, Pending> pending = new HashMap<>();
+  private CatalogState state;
+
+  /** The steps that remain for a replica since a catalog index. */
+  private record Pending(long index, boolean needsMarker, boolean needsReport) {
+    Pending followedBy(Pending next) {
+      return new Pending(
+          next.index, needsMarker || next.needsMarker, needsReport || next.needsReport);
+    }
+  }
+
+  /**
+   * Creates the fence.
+   *
+   * @param stored the catalog of the volume, before the peer has caught up
+   * @param isSolePeer returns true if there is no other peer, whose catalog could outlast the
+   *     volume's
+   * @param onRollback called when a later catalog shows a rollback; must not block
+   */
+  ArrivalFence(
+      Disk disk,
+      ShardFolders folders,
+      PeerId self,
+      ReplicaRegistry replicas,
+      CatalogState stored,
+      BooleanSupplier isSolePeer,
+      Runnable onRollback) {
+    this.onRollback = onRollback;
+    this.self = self;
+    this.replicas = replicas;
+    this.isSolePeer = isSolePeer;
+    markers = new ArrivalMarkers(disk, folders);
+    state = stored;
+    Arrivals.changed(CatalogState.EMPTY, stored, self).forEach(id -> check(id, true));
+  }
+
+  /** Takes note of a later catalog. Does not block. */
+  synchronized void follow(CatalogState next) {
+    var before = state;
+    if (next.index() <= before.index()) {
+      return;
+    }
+    state = next;
+    for (var change : next.changesSince(before)) {
+      ArrivalRules.find(change, self).forEach(this::add);
+    }
+    var reported = Arrivals.changed(before, next, self);
+    reported.forEach(id -> check(id, true));
+    if (reported.stream().anyMatch(replicas::isRolledBack)) {
+      onRollback.run();
+    }
+  }
+
+  private void add(ReplicaId id, ArrivalRules.Change change) {
+    var steps =
+        switch (change) {
+          case CAUGHT_UP -> new Pending(state.index(), true, false);
+          case FILLED -> new Pending(state.index(), true, true);
+          case SOURCE_REMOVED -> new Pending(state.index(), false, true);
+        };
+    boolean hasArrived =
+        steps.needsMarker() || pending.containsKey(id) || markers.get(id) > reported(id);
+    if (hasArrived && (!isSolePeer.getAsBoolean() || reported(id) > 0)) {
+      pending.merge(id, steps, Pending::followedBy);
+    }
+  }
+
+  /**
+   * Checks a replica before it opens. One that starts over owes nothing to earlier reports. Blocks.
+   */
+  void beforeOpening(ReplicaId id, boolean hasFiles) {
+    long reported = reported(id);
+    if (!hasFiles && !holdsData(id)) {
+      markers.raise(Map.of(id, reported));
+    }
+    check(id, hasFiles);
+  }
+
+  private synchronized void check(ReplicaId id, boolean hasFiles) {
+    if (holdsData(id) && (reported(id) > markers.get(id) || (!hasFiles && isPending(id)))) {
+      replicas.markRolledBack(id);
+    }
+  }
+
+  synchronized boolean isPending(ReplicaId id) {
+    return pending.containsKey(id);
+  }
+
+  synchronized boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
+  /** Lets a replica serve with the points that it has, because the operator has said so. Blocks. */
+  public void accept(ReplicaId id) {
+    markers.raise(Map.of(id, reported(id)));
+    replicas.clearRolledBack(id);
+  }
+
+  /** Deletes the marker of a replica whose files are gone, unless it is to be refilled. Blocks. */
+  void forget(ReplicaId id) {
+    if (reported(id) == 0) {
+      markers.delete(id);
+    }
+  }
+
+  /**
+   * Writes the markers that are due, and returns the next report. Blocks. The caller must have
+   * committed a barrier, and calls again until nothing is pending.
+   */
+  Optional<CatalogCommand> advance() {
+    var due = dueMarkers();
+    markers.raise(due);
+    return nextReport(due);
+  }
+
+  private synchronized Map<ReplicaId, Long> dueMarkers() {
+    pending.keySet().removeIf(id -> !holdsData(id));
+    var due = new HashMap<ReplicaId, Long>();
+    pending.forEach((id, steps) -> {
+      if (steps.needsMarker()
+          && !replicas.isRolledBack(id)
+          && replicas.find(id).filter(ReplicaStatus::isOpen).isPresent()) {
+        due.put(id, Math.max(steps.index(), Math.max(reported(id), markers.get(id)) + 1));
+      }
+    });
+    return due;
+  }
+
+  private synchronized Optional<CatalogCommand> nextReport(Map<ReplicaId, Long> marked) {
+    marked.forEach((id, index) ->
+        pending.computeIfPresent(
+            id,
+            (_, steps) -> new Pending(steps.index(), steps.index() > index, steps.needsReport())));
+    var reports = new HashMap<ReplicaId, Long>();
+    String key = null;
+    for (var id : List.copyOf(pending.keySet())) {
+      var steps = Objects.requireNonNull(pending.get(id));
+      boolean isRolledBack = replicas.isRolledBack(id);
+      if ((steps.needsMarker() && !isRolledBack)
+          || (key != null && !key.equals(Arrivals.key(self, id)))) {
+        continue;
+      }
+      // A report above the marker keeps a rolled-back replica out of service after a restart.
+      long index = markers.get(id) + (isRolledBack ? 1 : 0);
+      if ((steps.needsReport() || isRolledBack) && index > reported(id)) {
+        key = Arrivals.key(self, id);
+        reports.put(id, index);
+      } else {
+        pending.remove(id);
+      }
+    }
+    return reports.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Arrivals.report(state, self, reports));
+  }
+
+  private synchronized long reported(ReplicaId id) {
+    return Arrivals.reported(state, self, id);
+  }
+
+  private synchronized boolean holdsData(ReplicaId id) {
+    return state.stateAt(self, id).filter(ReplicaState::holdsData).isPresent();
+  }
+}

@@ -1,0 +1,79 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.Deletion;
+import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.ShardId;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Deletes again the points that a resharding has moved out of a local replica, if this peer learns
+ * of its end only while it catches up. Its volume may be a copy that still has them. They stay if
+ * an {@linkplain HeirProbe heir} has lost them.
+ */
+record MovedPointCleaner(
+    HeirProbe heirs, BooleanSupplier isCurrent, Scheduler scheduler, Executor executor) {
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  /** Cleans the replicas whose hash ring has grown between the volume's catalog and a later one. */
+  void start(CatalogState stored, CatalogState current) {
+    for (var change : current.changesSince(stored)) {
+      var before = change.before();
+      var after = change.after();
+      if (before != null
+          && after != null
+          && after.ring() != 0
+          && !before.hasSameReshardingState(after)) {
+        before.shardIds().stream()
+            .filter(shard ->
+                before.stateAt(heirs.probe().self(), shard).isPresent()
+                    && hasGrown(before, after, shard))
+            .forEach(shard -> attempt(after.replica(shard)));
+      }
+    }
+  }
+
+  private static boolean hasGrown(CollectionEntry before, CollectionEntry after, ShardId shard) {
+    var resharding = before.resharding();
+    return ReshardingRules.shards(after, before.keyOf(shard).orElse(null)).stream()
+        .anyMatch(other ->
+            !before.hasShard(other) || (resharding != null && resharding.changes(other.value())));
+  }
+
+  private void attempt(ReplicaId id) {
+    clean(id)
+        .whenComplete((isDone, failure) -> {
+          if (failure != null || !isDone) {
+            scheduler.later(PAUSE, executor, () -> attempt(id));
+          }
+        });
+  }
+
+  /** A replica that is out of sync gets the deletions from its recovery. */
+  private CompletionStage<Boolean> clean(ReplicaId id) {
+    var probe = heirs.probe();
+    var entry = probe.catalog().get().collection(id.collection()).orElse(null);
+    if (entry == null
+        || entry.stateAt(probe.self(), id.shard()).filter(ReplicaState::isActive).isEmpty()) {
+      return CompletableFuture.completedFuture(true);
+    }
+    if (entry.resharding() != null || !isCurrent.getAsBoolean()) {
+      return CompletableFuture.completedFuture(false);
+    }
+    return heirs
+        .ask(id.collection(), Deletion.keyHash(entry, id.shard()))
+        .thenCompose(verdict ->
+            verdict == HeirProbe.Verdict.HELD
+                ? probe.client().clean(probe.self(), id, TIMEOUT)
+                : CompletableFuture.completedFuture(verdict == HeirProbe.Verdict.LOST));
+  }
+}

@@ -1,0 +1,30 @@
+package io.sampo.cluster.data.hosting;
+
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.ShardId;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+
+/** A file name of the form {@code <collection id>-<shard>-<number>}. */
+public record NumberedName(ReplicaId id, long number) {
+  private static final Pattern FORM =
+      Pattern.compile(
+          "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})-(\\d{1,9})-(\\d{1,18})");
+
+  public static Optional<NumberedName> parse(String name) {
+    var parts = FORM.matcher(name);
+    if (!parts.matches()) {
+      return Optional.empty();
+    }
+    var id =
+        new ReplicaId(
+            UUID.fromString(parts.group(1)), new ShardId(Integer.parseInt(parts.group(2))));
+    return Optional.of(new NumberedName(id, Long.parseLong(parts.group(3))));
+  }
+
+  @Override
+  public String toString() {
+    return id.collection() + "-" + id.shard() + "-" + number;
+  }
+}
