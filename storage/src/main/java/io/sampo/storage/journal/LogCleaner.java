@@ -47,7 +47,7 @@ final class LogCleaner {
   private static final int MAX_HISTORY_SPACE_FACTOR = 2;
 
   private boolean awake = true;
-  private @Nullable SegmentReader copying;
+  private @Nullable WalSegmentReader copying;
   private int dropping;
 
   LogCleaner(
@@ -108,7 +108,7 @@ final class LogCleaner {
         awake = false;
         return;
       }
-      copying = new SegmentReader(files, old);
+      copying = new WalSegmentReader(files, old);
     }
     copy(index, copying, changes);
   }
@@ -264,7 +264,7 @@ final class LogCleaner {
     return 0;
   }
 
-  private void copy(LogIndex index, SegmentReader from, List<WalIndexUpdate> changes)
+  private void copy(LogIndex index, WalSegmentReader from, List<WalIndexUpdate> changes)
       throws IOException {
     while (copying != null && log.pendingBytes() < settings.groupBytes()) {
       switch (from.next()) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The record's own location and durable offset distinguish a torn write from corruption: bytes
  * below any later record's durable offset had been fsynced.
  */
-final class LogRecord implements SegmentReader.Item {
+final class LogRecord implements WalSegmentReader.Item {
   static final int HEADER_BYTES = 56;
   static final int MAGIC = 0x3152_4A53;
 

@@ -63,7 +63,7 @@ final class LogRecoveryScanner {
       if (segment >= start.segment()) {
         moveTo(segment == start.segment() ? start : LogPosition.startOf(segment));
         follow(
-            new SegmentReader(files, segment).seek(boundary.offset()),
+            new WalSegmentReader(files, segment).seek(boundary.offset()),
             segment == segments.getLast());
         atomic.clear();
       }
@@ -87,7 +87,7 @@ final class LogRecoveryScanner {
         : new WalIndexCheckpoint(boundary, lastOffset, lastCrc, before.forced());
   }
 
-  private void follow(SegmentReader reader, boolean isLast) throws IOException {
+  private void follow(WalSegmentReader reader, boolean isLast) throws IOException {
     int end = reader.end();
     for (var item = reader.next(); item != null; item = reader.next()) {
       switch (item) {
@@ -110,7 +110,7 @@ final class LogRecoveryScanner {
   }
 
   private boolean wasWritten(WalHole hole) throws IOException {
-    var later = new SegmentReader(files, hole.segment()).seek(hole.to());
+    var later = new WalSegmentReader(files, hole.segment()).seek(hole.to());
     while (hole.start().compareTo(written) >= 0) {
       var item = later.next();
       if (item == null) {
@@ -152,7 +152,7 @@ final class LogRecoveryScanner {
   }
 
   /** Steps over damage. The intact part of an atomic write before it is kept, for a salvage. */
-  private void skip(WalHole hole, SegmentReader reader) throws IOException {
+  private void skip(WalHole hole, WalSegmentReader reader) throws IOException {
     int next = Math.min(losses.resumeOffset(hole), reader.end());
     moveTo(new LogPosition(hole.segment(), next));
     applyChanges();

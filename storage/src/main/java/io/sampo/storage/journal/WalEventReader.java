@@ -45,7 +45,7 @@ final class WalEventReader {
    *
    * @return its record, the hole in its place, or {@code null} if it has been evicted meanwhile
    */
-  SegmentReader.@Nullable Item read(List<LogIndex.Entry> chunk, int at) throws IOException {
+  WalSegmentReader.@Nullable Item read(List<LogIndex.Entry> chunk, int at) throws IOException {
     long number = chunk.get(at).sequenceNumber();
     var location = chunk.get(at).location();
     var item = read(number, location, window.holds(location) ? 0 : readAheadBytes(chunk, at));
@@ -81,7 +81,7 @@ final class WalEventReader {
       if (next.segment() != first.segment()
           || next.offset() < end
           || next.offset() - end > MAX_SKIPPED_BYTES
-          || nextEnd - first.offset() > SegmentReader.WINDOW_BYTES) {
+          || nextEnd - first.offset() > WalSegmentReader.WINDOW_BYTES) {
         break;
       }
       end = nextEnd;
@@ -92,7 +92,7 @@ final class WalEventReader {
   /**
    * Verifies an event in a new window of {@code windowBytes}, or in the current one if that is 0.
    */
-  private SegmentReader.Item read(long number, RecordLocation at, int windowBytes)
+  private WalSegmentReader.Item read(long number, RecordLocation at, int windowBytes)
       throws IOException {
     String problem;
     try {

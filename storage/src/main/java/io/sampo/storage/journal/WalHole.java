@@ -3,7 +3,7 @@ package io.sampo.storage.journal;
 import io.sampo.storage.io.StorageFailure;
 
 /** The bytes {@code from..to}, exclusive, of a WAL segment, which hold no intact record. */
-record WalHole(int segment, int from, int to, String problem) implements SegmentReader.Item {
+record WalHole(int segment, int from, int to, String problem) implements WalSegmentReader.Item {
   /** The end of a hole in a file that is shortened or missing. */
   static final int UNKNOWN_END = Integer.MAX_VALUE;
 
@@ -22,7 +22,7 @@ record WalHole(int segment, int from, int to, String problem) implements Segment
         from,
         to == UNKNOWN_END
             ? LogRecord.HEADER_BYTES
-            : Math.min(to - from, SegmentReader.WINDOW_BYTES));
+            : Math.min(to - from, WalSegmentReader.WINDOW_BYTES));
   }
 
   StorageFailure.Corrupt failure(WalSegmentStore files) {

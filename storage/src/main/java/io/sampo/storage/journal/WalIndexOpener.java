@@ -99,7 +99,7 @@ record WalIndexOpener(WalSegmentStore files, Path folder) {
     if (checkpoint.lastOffset() == 0 || hasChecksum(segment, checkpoint)) {
       return false;
     }
-    var reader = new SegmentReader(files, segment);
+    var reader = new WalSegmentReader(files, segment);
     while (reader.next() instanceof LogRecord record) {
       if (record.location().offset() + record.length() > checkpoint.lastOffset()) {
         return record.crc() != checkpoint.lastCrc();

@@ -74,7 +74,7 @@ final class WalLosses {
    * Adds a hole, and returns the entry for its event if it names one. All earlier records must be
    * in the index.
    */
-  Optional<WalIndexUpdate> add(WalHole hole, SegmentReader reader) throws IOException {
+  Optional<WalIndexUpdate> add(WalHole hole, WalSegmentReader reader) throws IOException {
     if (anonymous.contains(hole)) { // a second scan has passed the earlier records again
       witnessed.clear();
     }

@@ -30,7 +30,7 @@ record WalScrub(
   }
 
   private @Nullable WalHole findHole(LogPosition end) throws IOException {
-    SegmentReader.Source paced =
+    WalSegmentReader.Source paced =
         (segment, offset, length) -> {
           cursor.pace(length);
           return files.readUncached(segment, offset, length);
@@ -41,7 +41,7 @@ record WalScrub(
       if (problem != null) {
         return new WalHole(end.segment(), 0, SegmentHeader.BYTES, problem);
       }
-      var reader = new SegmentReader(paced, WINDOW_BYTES, end);
+      var reader = new WalSegmentReader(paced, WINDOW_BYTES, end);
       for (var item = reader.next(); item != null && !cursor.isStopped(); item = reader.next()) {
         if (item instanceof WalHole hole) {
           return hole;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A payload may contain bytes that look like a record. So a record counts only at the position
  * that it names, and not inside a damaged record whose header still tells its length.
  */
-final class SegmentReader {
+final class WalSegmentReader {
   /** The usual size of a read. G1 treats twice this as a humongous object. */
   static final int WINDOW_BYTES = 256 << 10;
 
@@ -42,12 +42,12 @@ final class SegmentReader {
   private int position = SegmentHeader.BYTES;
 
   /** Creates a reader of a whole segment. */
-  SegmentReader(WalSegmentStore files, int segment) throws IOException {
+  WalSegmentReader(WalSegmentStore files, int segment) throws IOException {
     this(files::read, WINDOW_BYTES, new LogPosition(segment, (int) files.size(segment)));
   }
 
   /** Creates a reader of one segment up to {@code end}. */
-  SegmentReader(Source source, int windowBytes, LogPosition end) {
+  WalSegmentReader(Source source, int windowBytes, LogPosition end) {
     this.source = source;
     this.windowBytes = windowBytes;
     this.segment = end.segment();
@@ -63,7 +63,7 @@ final class SegmentReader {
   }
 
   /** Continues at an offset at which a record was written. */
-  SegmentReader seek(int offset) {
+  WalSegmentReader seek(int offset) {
     position = offset;
     return this;
   }
