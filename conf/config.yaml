@@ -213,7 +213,7 @@ storage:
   # The page cache that the shards' files may take. If they exceed it, searches keep only codes and
   # graphs in memory. If unset, what other processes and the container's limit leave.
   page_cache_mb: null
-  # Rate at which the checksums of sealed files are verified in the background, starting a minute
+  # Rate at which the checksums of stored files are verified in the background, starting a minute
   # after startup and then weekly. 0 turns the scrub off.
   scrub_mb_per_sec: 16
   # Seconds in which no fsync has finished, after which the disk counts as hung. Beside a healthy
