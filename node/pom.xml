@@ -31,6 +31,11 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <!-- Writes the class path for ./dev sweep. -->
+            <id>class-path-of-programs</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/test-classpath</outputFile></configuration>
+          </execution>
+          <execution>
             <id>jars</id><phase>prepare-package</phase><goals><goal>copy-dependencies</goal></goals>
             <configuration><includeScope>runtime</includeScope><outputDirectory>${project.build.directory}/jars</outputDirectory></configuration>
           </execution>

@@ -22,17 +22,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A full in-process node on free ports, configured from its folder. */
-record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseable {
+public record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseable {
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   static StartedNode start(Path folder, Map<String, String> variables)
       throws IOException, StartFailure {
-    return start(folder, variables, Optional.empty());
+    return start(folder, variables, ClusterArguments.of(Optional.empty(), Optional.empty()));
   }
 
-  private static StartedNode start(
-      Path folder, Map<String, String> variables, Optional<PeerUri> uri)
+  public static StartedNode start(
+      Path folder, Map<String, String> variables, ClusterArguments arguments)
       throws IOException, StartFailure {
     int rest = FreePortAllocator.next();
     int grpc = FreePortAllocator.next();
@@ -43,15 +43,12 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
     environment.put("QDRANT__SERVICE__GRPC_PORT", Integer.toString(grpc));
     var loaded = ConfigLoader.load(folder, environment, Optional.empty());
     assertThat(loaded).isInstanceOf(ConfigLoadResult.Valid.class);
-    var node =
-        Node.start(
-            ((ConfigLoadResult.Valid) loaded).settings(),
-            ClusterArguments.of(uri, Optional.empty()));
+    var node = Node.start(((ConfigLoadResult.Valid) loaded).settings(), arguments);
     return new StartedNode(node, rest, grpc);
   }
 
   /** Sends a REST request; {@code route} is a method and a path, and headers come in pairs. */
-  HttpResponse<byte[]> send(String route, String body, String... headers)
+  public HttpResponse<byte[]> send(String route, String body, String... headers)
       throws IOException, InterruptedException {
     var parts = route.split(" ", 2);
     var request =
@@ -80,7 +77,8 @@ record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseab
     environment.put("QDRANT__CLUSTER__ENABLED", "true");
     environment.put("QDRANT__CLUSTER__P2P__HOST", "127.0.0.1");
     environment.put("QDRANT__CLUSTER__P2P__PORT", Integer.toString(port));
-    return start(folder, environment, Optional.of(PeerUri.parse("http://127.0.0.1:" + port)));
+    var uri = PeerUri.parse("http://127.0.0.1:" + port);
+    return start(folder, environment, ClusterArguments.of(Optional.of(uri), Optional.empty()));
   }
 
   @Override

@@ -1,0 +1,90 @@
+package io.sampo.node.sweep;
+
+import io.sampo.node.config.ConfigLoadResult;
+import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.logging.Logging;
+import io.sampo.storage.io.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The process in which all nodes run. Its arguments are a folder, the number of its first run, and
+ * the sweep's options. It logs to standard output, and reports to {@link Sweep} on standard error.
+ */
+final class SweepWorker {
+  static final String BEGIN = "BEGIN ";
+  static final String END = "END ";
+  static final String FAILED = "FAILED ";
+
+  private static final int MAX_MESSAGE_CHARS = 900;
+
+  private SweepWorker() {}
+
+  public static void main(String[] arguments) throws IOException {
+    var _ =
+        ProcessHandle.current()
+            .parent()
+            .orElseThrow()
+            .onExit()
+            .thenRun(() -> Runtime.getRuntime().halt(1));
+    var folder = Path.of(arguments[0]);
+    var defaults = (ConfigLoadResult.Valid) ConfigLoader.load(folder, Map.of(), Optional.empty());
+    Logging.configure(defaults.settings().config());
+    var options = SweepOptions.parse(Arrays.copyOfRange(arguments, 2, arguments.length));
+    var runs = options.runs();
+    var templateFolder = Files.createTempDirectory(folder, "templates");
+    var templates = new Template.Pool(templateFolder);
+    try (var lanes = Executors.newFixedThreadPool(options.parallel)) {
+      IntStream.range(Integer.parseInt(arguments[1]), runs.size())
+          .forEach(number -> lanes.execute(() -> run(number, runs.get(number), folder, templates)));
+    }
+    LocalDisk.INSTANCE.delete(templateFolder);
+    System.exit(0);
+  }
+
+  private static void run(int number, SweepOptions.Run run, Path parent, Template.Pool templates) {
+    System.err.println(BEGIN + number);
+    var folder = parent.resolve("round-" + number);
+    var context = new Reporter(run.seed(), templates, number, new AtomicInteger());
+    try {
+      run.round().run(folder, context);
+    } catch (IOException | RuntimeException e) {
+      context.fail(run.round().combinations(), "as a whole", e);
+    }
+    if (context.failures.get() == 0) {
+      LocalDisk.INSTANCE.delete(folder);
+    }
+    System.err.println(END + number);
+  }
+
+  private record Reporter(long seed, Template.Pool templates, int number, AtomicInteger failures)
+      implements Round.Context {
+    @Override
+    public void fail(
+        List<? extends Combination> suspects, String circumstances, Exception failure) {
+      failures.incrementAndGet();
+      LoggerFactory.getLogger(SweepWorker.class)
+          .error("round-{} failed, {}", number, circumstances, failure);
+      var message =
+          (failure instanceof Violation ? String.valueOf(failure.getMessage()) : failure.toString())
+              .replaceAll("\\s+", " ");
+      System.err.println(
+          FAILED
+              + "%s (round-%d, %s): %s"
+                  .formatted(
+                      Sweep.repetition(suspects, seed),
+                      number,
+                      circumstances,
+                      message.substring(0, Math.min(message.length(), MAX_MESSAGE_CHARS))));
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.sampo.node.sweep;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+
+/**
+ * The files of a site that rounds copy and damage. Each collection has a sealed segment with all
+ * indexes, a growing one, deletions, payload updates and a backup.
+ *
+ * @param site the stopped site
+ * @param copies what the stores hold of each collection
+ */
+record Template(Shape shape, Site site, List<Model> collections, Map<String, StoredCopies> copies) {
+  /**
+   * @param wholeNode false for a site that was stopped with all replicas closed. True for one that
+   *     was killed: its last writes are in the WALs alone, and its first collection also has
+   *     snapshots and an archive.
+   */
+  record Shape(int peers, int replicas, int collections, boolean wholeNode) {
+    boolean covers(Shape wanted) {
+      return collections >= wanted.collections
+          && wanted.equals(new Shape(peers, replicas, wanted.collections, wholeNode));
+    }
+  }
+
+  /** Lends each template to one round at a time, because its ports are in its files. */
+  static final class Pool {
+    private final Path folder;
+    private final AtomicInteger built = new AtomicInteger();
+    private final Queue<Template> free = new ConcurrentLinkedQueue<>();
+
+    Pool(Path folder) {
+      this.folder = folder;
+    }
+
+    Template take(Shape shape) {
+      for (var template : List.copyOf(free)) {
+        if (template.shape.covers(shape) && free.remove(template)) {
+          return template;
+        }
+      }
+      return build(shape, folder.resolve("template-" + built.incrementAndGet()));
+    }
+
+    void giveBack(Template template) {
+      free.add(template);
+    }
+  }
+
+  Site copyTo(Path folder) {
+    Folders.copy(site.folder(), folder);
+    return site.at(folder);
+  }
+
+  private static Template build(Shape shape, Path folder) {
+    // A capital letter gives a collection's folder a hashed name, and a file with the real one.
+    var collections =
+        IntStream.range(0, shape.collections)
+            .mapToObj(i -> new Model((shape.wholeNode ? "C" : "c") + i))
+            .toList();
+    var copies = new ConcurrentHashMap<String, StoredCopies>();
+    try (var site =
+        shape.peers == 1 ? Site.standalone(folder) : Site.cluster(folder, shape.peers)) {
+      site.set("STORAGE__RESIDENCY__IDLE_SEC", shape.wholeNode ? 0 : 2);
+      site.start();
+      Patience.inParallel(
+          collections,
+          model -> {
+            fill(site, model, shape.replicas);
+            copies.put(
+                model.name(),
+                shape.wholeNode && model.equals(collections.getFirst())
+                    ? StoredCopies.takeAll(site, model)
+                    : StoredCopies.takeBackup(site, model));
+          });
+      if (!shape.wholeNode) {
+        collections.forEach(model -> awaitFiles(site, model, "summary", shape.replicas));
+        return new Template(shape, site, collections, copies);
+      }
+      site.stop(); // LevelDB turns its log into a table at a start
+      site.start();
+      var client = new Client(site, 0);
+      for (var model : collections) {
+        Health.await(site, model, shape.replicas);
+        model.upsert(client, Model.every(40, 6), 1);
+        model.delete(client, Model.every(40, 7));
+        model.setRank(client, Model.every(40, 8), 1001);
+        model.addAlias(client);
+      }
+      StoredCopies.awaitArchive(client);
+      var killed = Path.of(folder + "-killed");
+      Folders.copyAtRest(folder, killed);
+      return new Template(shape, site.at(killed), collections, copies);
+    }
+  }
+
+  private static void fill(Site site, Model model, int replicas) {
+    var client = new Client(site, 0);
+    model.create(client, replicas);
+    model.upsert(client, IntStream.range(0, Model.SEALED_POINTS), 0);
+    awaitFiles(site, model, "means-1", replicas);
+    Health.await(site, model, replicas);
+    model.upsert(client, IntStream.range(Model.SEALED_POINTS, Model.POINTS), 0);
+    model.delete(client, Model.every(13, 3));
+    model.setRank(client, Model.every(13, 4), 1000);
+  }
+
+  private static void awaitFiles(Site site, Model model, String name, int count) {
+    Patience.retry(() ->
+        Violation.unless(
+            site.peers().stream()
+                    .flatMap(peer ->
+                        Folders.children(site.home(peer).resolve("storage/collections")).stream())
+                    .filter(model::ownsFolder)
+                    .filter(folder ->
+                        Folders.files(folder).stream().anyMatch(file -> file.endsWith(name)))
+                    .count()
+                == count,
+            "not all replicas of %s get the file %s",
+            model.name(),
+            name));
+  }
+}
