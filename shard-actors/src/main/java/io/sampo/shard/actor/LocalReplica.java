@@ -316,7 +316,7 @@ public final class LocalReplica implements ReplicaHandle {
 
   @Override
   public boolean leads() {
-    return status.leads();
+    return status.leads() && !isDamaged();
   }
 
   @Override
@@ -327,6 +327,11 @@ public final class LocalReplica implements ReplicaHandle {
   @Override
   public boolean isResident() {
     return resident.isResident();
+  }
+
+  @Override
+  public boolean isDamaged() {
+    return resident.isDamaged();
   }
 
   @Override

@@ -21,7 +21,7 @@ record LocalReplicaReads(
   public Optional<LocalShardReader> view() {
     touch();
     status.markNeeded();
-    return status.servesReads() && policy.readable().test(id)
+    return status.servesReads() && !engine.isDamaged() && policy.readable().test(id)
         ? Optional.of(policy.clientView().apply(id, hideExpired(data())))
         : Optional.empty();
   }

@@ -15,6 +15,11 @@ public interface ReplicaStatus {
    */
   Optional<String> damage();
 
+  /** Returns true if the replica is set aside, or has found damage and is about to be. */
+  default boolean isDamaged() {
+    return damage().isPresent();
+  }
+
   /** Returns true if the replica has started and accepts commands, even if it is not resident. */
   boolean isOpen();
 

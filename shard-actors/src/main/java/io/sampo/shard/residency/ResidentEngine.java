@@ -75,6 +75,12 @@ public final class ResidentEngine {
     return Objects.requireNonNull(engine);
   }
 
+  /** Returns true if the engine that serves reads has found its points damaged. */
+  public boolean isDamaged() {
+    var open = readEngine;
+    return open != null && open.isDamaged();
+  }
+
   public WalApplyWorker worker() {
     return Objects.requireNonNull(worker);
   }

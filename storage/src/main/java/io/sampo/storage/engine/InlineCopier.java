@@ -78,8 +78,8 @@ final class InlineCopier {
       }
     } catch (CancellationException _) {
       // Searches go on with the compact graph.
-    } catch (StorageException | IndexOutOfBoundsException e) {
-      // The second means damaged links, which searches and the scrub report.
+    } catch (StorageException | IndexOutOfBoundsException | InternalError e) {
+      // The last two mean a damaged file, which searches and the scrub report.
       if (!isOver.getAsBoolean()) {
         LOG.warn(
             "Cannot write the inline copy of a graph in {}: {}",

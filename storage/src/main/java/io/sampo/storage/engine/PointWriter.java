@@ -18,7 +18,6 @@ import io.sampo.storage.segment.write.WritableSegmentSet.Location;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -178,7 +177,7 @@ final class PointWriter {
       }
     }
     ensureSlots(taken, operation);
-    copyVectors(old, notCopied);
+    shard.points().appender().copyVectors(segment, old.row(), notCopied);
     putVectors(incoming.id(), taken);
     add(stamps, incoming, payload, operation, old);
   }
@@ -196,11 +195,6 @@ final class PointWriter {
         return;
       }
     }
-  }
-
-  private void copyVectors(Location from, Set<String> but) {
-    from.segment().verify(from.row());
-    shard.points().appender().copyVectors(from.segment(), from.row(), but);
   }
 
   private void putVectors(PointId id, Map<String, VectorValue> kept) {

@@ -22,6 +22,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -187,6 +188,7 @@ final class SegmentMerger {
 
   private void add(SegmentAppender appender, PointInTimePayloadReader payloads, int row) {
     var from = payloads.segment();
+    from.rows().verify(row);
     from.readPayloadsAhead(row);
     var stored = payloads.of(row);
     var rows = from.rows();
@@ -215,6 +217,7 @@ final class SegmentMerger {
     if (!preservesRowNumbers) {
       merged.indexVectors(indexing, this::reusableLinks, workers);
       SegmentChecker.of(merged).checkVectorIndexes();
+      verifyIndexesOfSources(workers.cancelled());
     }
     for (var file : merged.files().values()) {
       if (workers.cancelled().getAsBoolean()) {
@@ -223,6 +226,18 @@ final class SegmentMerger {
       file.force();
     }
     merged.fsyncDirectoryOnce();
+    merged.forgetVerified();
+  }
+
+  /** The output has the sources' order and links, which were verified long before their use. */
+  private void verifyIndexesOfSources(BooleanSupplier cancelled) {
+    Predicate<String> used =
+        name -> SegmentFiles.isDerived(name) && !SegmentFiles.isPayloadIndex(name);
+    for (var source : sources()) {
+      if (!ShardIntegrityChecker.verify(source, used, cancelled)) {
+        throw new CancellationException("the merge was cancelled");
+      }
+    }
   }
 
   /** Returns the source segments' graphs for this field, with old-to-new row mappings. */

@@ -109,7 +109,7 @@ public final class SegmentedShard implements ShardEngine {
     this.settings = settings;
     this.writer = writer;
     this.flusher = flusher;
-    state = new ShardState(writer, flusher.durable().operation(), this::reportIfDamaged);
+    state = new ShardState(writer, flusher.durable().operation(), this::recover);
     schema = writer.shardSchema();
     backlog = new IndexBacklog(state, settings.memory(), this::reportIfDamaged);
     applier = new OperationApplier(writer, backlog);
@@ -137,6 +137,8 @@ public final class SegmentedShard implements ShardEngine {
       shard.prepareFiles();
       shard.retryIndexes();
       shard.configure(config);
+      shard.state.segments().forEach(Segment::forgetVerified);
+      SectorChecksumBackfill.of(shard.state.segments()).ifPresent(shard::readInBackground);
     }
     return shard;
   }
@@ -150,7 +152,17 @@ public final class SegmentedShard implements ShardEngine {
     sealed.forEach(
         view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
     cache.update();
-    cache.runInBackground(() -> sealed.forEach(view -> view.segment().updates().index()));
+    readInBackground(() -> sealed.forEach(view -> view.segment().updates().index()));
+  }
+
+  private void readInBackground(Runnable read) {
+    cache.runInBackground(() -> {
+      try {
+        read.run();
+      } catch (StorageException | InternalError e) {
+        damageHandler.reportCauseOf(e);
+      }
+    });
   }
 
   /**
@@ -218,10 +230,17 @@ public final class SegmentedShard implements ShardEngine {
         publish(operation, update);
       }
       return rejection;
-    } catch (StorageException e) {
-      reportIfDamaged(e);
-      state.fail(e);
+    } catch (RuntimeException | InternalError e) {
+      throwIfStorageFailed(e);
       throw e;
+    }
+  }
+
+  /** The replica skips an operation after any other exception, which damage must not cause. */
+  private void throwIfStorageFailed(Throwable error) {
+    var cause = damageHandler.failOperation(error);
+    if (cause.isPresent()) {
+      throw cause.get();
     }
   }
 
@@ -259,8 +278,8 @@ public final class SegmentedShard implements ShardEngine {
           state.publish();
           optimizer.wake();
         }
-      } catch (StorageException e) {
-        state.fail(e);
+      } catch (RuntimeException | InternalError e) {
+        throwIfStorageFailed(e);
         throw e;
       }
     });
@@ -350,6 +369,15 @@ public final class SegmentedShard implements ShardEngine {
     state.runLocked(() -> writer.repairs().listen(listener));
   }
 
+  @Override
+  public boolean isDamaged() {
+    return damageHandler.isDamaged();
+  }
+
+  private boolean recover(Throwable error) {
+    return damageHandler.recover(error);
+  }
+
   private void reportIfDamaged(StorageException failure) {
     damageHandler.report(failure);
   }
@@ -387,6 +415,10 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public ShardInfo info() {
+    return damageHandler.run(this::collectInfo);
+  }
+
+  private ShardInfo collectInfo() {
     var view = state.view();
     var indexed = new LinkedHashMap<JsonPath, Long>();
     for (var segment : view.segments()) {
@@ -436,7 +468,7 @@ public final class SegmentedShard implements ShardEngine {
     return new ShardStats(
         optimizer.running(),
         optimizer.ended(),
-        SegmentStatsCollector.read(state.view()),
+        damageHandler.run(() -> SegmentStatsCollector.read(state.view())),
         writer.usage().usage(),
         optimizer.report());
   }
@@ -478,7 +510,7 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public long earliestDatetime(ExpiryCutoff cutoff, Deadline deadline) {
     return state.view().segments().stream()
-        .mapToLong(view -> view.earliestDatetime(cutoff, deadline))
+        .mapToLong(view -> damageHandler.run(() -> view.earliestDatetime(cutoff, deadline)))
         .min()
         .orElse(Long.MAX_VALUE);
   }
@@ -525,6 +557,11 @@ public final class SegmentedShard implements ShardEngine {
     @Override
     public void mergeFailed(StorageException failure) {
       reportIfDamaged(failure);
+    }
+
+    @Override
+    public boolean mergeCrashed(Throwable error) {
+      return damageHandler.reportCauseOf(error).isPresent();
     }
 
     @Override

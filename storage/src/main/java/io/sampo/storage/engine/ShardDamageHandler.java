@@ -1,24 +1,34 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.search.ReadRecovery;
 import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.SegmentFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Acts on the damaged files of an open shard, whether a read, a write, a merge or a scrub has found
  * them. An index file is derived from the points, so it is discarded and rebuilt. Damage to any
  * other file makes the shard fail. Thread-safe.
  */
-final class ShardDamageHandler {
+final class ShardDamageHandler implements ReadRecovery {
   private final ShardState state;
   private final ShardOptimizer optimizer;
   private final Runnable rebuildIndexes;
   private final ShardIntegrityChecker integrity;
   private final DamagedIndexFiles damagedIndexes;
+  private final CrashDiagnosis diagnosis = new CrashDiagnosis();
+  private final Consumer<StorageFailure> findings;
+  private volatile boolean isDamaged;
 
   /** Guarded by the shard's lock. */
   private final List<Consumer<StorageFailure>> listeners = new ArrayList<>();
@@ -31,6 +41,8 @@ final class ShardDamageHandler {
     this.state = state;
     this.optimizer = optimizer;
     this.rebuildIndexes = rebuildIndexes;
+
+    findings = settings.damage();
     integrity = new ShardIntegrityChecker(settings.disk(), state.writer().folder());
     damagedIndexes = new DamagedIndexFiles(settings.disk(), state.writer().folder());
   }
@@ -51,6 +63,82 @@ final class ShardDamageHandler {
     damagedIndexes
         .causeOf(failure.failure())
         .ifPresentOrElse(file -> discardIndex(file, failure), () -> failIfCorrupt(failure));
+  }
+
+  /** Returns true if damage has made the shard fail. */
+  boolean isDamaged() {
+    return isDamaged;
+  }
+
+  @Override
+  public boolean recover(Throwable error) {
+    var damage = reportCauseOf(error, diagnosis::findUnlessPaused);
+    var fatal = isDamaged ? state.failure() : damage.filter(one -> !isOfIndex(one)).orElse(null);
+    if (fatal != null) {
+      throw fatal;
+    }
+    return damage.isPresent();
+  }
+
+  /** Reports and returns the storage error behind an error of any type, if there is one. Blocks. */
+  Optional<StorageException> reportCauseOf(Throwable error) {
+    return reportCauseOf(error, CrashDiagnosis::find);
+  }
+
+  private Optional<StorageException> reportCauseOf(
+      Throwable error, Function<Stream<AppendFile>, Optional<StorageException>> search) {
+    var cause =
+        error instanceof StorageException named
+            ? Optional.of(blame(named))
+            : search.apply(state.segments().flatMap(segment -> segment.files().values().stream()));
+    cause.ifPresent(this::report);
+    return cause;
+  }
+
+  /**
+   * Finds the file behind a structural error, which names only its segment. A payload's checksum
+   * too may fail for another file, if a damaged row points to the wrong bytes.
+   */
+  private StorageException blame(StorageException failure) {
+    if (!(failure.failure() instanceof StorageFailure.Corrupt(var file, _, _))) {
+      return failure;
+    }
+    var suspects =
+        state
+            .segments()
+            .flatMap(segment ->
+                file.equals(segment.place().folder())
+                    ? segment.files().entrySet().stream()
+                        .filter(one -> !SegmentFiles.isDerived(one.getKey()))
+                        .map(Map.Entry::getValue)
+                    : file.equals(segment.payloads().file().path())
+                        ? Stream.of(segment.rows().file())
+                        : Stream.empty());
+    return CrashDiagnosis.find(suspects).orElse(failure);
+  }
+
+  /**
+   * Makes the shard fail if a storage error has interrupted an operation, and returns that error.
+   * After a damaged index, the shard only has to reopen and replay the operation.
+   */
+  Optional<StorageException> failOperation(Throwable error) {
+    var cause =
+        reportCauseOf(error)
+            .map(found ->
+                isOfIndex(found)
+                    ? new StorageException(
+                        new StorageFailure.Lost(
+                            state.writer().folder(), found.failure().describe()),
+                        found)
+                    : found);
+    if (!state.hasFailed()) {
+      cause.ifPresent(state::fail);
+    }
+    return cause;
+  }
+
+  private boolean isOfIndex(StorageException failure) {
+    return damagedIndexes.causeOf(failure.failure()).isPresent();
   }
 
   /** Has a damaged index file rebuilt, unless a merge has replaced its segment meanwhile. */
@@ -77,6 +165,8 @@ final class ShardDamageHandler {
     state.runLocked(() -> {
       if (failure.failure() instanceof StorageFailure.Corrupt damage && state.isServing()) {
         state.fail(failure);
+        isDamaged = true;
+        findings.accept(damage);
         integrity.mark(damage);
         listeners.forEach(listener -> listener.accept(damage));
       }

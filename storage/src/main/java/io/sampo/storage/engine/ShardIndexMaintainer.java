@@ -109,6 +109,8 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
       }
     } catch (StorageException e) {
       damageHandler.report(e);
+    } catch (InternalError fault) {
+      damageHandler.reportCauseOf(fault);
     } finally {
       isScheduled.set(false);
     }

@@ -14,6 +14,7 @@ import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.field.VectorSchema;
 import io.sampo.storage.shard.VectorRepair;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,19 @@ final class ShardOpener {
   private ShardOpener() {}
 
   static Opened open(Path folder, CollectionConfig config, EngineSettings settings) {
+    try {
+      return openOrCreate(folder, config, settings);
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Corrupt
+          || e.getCause() instanceof NoSuchFileException) {
+        settings.damage().accept(e.failure());
+      }
+      throw e;
+    }
+  }
+
+  private static Opened openOrCreate(
+      Path folder, CollectionConfig config, EngineSettings settings) {
     var disk = settings.disk();
     disk.createFolder(folder);
     var file = folder.resolve(Manifest.NAME);
@@ -60,7 +74,7 @@ final class ShardOpener {
     var intact = stored;
     for (var file : indexes.listedIn(stored)) {
       if (indexes.isMissing(file.path())) {
-        SegmentIndexFiles.logRebuild(new StorageFailure.Lost(file.path(), "the file is missing"));
+        reportRebuild(settings, new StorageFailure.Lost(file.path(), "the file is missing"));
         intact = indexes.remove(intact, file.path());
       }
     }
@@ -73,7 +87,7 @@ final class ShardOpener {
         writer = openWriter(folder, settings, intact, config);
       } catch (StorageException e) {
         intact = indexes.remove(intact, e);
-        SegmentIndexFiles.logRebuild(e.failure());
+        reportRebuild(settings, e.failure());
       }
     }
     writer.repairs().reportOpening(repairs);
@@ -87,6 +101,11 @@ final class ShardOpener {
       ShardFlusher.deleteOrphans(settings.disk(), folder, flush.durable());
     }
     return writer;
+  }
+
+  private static void reportRebuild(EngineSettings settings, StorageFailure damage) {
+    SegmentIndexFiles.logRebuild(damage);
+    settings.damage().accept(damage);
   }
 
   private static Manifest upgrade(
@@ -124,7 +143,7 @@ final class ShardOpener {
       return ShardWriter.open(folder, settings, manifest, new VectorIndexPolicy(config));
     } catch (StorageException | RejectedException e) {
       throw e;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | InternalError e) {
       // File headers are parsed before their checksums are verified, so corruption may be the cause
       // of this error. Verify the files now to report which one is damaged.
       new ShardIntegrityChecker(settings.disk(), folder).verifyListed(manifest, _ -> true);

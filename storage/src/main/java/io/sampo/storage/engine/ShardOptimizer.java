@@ -89,6 +89,9 @@ final class ShardOptimizer {
 
     /** Reports the storage error that ended a merge. Called without the lock. */
     void mergeFailed(StorageException failure);
+
+    /** Reports an unexpected error of a merge, and returns true if damage explains it. */
+    boolean mergeCrashed(Throwable error);
   }
 
   ShardOptimizer(
@@ -369,7 +372,9 @@ final class ShardOptimizer {
     } catch (RuntimeException | Error e) {
       // Pause merging: a retry with the same segments would fail again.
       outcome = fail(e.toString());
-      throw e;
+      if (e instanceof OutOfMemoryError || !owner.mergeCrashed(e)) {
+        throw e;
+      }
     } finally {
       if (!(outcome instanceof Outcome.Done)) {
         now.discard();

@@ -2,6 +2,7 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.scheduling.WritePool;
+import io.sampo.storage.search.ReadRecovery;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ final class ShardState {
   private final ReentrantLock lock = new ReentrantLock(true);
 
   private final ShardWriter writer;
-  private final Consumer<StorageException> readFailures;
+  private final ReadRecovery recovery;
 
   /** The actions that run when the current operation ends. Also guards {@link #isApplying}. */
   private final List<Runnable> postponed = new ArrayList<>();
@@ -44,12 +44,12 @@ final class ShardState {
    * Publishes the first view.
    *
    * @param operation the last operation that the writer's segments contain
-   * @param readFailures receives the storage errors of all reads of a view
+   * @param recovery deals with the damage found by all reads of a view
    */
-  ShardState(ShardWriter writer, long operation, Consumer<StorageException> readFailures) {
+  ShardState(ShardWriter writer, long operation, ReadRecovery recovery) {
     this.writer = writer;
-    this.readFailures = readFailures;
-    view = writer.snapshot(operation, readFailures);
+    this.recovery = recovery;
+    view = writer.snapshot(operation, recovery);
   }
 
   ReentrantLock lock() {
@@ -152,7 +152,7 @@ final class ShardState {
   void publish(long operation) {
     assert lock.isHeldByCurrentThread() : "a view is published without the lock";
     assert operation >= view.operation() : "the view goes back to operation " + operation;
-    view = writer.snapshot(operation, readFailures);
+    view = writer.snapshot(operation, recovery);
   }
 
   /** Returns the point and tombstone segments of the view, or none unless the shard serves. */

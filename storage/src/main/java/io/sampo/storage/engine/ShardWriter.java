@@ -1,6 +1,5 @@
 package io.sampo.storage.engine;
 
-import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -10,6 +9,7 @@ import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.search.ReadRecovery;
 import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
@@ -33,7 +33,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A shard's mutable points, tombstones, vector schema and payload indexes. Not thread-safe. */
@@ -159,7 +158,8 @@ final class ShardWriter {
         settings.vectorChunkBytes(),
         usage,
         memory,
-        settings.memory()::hasRoomForCache);
+        settings.memory()::hasRoomForCache,
+        settings.damage());
   }
 
   /** Returns a number above those of all segments so far. */
@@ -405,9 +405,9 @@ final class ShardWriter {
   /**
    * Returns a read view of everything written up to {@code operation}.
    *
-   * @param readFailures receives the storage errors of its reads
+   * @param recovery deals with the damage found by its reads
    */
-  ShardSearcher snapshot(long operation, Consumer<StorageException> readFailures) {
+  ShardSearcher snapshot(long operation, ReadRecovery recovery) {
     var all = views(points, operation);
     long deferred = points.deferral().count();
     return new ShardSearcher(
@@ -419,7 +419,7 @@ final class ShardWriter {
         views(tombstones, operation),
         settings,
         usage,
-        readFailures,
+        recovery,
         null);
   }
 

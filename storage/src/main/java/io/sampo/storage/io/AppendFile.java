@@ -333,6 +333,11 @@ public final class AppendFile implements AutoCloseable {
     return whole;
   }
 
+  /** Returns the file offset of a slice of {@link #whole}. */
+  public long offsetOf(MemorySegment slice) {
+    return slice.address() - whole.address();
+  }
+
   /** Fills {@code into} from the file, across chunk boundaries if needed. */
   public void read(long offsetBytes, byte[] into) {
     read(offsetBytes, into, 0, into.length);

@@ -32,7 +32,7 @@ final class Checksums {
         file.fetch(at, Math.min(READ_AHEAD_BYTES, length - at));
       }
       buffer.clear().limit((int) Math.min(buffer.capacity(), length - at));
-      file.read(buffer, at);
+      read(file, buffer, at);
       checksums.update(buffer.flip());
       checksums.checkBlocks(file, extent);
     }
@@ -41,6 +41,20 @@ final class Checksums {
       throw damaged(file.path(), extent.blockCrcs().size() - 1);
     }
     return checksums;
+  }
+
+  /** Fills a buffer. A read error counts as damage, unless an interrupt has caused it. */
+  static void read(DiskFile file, ByteBuffer into, long offsetBytes) {
+    try {
+      file.read(into, offsetBytes);
+    } catch (StorageException e) {
+      if (e.failure() instanceof StorageFailure.Lost lost
+          && !Thread.currentThread().isInterrupted()) {
+        throw new StorageException(
+            new StorageFailure.Corrupt(file.path(), offsetBytes, lost.detail()), e);
+      }
+      throw e;
+    }
   }
 
   static void requireLength(DiskFile file, long length) {

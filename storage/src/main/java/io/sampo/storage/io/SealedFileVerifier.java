@@ -1,7 +1,6 @@
 package io.sampo.storage.io;
 
 import java.lang.foreign.Arena;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -55,7 +54,7 @@ public final class SealedFileVerifier {
         var file = disk.open(path)) {
       var buffer = arena.allocate(Math.min(Checksums.CHUNK, length)).asByteBuffer();
       for (int done = 0; done < length; done += buffer.limit()) {
-        read(
+        Checksums.read(
             file,
             buffer.clear().limit(Math.min(buffer.capacity(), length - done)),
             check.startBytes() + done);
@@ -63,18 +62,6 @@ public final class SealedFileVerifier {
       }
     }
     finish(check, block);
-  }
-
-  private void read(DiskFile file, ByteBuffer into, long offsetBytes) {
-    try {
-      file.read(into, offsetBytes);
-    } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Lost lost
-          && !Thread.currentThread().isInterrupted()) {
-        throw new StorageException(new StorageFailure.Corrupt(path, offsetBytes, lost.detail()), e);
-      }
-      throw e;
-    }
   }
 
   /**

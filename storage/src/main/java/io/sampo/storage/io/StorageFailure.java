@@ -12,6 +12,8 @@ public sealed interface StorageFailure {
   /** The file is missing, or an I/O operation on it failed. */
   record Lost(Path file, String detail) implements StorageFailure {}
 
+  Path file();
+
   /** Returns the error for a client whose request has met this failure. */
   default Rejection rejection() {
     return switch (this) {

@@ -153,7 +153,7 @@ public final class PageCache {
       int handled = count;
       try {
         review(() -> requests.get() != handled);
-      } catch (RuntimeException | OutOfMemoryError e) {
+      } catch (RuntimeException | OutOfMemoryError | InternalError e) {
         LOG.warn("Cannot review the page cache, will retry", e);
       }
     }

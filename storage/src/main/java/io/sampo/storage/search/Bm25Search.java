@@ -78,7 +78,9 @@ final class Bm25Search {
       int row = hits.row(i);
       if (search.scoreThreshold() == null || hits.score(i) > search.scoreThreshold()) {
         long operation = view.version(row);
-        points.add(new ScoredPoint(view.id(row), operation, hits.score(i), null, null, null, null));
+        points.add(
+            new ScoredPoint(
+                view.verifiedId(row), operation, hits.score(i), null, null, null, null));
       }
     }
     return points;

@@ -215,7 +215,9 @@ final class ParallelTopKSearch {
       if (query.accepts(score)) {
         var view = hits.view(i);
         var row = hits.row(i);
-        points.add(new ScoredPoint(view.id(row), view.version(row), score, null, null, null, null));
+        points.add(
+            new ScoredPoint(
+                view.verifiedId(row), view.version(row), score, null, null, null, null));
       }
     }
     return points;

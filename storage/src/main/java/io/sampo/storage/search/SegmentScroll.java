@@ -171,6 +171,7 @@ final class SegmentScroll {
         }
         row = order.row(place++);
         if (row < view.bound() && matching.matches(row)) {
+          view.segment().rows().verify(row); // a wrong id could move the point out of its page
           return true;
         }
       }

@@ -4,7 +4,6 @@ import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
-import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.FacetHit;
@@ -47,7 +46,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +59,7 @@ import org.jspecify.annotations.Nullable;
  * @param deferred number of points whose latest version is hidden from clients
  * @param tombstones the tombstone segments, which point reads ignore
  * @param usage meters the bytes read
- * @param failures receives the storage errors of exporting points to other replicas
+ * @param recovery deals with the damage that reads find
  * @param expiry the points that {@link #read} and {@link #readSync} hide, or {@code null}
  */
 public record ShardSearcher(
@@ -73,7 +71,7 @@ public record ShardSearcher(
     List<SegmentView> tombstones,
     EngineSettings settings,
     ShardIoUsageMeter usage,
-    Consumer<StorageException> failures,
+    ReadRecovery recovery,
     @Nullable ExpiryCutoff expiry)
     implements LocalShardReader {
   /** Heap bytes per collected point id: the object plus the references to it. */
@@ -136,8 +134,8 @@ public record ShardSearcher(
     long startNanos = ReadPool.workNanos();
     try {
       deadline.check();
-      var view = charged(deadline).viewFor(request, deadline);
-      var response = view.respond(request, deadline);
+      var view = recovery.run(() -> charged(deadline).viewFor(request, deadline));
+      var response = recovery.run(() -> view.respond(request, deadline));
       step.set(ProfileDetail.WORK_NANOS, ReadPool.workNanos() - startNanos);
       if (step.level() == ProfileStep.Level.EXPLAINED) {
         request
@@ -167,30 +165,29 @@ public record ShardSearcher(
     var views =
         unexpired(request instanceof ShardReadRequest.MatchingIds ? segments : seen, deadline);
     return new ShardSearcher(
-        operation, schema, views, views, 0, tombstones, settings, usage, failures, null);
+        operation, schema, views, views, 0, tombstones, settings, usage, recovery, null);
   }
 
   private List<SegmentView> unexpired(List<SegmentView> views, Deadline deadline) {
     if (expiry == null) {
       return views;
     }
-    try {
-      return views.stream().map(view -> view.withoutExpired(expiry, deadline)).toList();
-    } catch (StorageException e) {
-      failures.accept(e);
-      throw e;
-    }
+    return views.stream().map(view -> view.withoutExpired(expiry, deadline)).toList();
   }
 
   @Override
   public ShardSearcher withoutExpired(ExpiryCutoff cutoff) {
     return new ShardSearcher(
-        operation, schema, segments, seen, deferred, tombstones, settings, usage, failures, cutoff);
+        operation, schema, segments, seen, deferred, tombstones, settings, usage, recovery, cutoff);
   }
 
   @Override
   public List<ReplicatedPoint> tombstonesOfExpired(
       ExpiryCutoff cutoff, int limit, Deadline deadline) {
+    return recovery.run(() -> findExpired(cutoff, limit, deadline));
+  }
+
+  private List<ReplicatedPoint> findExpired(ExpiryCutoff cutoff, int limit, Deadline deadline) {
     var found = new ArrayList<ReplicatedPoint>();
     try (var tally = usage.tally()) {
       for (var view : segments) {
@@ -204,9 +201,6 @@ public record ShardSearcher(
         }
       }
       return found;
-    } catch (StorageException e) {
-      failures.accept(e);
-      throw e;
     }
   }
 
@@ -229,7 +223,7 @@ public record ShardSearcher(
             tombstones,
             settings,
             usage.charging(account),
-            failures,
+            recovery,
             expiry);
   }
 
@@ -274,7 +268,7 @@ public record ShardSearcher(
             tombstones,
             settings,
             usage,
-            failures,
+            recovery,
             expiry);
   }
 
@@ -295,7 +289,8 @@ public record ShardSearcher(
     var hits = search(search.search(), deadline);
     return search.isBare()
         ? hits
-        : hits.thenApply(found -> complete(found, search.payload(), search.vectors(), deadline));
+        : hits.thenApply(found ->
+            recovery.run(() -> complete(found, search.payload(), search.vectors(), deadline)));
   }
 
   /** Returns the number of points visible to clients. */
@@ -408,20 +403,15 @@ public record ShardSearcher(
     var meter = new AllocationTracker(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
-        // Writes send these ids to all replicas, so damage must not select the wrong points.
-        view.segment().indexFiles().verify(filter::mayUseIndex);
+
         new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
             .forEach(
                 deadline,
                 row -> {
                   meter.charge(BYTES_PER_LISTED_ID);
-                  view.segment().rows().verify(row);
-                  ids.add(view.id(row));
+                  ids.add(view.verifiedId(row));
                 });
       }
-    } catch (StorageException e) {
-      failures.accept(e);
-      throw e;
     }
     ids.sort(null);
     return ids;
@@ -436,7 +426,7 @@ public record ShardSearcher(
     var all = new ArrayList<>(segments);
     all.addAll(tombstones);
     var states = new ArrayList<ReplicatedPoint>();
-    // Timestamps for a client's read are not copied, and its view may outlast the files' names.
+
     boolean isStampsOnly = deadline.maxContentBytes() == 0;
     // The scroll starts at `after`, which is skipped, so read one extra row.
     var rows = after == null ? limit : limit + 1;
@@ -444,9 +434,7 @@ public record ShardSearcher(
       var scroll = new SegmentScroll(all, among, after, rows, deadline, tally);
       while (states.size() < limit
           && scroll.next((view, row) -> {
-            if (!isStampsOnly) {
-              view.segment().verify(row);
-            }
+            view.segment().rows().verify(row);
             if (after == null || view.segment().rows().compareId(row, after) > 0) {
               states.add(
                   isStampsOnly
@@ -459,9 +447,6 @@ public record ShardSearcher(
         deadline.check();
       }
       return states;
-    } catch (StorageException e) {
-      failures.accept(e);
-      throw e;
     }
   }
 
@@ -475,7 +460,7 @@ public record ShardSearcher(
                 row -> {
                   var segment = view.segment();
                   builder.add(
-                      view.id(row),
+                      view.verifiedId(row),
                       view.payload(row, tally),
                       PointConflictResolver.vectors(segment, row, schema, tally));
                 });
@@ -498,6 +483,11 @@ public record ShardSearcher(
   }
 
   private CompletionStage<List<ScoredPoint>> search(
+      String using, @Nullable ShardShare share, Function<VectorField, TopKQuery> query) {
+    return recovery.follow(start(using, share, query), () -> start(using, null, query));
+  }
+
+  private CompletionStage<List<ScoredPoint>> start(
       String using, @Nullable ShardShare share, Function<VectorField, TopKQuery> query) {
     try {
       var field = schema.require(using);

@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.row.PayloadFile;
 import io.sampo.storage.segment.row.RowMetadataFile;
 
@@ -15,7 +16,13 @@ final class DeletedBytesCounter {
   synchronized long of(Segment segment) {
     var log = segment.deleted();
     for (int written = log.written(); followed < written; followed++) {
-      bytes += rowBytes(segment, log.deletedRow(followed));
+      try {
+        bytes += rowBytes(segment, log.unverifiedRow(followed));
+      } catch (StorageException | IndexOutOfBoundsException | InternalError _) {
+        // This only plans merges. Damage is reported by whatever depends on the bytes.
+        followed = written;
+        break;
+      }
     }
     return bytes;
   }

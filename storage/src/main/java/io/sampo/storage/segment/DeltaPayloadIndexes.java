@@ -1,6 +1,8 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
+import io.sampo.storage.io.AppendFile;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.schema.FieldSchema;
@@ -118,9 +120,43 @@ final class DeltaPayloadIndexes {
     for (var index : known.schemas().entrySet()) {
       var content = known.fileContent(index.getKey(), index.getValue());
       if (content != null) {
-        known.map(index.getKey(), index.getValue(), writer.spill(content), error -> error);
+        var file = writer.spill(content);
+        int count = indexed;
+        Runnable verify = () -> rebuildIfDamaged(file, known, index, count);
+        known.map(
+            index.getKey(),
+            index.getValue(),
+            file.whole(),
+            verify,
+            error -> {
+              verify.run();
+              return error;
+            });
         isMapped = true;
         spilledCount = Math.min(spilledCount, indexed);
+      }
+    }
+  }
+
+  private synchronized void rebuildIfDamaged(
+      AppendFile file,
+      SegmentPayloadIndexes known,
+      Map.Entry<JsonPath, FieldSchema> index,
+      int count) {
+    try {
+      file.verify();
+    } catch (StorageException damage) {
+      SegmentIndexFiles.logRebuild(damage.failure());
+      var versions = segment.updates().current();
+      try (var tally = segment.place().usage().tally()) {
+        known.rebuild(
+            index.getKey(),
+            index.getValue(),
+            count,
+            update -> versions.ofUpdate(update).read(tally).payload());
+      }
+      if (released || !known.equals(indexes)) {
+        known.release();
       }
     }
   }

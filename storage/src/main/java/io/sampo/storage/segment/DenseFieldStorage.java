@@ -73,6 +73,11 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
+  void verify(int row) {
+    rows.file().verify(row * rows.strideBytes(), rows.strideBytes());
+  }
+
+  @Override
   public MemorySegment memory(int row) {
     return rows.chunkOf(row).asSlice(rows.offsetInChunk(row), rows.strideBytes());
   }

@@ -2,12 +2,14 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.PageCache;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +30,7 @@ import java.util.function.Supplier;
  * @param memory the node's budget, from which indexes and merges reserve their heap
  * @param cache decides which files stay in the page cache
  * @param ids draws random ids for files
+ * @param damage is told of each damaged file that a shard finds; must not block
  */
 public record EngineSettings(
     Disk disk,
@@ -43,7 +46,8 @@ public record EngineSettings(
     BooleanSupplier mergesPaused,
     MemoryBudget memory,
     PageCache cache,
-    Supplier<UUID> ids) {
+    Supplier<UUID> ids,
+    Consumer<StorageFailure> damage) {
   /**
    * Default size of one memory mapping of a vector file. It balances the number of mappings in
    * large shards against the unused space in small ones.
@@ -60,6 +64,59 @@ public record EngineSettings(
     if (searchParallelism < 1 || buildThreads < 1 || vectorChunkBytes < 1 || sealBytes < 1) {
       throw new IllegalArgumentException("engine sizes must be positive");
     }
+  }
+
+  /** Creates settings with which damage is only logged. */
+  public EngineSettings(
+      Disk disk,
+      Executor search,
+      int searchParallelism,
+      Executor flush,
+      Executor background,
+      Executor helpers,
+      int buildThreads,
+      long vectorChunkBytes,
+      long sealBytes,
+      InstantSource clock,
+      BooleanSupplier mergesPaused,
+      MemoryBudget memory,
+      PageCache cache,
+      Supplier<UUID> ids) {
+    this(
+        disk,
+        search,
+        searchParallelism,
+        flush,
+        background,
+        helpers,
+        buildThreads,
+        vectorChunkBytes,
+        sealBytes,
+        clock,
+        mergesPaused,
+        memory,
+        cache,
+        ids,
+        _ -> {});
+  }
+
+  public EngineSettings reportingTo(Consumer<StorageFailure> listener) {
+    return new EngineSettings(
+        disk,
+        search,
+        searchParallelism,
+        flush,
+        background,
+        helpers,
+        buildThreads,
+        vectorChunkBytes,
+        sealBytes,
+        clock,
+        mergesPaused,
+        memory,
+        cache,
+        ids,
+        listener);
   }
 
   /** Returns settings with default sizes on the local disk. */

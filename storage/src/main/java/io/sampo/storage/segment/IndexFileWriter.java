@@ -42,8 +42,8 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
   }
 
   /** Writes a temporary file, whose space is freed when the mapping is garbage collected. */
-  MemorySegment spill(Consumer<IndexFileSectionWriter> content) {
-    return write(SPILL, content, file -> place.disk().delete(file.path())).whole();
+  AppendFile spill(Consumer<IndexFileSectionWriter> content) {
+    return write(SPILL, content, file -> place.disk().delete(file.path()));
   }
 
   void checkCancelled() {

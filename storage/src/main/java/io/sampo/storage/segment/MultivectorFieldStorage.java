@@ -92,6 +92,11 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
+  void verify(int row) {
+    store.verify(row);
+  }
+
+  @Override
   public MemorySegment memory(int row) {
     return store.get(row);
   }

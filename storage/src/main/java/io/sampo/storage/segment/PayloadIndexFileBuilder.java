@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.field.FieldIndexWriter;
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
@@ -10,6 +11,8 @@ import io.sampo.storage.model.Reservation;
 import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
+import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -116,6 +119,7 @@ final class PayloadIndexFileBuilder {
   private final class Build {
     private final JsonPath field;
     private final FieldSchema schema;
+    private final List<AppendFile> parts = new ArrayList<>();
     private @Nullable FieldIndexWriter writer;
     private @Nullable RuntimeException failure;
 
@@ -123,10 +127,15 @@ final class PayloadIndexFileBuilder {
       this.field = field;
       this.schema = schema;
       try {
-        writer = new FieldIndexWriter(field, schema, heapBytes, memory, files::spill);
+        writer = new FieldIndexWriter(field, schema, heapBytes, memory, this::spill);
       } catch (RuntimeException e) {
         failure = e;
       }
+    }
+
+    private MemorySegment spill(Consumer<IndexFileSectionWriter> content) {
+      parts.add(files.spill(content));
+      return parts.getLast().whole();
     }
 
     void add(int row, Payload payload) {
@@ -150,6 +159,12 @@ final class PayloadIndexFileBuilder {
       }
       try (var open = Objects.requireNonNull(writer)) {
         open.finish(out);
+      }
+      try {
+        parts.forEach(AppendFile::verify);
+      } catch (StorageException damage) {
+        // Only this build fails, because the segment's own files are intact.
+        throw new IllegalStateException(damage.getMessage(), damage);
       }
     }
   }

@@ -79,10 +79,12 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
   }
 
   int row(int update) {
+    verify(update);
     return intAt(update, 0);
   }
 
   int previous(int update) {
+    verify(update);
     return intAt(update, 4);
   }
 
@@ -91,6 +93,7 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
   }
 
   StoredPayload payload(int update) {
+    verify(update);
     int length = intAt(update, 24);
     return new StoredPayload(
         payloads, longAt(update, 16), length & ~HAS_FIELD_STAMPS, length < 0, longAt(update, 8));
@@ -100,6 +103,10 @@ record PayloadUpdateLog(AppendFile records, PayloadFile payloads, AppendFile key
     for (long at = 0; at < keys.lengthBytes(); at += Integer.BYTES) {
       hashes.accept(keys.chunk((int) (at / CHUNK)).get(INT, at % CHUNK));
     }
+  }
+
+  private void verify(int update) {
+    records.verify((long) update * RECORD_BYTES, RECORD_BYTES);
   }
 
   private int intAt(int update, int offset) {

@@ -8,46 +8,50 @@ import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.segment.row.RowMetadataFile;
 import io.sampo.storage.segment.row.RowsSortedByPointId;
 import java.lang.foreign.MemorySegment;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The id index of a sealed segment, in a mapped file. The ids themselves are in the {@link
  * RowMetadataFile}. Thread-safe.
  *
- * @param slots a hash table, two thirds full; a slot holds an id's hash and its newest row plus one
+ * @param slots a hash table at the start of the file, two thirds full; a slot holds an id's hash
+ *     and its newest row plus one
  * @param olderRows per row, the previous row of its id plus one; empty if all ids are distinct
  * @param byId the rows in id order; empty if that is the row order
- * @param repair called when a lookup finds malformed content; returns the index that has replaced
- *     this one, if any
+ * @param repair called when a lookup finds damage; returns the index that has replaced this one, if
+ *     any
  */
 record PointIdFile(
-    Path path,
+    AppendFile file,
     RowMetadataFile rows,
     Longs slots,
-    Ints olderRows,
+    MemorySegment olderRows,
     MemorySegment byId,
     Supplier<Optional<PointIdIndex>> repair)
     implements PointIdIndex {
   /** The magic number of an id index file: "SID1" in little-endian order. */
   private static final int FORMAT = 0x31444953;
 
+  /** The slots in a cache line, which are rarely all free. */
+  private static final int SLOTS_PER_LINE = 8;
+
   /** Opens an id index file, reading only the section directory at its end. */
   static PointIdFile open(
       AppendFile file, RowMetadataFile rows, Supplier<Optional<PointIdIndex>> repair) {
     var in = new IndexFileSectionReader(file.whole(), FORMAT);
-    var ids = new PointIdFile(file.path(), rows, in.nextLongs(), in.nextInts(), in.next(), repair);
+    var ids = new PointIdFile(file, rows, in.nextLongs(), in.next(), in.next(), repair);
     int count = rows.rows();
     require(
         ids.slots.size() == capacity(count)
-            && (ids.olderRows.size() == 0 || ids.olderRows.size() == count)
+            && (ids.olderRows.byteSize() == 0
+                || ids.olderRows.byteSize() == (long) count * Integer.BYTES)
             && (ids.byId.byteSize() == 0 || ids.byId.byteSize() == (long) count * Integer.BYTES),
         "the id index does not match the row count");
     return ids;
@@ -63,7 +67,7 @@ record PointIdFile(
       long high = rows.high(row);
       long low = rows.low(row);
       boolean uuid = rows.isUuid(row);
-      int slot = findSlot(slots, rows, high, low, uuid);
+      int slot = findSlot(null, slots, rows, high, low, uuid);
       if (slots.get(slot) != 0) {
         if (older.byteSize() == 0) {
           older = out.scratch((long) count * Integer.BYTES);
@@ -87,46 +91,81 @@ record PointIdFile(
     return (int) entry - 1;
   }
 
-  /** Returns the slot of an id, or the free slot where it belongs. */
+  /**
+   * Returns the slot of an id, or the free slot where it belongs. Verifies the slots on the way if
+   * they are in a {@code file}.
+   */
   private static int findSlot(
-      Longs slots, RowMetadataFile rows, long high, long low, boolean uuid) {
+      @Nullable AppendFile file,
+      Longs slots,
+      RowMetadataFile rows,
+      long high,
+      long low,
+      boolean uuid) {
     int hash = PointIdToRowTable.hash(high, low, uuid);
     int slot = (int) ((Integer.toUnsignedLong(hash) * slots.size()) >>> Integer.SIZE);
     for (int probes = 0; probes < slots.size(); probes++) {
+      if (file != null) {
+        verify(file, slots, slot);
+      }
       long entry = slots.get(slot);
       if (entry == 0
           || ((int) (entry >>> Integer.SIZE) == hash && rows.hasId(row(entry), high, low, uuid))) {
         return slot;
+      }
+      if (file != null && Integer.bitCount((int) (entry >>> Integer.SIZE) ^ hash) <= 1) {
+        file.verify((long) slot * Long.BYTES, Long.BYTES); // a near miss suggests a flipped bit
       }
       slot = slot + 1 == slots.size() ? 0 : slot + 1;
     }
     throw new IllegalArgumentException("the id index has no free slot");
   }
 
+  /**
+   * Verifies a slot at its first use, and again if it looks like part of a zeroed sector. Verifying
+   * it every time would double the cost of a lookup.
+   */
+  private static void verify(AppendFile file, Longs slots, int slot) {
+    file.verifyOnce((long) slot * Long.BYTES, Long.BYTES);
+    int first = slot - slot % SLOTS_PER_LINE;
+    for (int other = first; other < Math.min(first + SLOTS_PER_LINE, slots.size()); other++) {
+      if (slots.get(other) != 0) {
+        return;
+      }
+    }
+    file.verify((long) slot * Long.BYTES, Long.BYTES);
+  }
+
   @Override
   public int newest(long high, long low, boolean uuid) {
     try {
-      return row(slots.get(findSlot(slots, rows, high, low, uuid)));
-    } catch (IndexOutOfBoundsException | IllegalArgumentException e) {
-      return repair
-          .get()
-          .orElseThrow(() -> SegmentIndexFiles.corrupt(path, e))
-          .newest(high, low, uuid);
+      return row(slots.get(findSlot(file, slots, rows, high, low, uuid)));
+    } catch (StorageException | IndexOutOfBoundsException | IllegalArgumentException e) {
+      return replacement(e).newest(high, low, uuid);
     }
   }
 
   @Override
   public int older(int row) {
-    int older = olderRows.size() == 0 ? -1 : olderRows.get(row) - 1;
-    if (older < -1 || older >= row) {
-      var damage = new StorageFailure.Corrupt(path, 0, "the rows of an id are out of order");
-      return repair.get().orElseThrow(() -> new StorageException(damage)).older(row);
+    if (olderRows.byteSize() == 0) {
+      return -1;
     }
-    return older;
+    try {
+      file.verify(file.offsetOf(olderRows) + (long) row * Integer.BYTES, Integer.BYTES);
+      int older = olderRows.getAtIndex(Ints.LAYOUT, row) - 1;
+      require(older >= -1 && older < row, "the rows of an id are out of order");
+      return older;
+    } catch (StorageException | IllegalArgumentException e) {
+      return replacement(e).older(row);
+    }
+  }
+
+  private PointIdIndex replacement(RuntimeException cause) {
+    return repair.get().orElseThrow(() -> SegmentIndexFiles.corrupt(file.path(), cause));
   }
 
   RowsSortedByPointId.Sorted order() {
-    return new RowsSortedByPointId.Sorted(rows.rows(), byId.byteSize() == 0 ? null : byId);
+    return new RowsSortedByPointId.Sorted(rows.rows(), byId.byteSize() == 0 ? null : byId, file);
   }
 
   /** Reads the whole file and checks that each id maps to exactly the rows that have that id. */

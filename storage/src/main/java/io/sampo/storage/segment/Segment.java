@@ -404,14 +404,12 @@ public final class Segment {
   }
 
   /**
-   * Verifies the checksums of a row and its vectors. Call it before copying them, because the copy
-   * gets new checksums that would hide corruption. Payloads are verified on every read.
+   * Has each row and index verified again at its next use. The checks of an opening, a merge or a
+   * scrub must not count as a first use, which may follow days later.
    */
-  public void verify(int row) {
-    if (sealed) {
-      rows.verify(row);
-      vectors.forEach(slot -> slot.verify(row));
-    }
+  public void forgetVerified() {
+    files().values().forEach(AppendFile::forgetVerified);
+    indexes.forgetVerified();
   }
 
   /** Checks the structure of the rows and payload updates that are new. Writer thread only. */
@@ -486,8 +484,11 @@ public final class Segment {
     return originalPayload(row).read(tally).payload();
   }
 
-  /** Returns a copy of the row's vector in the field at index {@code slot}. It must exist. */
+  /**
+   * Returns a verified copy of the row's vector in the field at index {@code slot}. It must exist.
+   */
   public VectorValue vector(int slot, int row, UsageCounter tally) {
+    vectors.get(slot).verify(row);
     tally.vectorsRead(vectors.get(slot).memory(row).byteSize());
     return vectors.get(slot).get(row);
   }
@@ -503,10 +504,14 @@ public final class Segment {
 
   /** Locates the payload that the row was written with. Updates may have replaced it. */
   public StoredPayload originalPayload(int row) {
+    int length = rows.payloadLength(row);
+    if (length == 0 && payloads.file().lengthBytes() > 0) {
+      rows.verify(row); // no payload's checksum will confirm this length
+    }
     return new StoredPayload(
         payloads,
         rows.payloadOffset(row),
-        rows.payloadLength(row),
+        length,
         rows.hasFieldTimestamps(row),
         rows.operation(row));
   }

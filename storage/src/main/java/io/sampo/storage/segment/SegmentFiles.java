@@ -5,6 +5,7 @@ import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.vector.VariableLengthRows;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -205,6 +207,7 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
    * The resources of a segment: its disk, directory, mapping size, usage meter and heap.
    *
    * @param mayCache tests whether a cache may reserve this many more bytes
+   * @param damage is told of each index file that is discarded as damaged
    */
   public record SegmentIo(
       Disk disk,
@@ -212,7 +215,20 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
       long vectorChunkBytes,
       ShardIoUsageMeter usage,
       Reservation memory,
-      LongPredicate mayCache) {
+      LongPredicate mayCache,
+      Consumer<StorageFailure> damage) {
+
+    /** Creates the resources of a segment that serves no requests. */
+    public SegmentIo(
+        Disk disk,
+        Path folder,
+        long vectorChunkBytes,
+        ShardIoUsageMeter usage,
+        Reservation memory,
+        LongPredicate mayCache) {
+      this(disk, folder, vectorChunkBytes, usage, memory, mayCache, _ -> {});
+    }
+
     public Path file(String name) {
       return folder.resolve(name);
     }

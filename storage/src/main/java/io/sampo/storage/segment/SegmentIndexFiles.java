@@ -4,7 +4,6 @@ import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.field.FieldIndexFormat;
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.CacheLevel;
@@ -24,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +60,9 @@ public final class SegmentIndexFiles {
   }
 
   static StorageException corrupt(Path file, RuntimeException cause) {
-    return new StorageException(new StorageFailure.Corrupt(file, 0, cause.toString()), cause);
+    return cause instanceof StorageException named
+        ? named
+        : new StorageException(new StorageFailure.Corrupt(file, 0, cause.toString()), cause);
   }
 
   private static <T> T parse(AppendFile file, Supplier<T> parser) {
@@ -87,6 +87,7 @@ public final class SegmentIndexFiles {
   }
 
   private PointIdFile openIds(AppendFile file) {
+    file.useSectorChecksums();
     return PointIdFile.open(
         file,
         segment.rows(),
@@ -134,6 +135,7 @@ public final class SegmentIndexFiles {
             field,
             schema,
             file.whole(),
+            () -> discardIfDamaged(name),
             cause -> {
               discardIfDamaged(name);
               return corrupt(file.path(), cause);
@@ -162,6 +164,7 @@ public final class SegmentIndexFiles {
                 SegmentChecker.attempt(file.path(), () -> validate(file, schema));
               }
             }));
+    segment.forgetVerified();
   }
 
   private void validate(AppendFile file, FieldSchema schema) {
@@ -275,6 +278,7 @@ public final class SegmentIndexFiles {
     SegmentChecker.attempt(file.path(), ids::validate);
     files.add(SegmentFiles.IDS, file);
     segment.useIds(ids);
+    segment.forgetVerified();
   }
 
   /**
@@ -380,39 +384,16 @@ public final class SegmentIndexFiles {
     return modes;
   }
 
-  /**
-   * Verifies the checksums of the id index and of the payload indexes of these fields, once per
-   * block. A damaged index is rebuilt before this returns.
-   */
-  public void verify(Predicate<JsonPath> fields) {
-    verifyOrDiscard(SegmentFiles.IDS, AppendFile::verify);
-    names.forEach((field, name) -> {
-      if (fields.test(field)) {
-        verifyOrDiscard(name, AppendFile::verify);
-      }
-    });
-  }
-
-  /** Verifies a whole index file again after a lookup in it has failed. */
+  /** Verifies a whole index file. A damaged index is rebuilt before this returns. */
   private void discardIfDamaged(String name) {
-    verifyOrDiscard(name, file -> file.verifier().ifPresent(SealedFileVerifier::verifyAll));
-  }
-
-  private void verifyOrDiscard(String name, Consumer<AppendFile> verification) {
     var file = files.get(name);
     if (file == null) {
       return;
     }
     try {
-      verification.accept(file);
+      file.verify();
     } catch (StorageException e) {
-      // A merge may have replaced the segment, whose files then exist only as mappings.
-      if (!segment.place().disk().exists(file.path())) {
-        return;
-      }
-      if (e.failure() instanceof StorageFailure.Corrupt) {
-        discard(name, e);
-      }
+      discard(name, e);
       if (file.equals(files.get(name))) {
         throw e;
       }
@@ -433,6 +414,7 @@ public final class SegmentIndexFiles {
         return;
       }
       logRebuild(damage.failure());
+      segment.place().damage().accept(damage.failure());
       if (!isIndexFile(name)) {
         segment.dropVectorIndex(name).forEach(this::delete);
         return;
@@ -445,10 +427,11 @@ public final class SegmentIndexFiles {
           .schemas()
           .forEach((field, schema) -> {
             if (name.equals(names.get(field))) {
-              segment.indexes().unload(field, schema, new SegmentPayloadIndexes.Failure(damage, 0));
-              names.remove(field);
               segment.rows().file().verify();
-              PayloadIndexBuilder.create(segment, field, schema, tally);
+              segment
+                  .indexes()
+                  .rebuild(field, schema, segment.rowCount(), row -> segment.payload(row, tally));
+              names.remove(field);
             }
           });
       files.forget(name);

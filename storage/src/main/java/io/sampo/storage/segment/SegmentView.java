@@ -67,6 +67,12 @@ public record SegmentView(
     return row >= 0 && isAlive(row) ? row : -1;
   }
 
+  /** Returns the id of a row that goes into a response, and verifies the row anew. */
+  public PointId verifiedId(int row) {
+    segment.rows().verify(row);
+    return id(row);
+  }
+
   public Payload payload(int row, UsageCounter tally) {
     segment.readPayloadsAhead(row);
     return payloads.of(row).read(tally).payload();

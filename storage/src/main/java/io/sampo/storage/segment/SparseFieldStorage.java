@@ -164,6 +164,11 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   @Override
+  void verify(int row) {
+    rows.rows().verify(row);
+  }
+
+  @Override
   public MemorySegment memory(int row) {
     return rows.memory(row);
   }

@@ -15,7 +15,6 @@ import io.sampo.storage.segment.row.RowMetadataFile;
 import java.lang.foreign.MemorySegment;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -98,19 +97,8 @@ public abstract sealed class VectorFieldStorage
     }
   }
 
-  /** Verifies the checksums of the blocks that hold a row's vector. The segment must be sealed. */
-  final void verify(int row) {
-    var files = rowFiles();
-    var ends = files.get(SegmentFiles.ends(field));
-    if (ends != null) {
-      ends.verify(Math.max(0, row - 1L) * Long.BYTES, 2L * Long.BYTES);
-    }
-    var content = Objects.requireNonNull(files.get(SegmentFiles.vectors(field)));
-    var vector = memory(row);
-    if (vector.byteSize() > 0) {
-      content.verify(vector.address() - content.whole().address(), vector.byteSize());
-    }
-  }
+  /** Verifies the checksums of a row's vector. */
+  abstract void verify(int row);
 
   /** Returns true if all rows below {@code bound} have the vector. */
   public final boolean allHave(int bound) {

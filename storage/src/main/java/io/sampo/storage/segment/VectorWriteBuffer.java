@@ -41,6 +41,7 @@ abstract class VectorWriteBuffer {
   /** Copies the current row's vector from another row, and returns its size in bytes. */
   final long copy(VectorFieldStorage from, int row) {
     begin();
+    from.verify(row); // the copy gets new checksums
     var memory = from.memory(row);
     content.putBytes(memory, 0, memory.byteSize());
     return memory.byteSize();

@@ -150,11 +150,16 @@ public interface ShardEngine extends AutoCloseable {
   default void revealUnindexed() {}
 
   /**
-   * Sets the listener that is called when a scrub, a merge or a transfer finds a corrupt file. The
-   * shard then rejects operations, and does not reopen while the file is corrupt. The listener must
-   * not block. It is not called for index files, which the engine rebuilds.
+   * Sets the listener that is called when a request, a scrub, a merge or a transfer finds a corrupt
+   * file. The shard then rejects operations, and does not reopen while the file is corrupt. The
+   * listener must not block. It is not called for index files, which the engine rebuilds.
    */
   default void onDamage(Consumer<StorageFailure> listener) {}
+
+  /** Returns true once such damage is found. The view may then lack acknowledged writes. */
+  default boolean isDamaged() {
+    return false;
+  }
 
   /**
    * Sets the listener for repairs of sparse vectors that an earlier release damaged. It first gets

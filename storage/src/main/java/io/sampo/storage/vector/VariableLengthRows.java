@@ -8,6 +8,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /**
  * Variable-length rows of one segment: their concatenated bytes in one file, and each row's 8-byte
@@ -65,6 +66,13 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
     return row == 0 ? 0 : end(row - 1);
   }
 
+  /** Verifies the checksums of a row's offsets and bytes. */
+  public void verify(int row) {
+    long first = Math.max(0, row - 1);
+    ends.verify(first * Long.BYTES, (row + 1 - first) * Long.BYTES);
+    content.verify(begin(row), lengthBytes(row));
+  }
+
   public long lengthBytes(int row) {
     return end(row) - begin(row);
   }
@@ -88,6 +96,7 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
     if (begin % chunk + length <= chunk) {
       return content.chunk(first).asSlice(begin % chunk, length);
     }
+    Objects.checkFromIndexSize(begin, length, content.lengthBytes()); // offsets may be damaged
     var copy = Arena.ofAuto().allocate(length, Long.BYTES);
     for (long done = 0; done < length; ) {
       var at = begin + done;

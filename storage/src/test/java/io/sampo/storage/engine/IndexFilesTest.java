@@ -1,11 +1,9 @@
 package io.sampo.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.index.field.IndexSample;
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
-import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
@@ -198,12 +196,13 @@ class IndexFilesTest {
   }
 
   @Test
-  void aQueryOnADamagedIndexNamesTheFile() throws IOException {
+  void aQueryOnADamagedIndexIsAnsweredFromTheRebuiltOne() throws IOException {
     try (var rig = open(SEAL_BYTES)) {
       upsert(rig);
       createIndex(rig, FieldSchema.of(FieldType.KEYWORD));
       maintain(rig);
       rig.flush();
+      var expected = IndexSample.results(sealed(rig).indexes(), KEYWORD, POINTS);
       for (var name : List.of("ids", "index-0")) {
         var file = sealed(rig).place().folder().resolve(name);
         byte[] bytes = Files.readAllBytes(file);
@@ -213,9 +212,7 @@ class IndexFilesTest {
       }
       rig.reopen();
 
-      assertThatThrownBy(() -> IndexSample.results(sealed(rig).indexes(), KEYWORD, POINTS))
-          .isInstanceOf(StorageException.class)
-          .hasMessageContaining("index-0");
+      assertThat(IndexSample.results(sealed(rig).indexes(), KEYWORD, POINTS)).isEqualTo(expected);
       assertThat(sealed(rig).ids().newest(PointId.num(1)))
           .as("from the rebuilt index")
           .isEqualTo(1);

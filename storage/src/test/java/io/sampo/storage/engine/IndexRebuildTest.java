@@ -29,6 +29,7 @@ import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -332,7 +333,8 @@ class IndexRebuildTest {
     var rows = file("ids").resolveSibling(SegmentFiles.ROWS);
     Files.write(rows, new byte[] {99}, StandardOpenOption.WRITE);
 
-    assertThatThrownBy(() -> rig.engine().view().resolve(SEVENS, LATE))
+    assertThatThrownBy(
+            () -> rig.engine().view().readSync(new ShardReadRequest.MatchingIds(SEVENS), LATE))
         .isInstanceOf(StorageException.class);
 
     assertThat(reported).singleElement().asString().contains(rows.toString());

@@ -15,6 +15,7 @@ import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -321,7 +322,10 @@ class ScrubberTest {
     flipBit("vectors-0");
     restart();
 
-    assertThatThrownBy(() -> rig.engine().view().states(null, POINTS, EngineHarness.LATE))
+    assertThatThrownBy(() ->
+            rig.engine()
+                .view()
+                .readSync(new ShardReadRequest.ReadPointStates(null, POINTS), EngineHarness.LATE))
         .isInstanceOf(StorageException.class);
 
     assertOutOfService("vectors-0");
@@ -344,12 +348,15 @@ class ScrubberTest {
         new UpdateOperation.CreateFieldIndex(
             JsonPath.of("n"), FieldSchema.of(FieldSchema.FieldType.INTEGER)));
     rig.flush();
-    flipBit(name);
     restart();
+    flipBit(name);
     var filter =
         Filter.ALL.and(Filter.mustNot(Condition.Field.match("n", new Condition.Match.Int(7))));
 
-    assertThatThrownBy(() -> rig.engine().view().resolve(filter, EngineHarness.LATE))
+    assertThatThrownBy(() ->
+            rig.engine()
+                .view()
+                .readSync(new ShardReadRequest.MatchingIds(filter), EngineHarness.LATE))
         .isInstanceOf(StorageException.class);
     assertOutOfService(name);
   }

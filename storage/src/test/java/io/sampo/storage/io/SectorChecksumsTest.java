@@ -125,19 +125,9 @@ class SectorChecksumsTest {
 
   @ParameterizedTest
   @EnumSource
-  void damageIsLocatedToTheSector(FileDamage damage) {
-    var flushed = file.extent();
-    append(50);
-    file.force();
+  void aWholeVerificationNamesTheDamagedFile(FileDamage damage) {
+    file.verify();
     damage.apply(path, 5200);
-
-    var found = DamagedRanges.find(disk, path, flushed);
-
-    assertThat(found.ranges())
-        .containsExactly(
-            new DamagedRanges.Range(5120, damage == FileDamage.SHORTENED ? LENGTH : 5632));
-    assertThat(found.overlaps(5000, 120)).isFalse();
-    assertThat(found.overlaps(5000, 121)).isTrue();
     assertThatThrownBy(file::verify).hasMessageContaining(path + " is damaged");
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.storage.index.field;
 
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.FieldSchema;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +19,17 @@ sealed interface PayloadIndexState {
       implements PayloadIndexState {}
 
   /**
-   * A payload index in a mapped file. {@code damaged} converts a query's exception to a corruption
-   * error for that file.
+   * A payload index in a mapped file.
+   *
+   * @param verify verifies the file, and replaces this state if it is damaged
+   * @param damaged does the same after a query's exception, and converts that to a corruption error
    */
-  record Mapped(FieldSchema schema, FieldIndex index, UnaryOperator<RuntimeException> damaged)
+  record Mapped(
+      FieldSchema schema,
+      FieldIndex index,
+      Runnable verify,
+      AtomicBoolean isVerified,
+      UnaryOperator<RuntimeException> damaged)
       implements PayloadIndexState {}
 
   /** A payload index that is defined but not loaded, with the reason. */
@@ -33,7 +41,7 @@ sealed interface PayloadIndexState {
     return switch (this) {
       case Growing(_, var index) -> query.apply(index.view());
       case Legacy(_, var index, _) -> query.apply(index);
-      case Mapped(_, var index, var damaged) -> {
+      case Mapped(_, var index, _, _, var damaged) -> {
         try {
           yield query.apply(index);
         } catch (RejectedException e) {

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
@@ -104,6 +105,21 @@ public final class SegmentPayloadIndexes {
     if (isLoaded(field, schema)) {
       return false;
     }
+    replace(field, schema, rows, payloads);
+    return true;
+  }
+
+  /**
+   * Builds an index on the heap in place of a damaged file. Queries meanwhile verify that file
+   * again, and so wait for the caller.
+   */
+  public void rebuild(JsonPath field, FieldSchema schema, int rows, IntFunction<Payload> payloads) {
+    forgetVerified(slots.get(field));
+    replace(field, schema, rows, payloads);
+  }
+
+  private void replace(
+      JsonPath field, FieldSchema schema, int rows, IntFunction<Payload> payloads) {
     var memory = newAccounting();
     PayloadIndexState built = null;
     try {
@@ -114,7 +130,6 @@ public final class SegmentPayloadIndexes {
       }
     }
     put(field, built);
-    return true;
   }
 
   /** Returns the heap size of the field's index. May be stale. */
@@ -225,14 +240,45 @@ public final class SegmentPayloadIndexes {
   /**
    * Replaces a field's payload index with a memory-mapped index file, and frees the old index.
    *
+   * @param verify runs before the first query, and rebuilds the index if its file is damaged
    * @param damaged turns the exception of a query on a damaged file into the error to report
    */
   public void map(
       JsonPath field,
       FieldSchema schema,
       MemorySegment file,
+      Runnable verify,
       UnaryOperator<RuntimeException> damaged) {
-    put(field, new PayloadIndexState.Mapped(schema, FieldIndexFormat.open(file, schema), damaged));
+    put(
+        field,
+        new PayloadIndexState.Mapped(
+            schema, FieldIndexFormat.open(file, schema), verify, new AtomicBoolean(), damaged));
+  }
+
+  /** Has each index file verified again before its next query. */
+  public void forgetVerified() {
+    slots.values().forEach(SegmentPayloadIndexes::forgetVerified);
+  }
+
+  private static void forgetVerified(@Nullable PayloadIndexState slot) {
+    if (slot instanceof PayloadIndexState.Mapped mapped) {
+      mapped.isVerified().set(false);
+    }
+  }
+
+  /** Returns the field's index, after verifying its file at the first use. */
+  private @Nullable PayloadIndexState verified(JsonPath field) {
+    var slot = slots.get(field);
+    while (slot instanceof PayloadIndexState.Mapped mapped && !mapped.isVerified().get()) {
+      synchronized (mapped) {
+        if (!mapped.isVerified().get()) {
+          mapped.verify().run();
+          slot = slots.get(field);
+          mapped.isVerified().set(mapped.equals(slot));
+        }
+      }
+    }
+    return slot;
   }
 
   /** Frees an index's memory and retains only its schema. Writer thread only. */
@@ -396,7 +442,7 @@ public final class SegmentPayloadIndexes {
 
   /** Runs a query on the field's index under the read lock; null if no index is loaded. */
   private <T> @Nullable T query(JsonPath field, Function<FieldIndex, @Nullable T> query) {
-    if (!slots.containsKey(field)) {
+    if (verified(field) == null) {
       return null;
     }
     lock.readLock().lock();
@@ -440,7 +486,7 @@ public final class SegmentPayloadIndexes {
    */
   public @Nullable FacetCursor facets(
       JsonPath key, @Nullable RoaringBitmap among, @Nullable FacetValue after) {
-    var slot = slots.get(key);
+    var slot = verified(key);
     var cursor = query(slot, index -> index.values().facets(index.elements(), among, after));
     return cursor == null ? null : cursor.inBatches(batch -> query(slot, _ -> batch.get()));
   }
@@ -450,9 +496,12 @@ public final class SegmentPayloadIndexes {
     return Objects.requireNonNullElse(query(key, index -> index.values().facetEntries()), 0L);
   }
 
-  /** Returns the number of live rows with a value in the field's index, or 0 without an index. */
+  /**
+   * Returns the number of live rows with a value in the field's index, or 0 without an index. As a
+   * statistic, it does not have the whole file verified.
+   */
   public long pointsWithValue(JsonPath field, IntPredicate liveRow) {
-    var rows = query(field, FieldIndex::indexed);
+    var rows = query(slots.get(field), FieldIndex::indexed);
     if (rows == null) {
       return 0;
     }
@@ -470,6 +519,7 @@ public final class SegmentPayloadIndexes {
    * index.
    */
   public long rowsWithValue(JsonPath field, int bound) {
-    return Objects.requireNonNullElse(query(field, index -> index.countIndexed(bound)), 0L);
+    return Objects.requireNonNullElse(
+        query(slots.get(field), index -> index.countIndexed(bound)), 0L);
   }
 }

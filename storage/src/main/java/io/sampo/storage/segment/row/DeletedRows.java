@@ -95,6 +95,12 @@ public final class DeletedRows {
 
   /** Returns the row deleted by entry {@code index} of the deletion log. */
   public int deletedRow(int index) {
+    log.verify((long) index * RECORD, RECORD);
+    return unverifiedRow(index);
+  }
+
+  /** Like {@link #deletedRow}, for estimates. */
+  public int unverifiedRow(int index) {
     var at = (long) index * RECORD;
     return (int) log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK);
   }
@@ -102,6 +108,7 @@ public final class DeletedRows {
   /** Returns the operation number in entry {@code index} of the deletion log. */
   public long deletingOperation(int index) {
     var at = (long) index * RECORD;
+    log.verify(at, RECORD);
     return log.chunk((int) (at / CHUNK)).get(LONG, at % CHUNK + Long.BYTES);
   }
 

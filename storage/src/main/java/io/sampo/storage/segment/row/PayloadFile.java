@@ -11,6 +11,7 @@ import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
@@ -72,6 +73,7 @@ public record PayloadFile(AppendFile file) {
 
   /** Reads the record at {@code offsetBytes} and verifies its checksum. */
   public byte[] read(long offsetBytes, int length) {
+    Objects.checkFromIndexSize(offsetBytes + HEADER, length, file.lengthBytes());
     var bytes = new byte[length];
     file.read(offsetBytes + HEADER, bytes);
     var crc = new CRC32C();

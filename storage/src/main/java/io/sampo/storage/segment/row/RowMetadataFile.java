@@ -14,7 +14,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 
 /// A segment's row metadata: one fixed-size, little-endian record per row. One writer thread, any
-/// number of readers.
+/// number of readers. Every accessor verifies the row at its first use.
 ///
 /// | offset | content |
 /// |---|---|
@@ -76,7 +76,7 @@ public final class RowMetadataFile {
     return file;
   }
 
-  /** Verifies the checksum of the block that holds a row. */
+  /** Verifies a row even if it was used before, because it is returned, copied or overwritten. */
   public void verify(int row) {
     file.verify((long) row * strideBytes, strideBytes);
   }
@@ -155,6 +155,7 @@ public final class RowMetadataFile {
   }
 
   private MemorySegment chunk(int row) {
+    file.verifyOnce((long) row * strideBytes, strideBytes);
     return file.chunk(row >>> SHIFT);
   }
 
@@ -218,8 +219,13 @@ public final class RowMetadataFile {
     return (word >>> (slot + 1) & 1) != 0;
   }
 
+  /** Confirms a match of an id's hash. Collisions are rare, so a row that differs is verified. */
   public boolean hasId(int row, long high, long low, boolean uuid) {
-    return low(row) == low && high(row) == high && isUuid(row) == uuid;
+    if (low(row) == low && high(row) == high && isUuid(row) == uuid) {
+      return true;
+    }
+    verify(row);
+    return false;
   }
 
   /** Compares the ids of two rows, consistently with {@link PointId#compareTo}. */

@@ -1,6 +1,7 @@
 package io.sampo.storage.segment.row;
 
 import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.model.PointId;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -27,10 +28,25 @@ public final class RowsSortedByPointId {
     return sorted;
   }
 
-  /** The first {@code count} rows in id order; {@code byId} is null if that is the row order. */
-  public record Sorted(int count, @Nullable MemorySegment byId) {
+  /**
+   * The first {@code count} rows in id order.
+   *
+   * @param byId {@code null} if that is the row order
+   * @param file the file that contains {@code byId}, if any
+   */
+  public record Sorted(int count, @Nullable MemorySegment byId, @Nullable AppendFile file) {
+    public Sorted(int count, @Nullable MemorySegment byId) {
+      this(count, byId, null);
+    }
+
     public int row(int place) {
-      return byId == null ? place : byId.getAtIndex(Ints.LAYOUT, place);
+      if (byId == null) {
+        return place;
+      }
+      if (file != null) {
+        file.verifyOnce(file.offsetOf(byId) + (long) place * Integer.BYTES, Integer.BYTES);
+      }
+      return byId.getAtIndex(Ints.LAYOUT, place);
     }
   }
 
@@ -63,6 +79,7 @@ public final class RowsSortedByPointId {
     int high = order.count();
     while (low < high) {
       var middle = (low + high) >>> 1;
+      rows.verify(order.row(middle));
       if (rows.compareId(order.row(middle), id) < 0) {
         low = middle + 1;
       } else {

@@ -75,6 +75,7 @@ public final class PayloadCompaction {
     var rows = new WriteBuffer(4 << 10);
     var payloads = new WriteBuffer(4 << 10);
     for (int row = 0; row < source.rowCount(); row++) {
+      source.rows().verify(row);
       var stored = versions.of(row);
       var content =
           source.deleted().isAlive(row, operation) ? stored.read(tally) : Segment.Content.EMPTY;

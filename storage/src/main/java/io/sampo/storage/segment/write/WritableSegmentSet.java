@@ -132,7 +132,11 @@ public final class WritableSegmentSet {
 
   private static int liveRow(Segment segment, long high, long low, boolean uuid) {
     var row = segment.ids().newest(high, low, uuid);
-    return row >= 0 && segment.deleted().deletedBy(row) == 0 ? row : -1;
+    if (row < 0 || segment.deleted().deletedBy(row) != 0) {
+      return -1;
+    }
+    segment.rows().verify(row); // its stamp decides the write
+    return row;
   }
 
   /**

@@ -135,7 +135,7 @@ class FieldIndexFormatTest {
   private static SegmentPayloadIndexes mapped(
       JsonPath field, FieldSchema schema, MemorySegment file) {
     var indexes = SegmentPayloadIndexes.empty();
-    indexes.map(field, schema, file, e -> e);
+    indexes.map(field, schema, file, () -> {}, e -> e);
     return indexes;
   }
 }

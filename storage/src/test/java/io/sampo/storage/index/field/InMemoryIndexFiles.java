@@ -38,8 +38,8 @@ public final class InMemoryIndexFiles {
     var mapped = SegmentPayloadIndexes.empty();
     indexes
         .schemas()
-        .forEach(
-            (field, schema) -> mapped.map(field, schema, write(indexes, field, schema), e -> e));
+        .forEach((field, schema) ->
+            mapped.map(field, schema, write(indexes, field, schema), () -> {}, e -> e));
     return mapped;
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.routing;
 
+import io.sampo.cluster.data.routing.read.LocalFirstReader;
 import io.sampo.cluster.data.routing.replica.NoResponseException;
 import io.sampo.cluster.data.routing.replica.ReplicaNotServingException;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
@@ -79,7 +80,9 @@ record LinearizableReader(ReplicaId id, ShardRouter router, ShardRouter.Dependen
   private boolean mayRetry(Throwable error, Deadline deadline, long startNanos) {
     long now = dependencies.scheduler().nanoTime();
     var window = dependencies.peers().hasQuorum() ? RETRY_WINDOW : QUORUM_WAIT;
-    return (error instanceof NoResponseException || ReplicaNotServingException.matches(error))
+    return (error instanceof NoResponseException
+            || ReplicaNotServingException.matches(error)
+            || (LocalFirstReader.mayBeDamage(error) && dependencies.sets().hasOthers(id)))
         && now - startNanos < window.toNanos()
         && now - deadline.atNanos() < 0
         // If a resharding has removed the shard, the caller routes the read again.

@@ -4,6 +4,7 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.data.routing.read.BestEffortShardReader;
 import io.sampo.cluster.data.routing.read.FailoverShardReader;
 import io.sampo.cluster.data.routing.read.InitializingReplicaReader;
+import io.sampo.cluster.data.routing.read.LocalFirstReader;
 import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
 import io.sampo.cluster.data.routing.read.PinnedShardReader;
 import io.sampo.cluster.data.routing.read.QuorumShardReader;
@@ -149,7 +150,7 @@ public final class ShardRouter {
    * Chooses replicas for a read.
    *
    * @param pin holds the snapshots of a read of several steps; {@code null} to read current data
-   * @param mayBeLocal false if the local replica must not serve without being pinned
+   * @param mayBeLocal false if the local replica must be only one of the candidates
    */
   private ShardReader view(ReadOptions options, @Nullable ReplicaPin pin, boolean mayBeLocal) {
     requireInService();
@@ -276,16 +277,30 @@ public final class ShardRouter {
     if (!servesOrIsNew(dependencies.sets().of(id))) {
       return view(options, pin, true);
     }
-    Supplier<ShardReader> next = () -> view(options, pin, pin == null);
+    Supplier<ShardReader> next = () -> withFallback(view(options, pin, pin == null), options, pin);
     try {
-      var now = view(options, pin, true);
-      return now instanceof LocalShardReader ? now : retrying(() -> now, next, options);
+      var now = view(options, pin, pin == null || !pin.avoids(dependencies.sets().self()));
+      return now instanceof LocalShardReader
+          ? withFallback(now, options, pin)
+          : retrying(() -> now, next, options);
     } catch (RejectedException e) {
       if (e.rejection() instanceof Rejection.ShardUnavailable) {
         return retrying(next, next, options);
       }
       throw e;
     }
+  }
+
+  /** Lets other replicas take over from a local view that turns out to be damaged. */
+  private ShardReader withFallback(
+      ShardReader view, ReadOptions options, @Nullable ReplicaPin pin) {
+    if (!(view instanceof LocalShardReader) || !dependencies.sets().hasOthers(id)) {
+      return view;
+    }
+    Supplier<ShardReader> any = () -> view(options, null, false);
+    return pin == null
+        ? new LocalFirstReader(view, retrying(any, any, options))
+        : LocalFirstReader.pinned(view, pin, dependencies.sets().self());
   }
 
   /** Returns true if a replica serves reads, or will as soon as it has been created. */
@@ -374,7 +389,8 @@ public final class ShardRouter {
     return dependencies
         .here()
         .apply(id)
-        .flatMap(found -> found.reads().view())
+        .flatMap(
+            found -> found.reads().view().or(() -> found.damage().map(_ -> found.reads().data())))
         .orElseThrow(() ->
             new RejectedException(
                 new Rejection.ShardUnavailable(

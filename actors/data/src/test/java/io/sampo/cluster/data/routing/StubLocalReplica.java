@@ -68,6 +68,7 @@ final class StubLocalReplica {
                       case "arrival" -> arrival;
                       case "state" -> ReplicaState.ACTIVE;
                       case "damage" -> Optional.empty();
+                      case "isDamaged" -> false;
                       case "leads" -> leads;
                       case "demotions" -> 1;
                       case "submit" -> submit((WriteTerms) arguments[2]);

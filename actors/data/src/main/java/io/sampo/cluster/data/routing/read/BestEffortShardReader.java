@@ -5,7 +5,6 @@ import io.sampo.cluster.data.routing.replica.ReplicaNotServingException;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ReadRound;
@@ -86,8 +85,7 @@ public record BestEffortShardReader(
   private static boolean isUnavailable(Throwable failure) {
     return failure instanceof TimeoutException
         || ReplicaNotServingException.matches(failure)
-        || (failure instanceof RejectedException rejected
-            && rejected.rejection() instanceof Rejection.Internal);
+        || LocalFirstReader.mayBeDamage(failure);
   }
 
   private static <A> CompletionStage<A> empty(ShardReadRequest<A> request, Deadline unused) {

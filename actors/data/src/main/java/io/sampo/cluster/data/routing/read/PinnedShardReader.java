@@ -54,7 +54,7 @@ public final class PinnedShardReader implements ShardReader {
    */
   private record View(ReplicaPin pin, ShardReader reader, boolean isSubstitute) {}
 
-  /** Opens the reader, which is the local view itself if the shard needs no other replica. */
+  /** Opens the reader, which is the local view itself if the shard has no other replica. */
   public static ShardReader open(
       Function<ReplicaPin, ShardReader> open, ReadScope scope, BooleanSupplier keepsViews) {
     var pin = new ReplicaPin(scope);
@@ -62,10 +62,13 @@ public final class PinnedShardReader implements ShardReader {
     return reader instanceof LocalShardReader
         ? reader
         : new PinnedShardReader(
-            open, scope, keepsViews.getAsBoolean(), new View(pin, reader, false));
+            open,
+            scope,
+            !reader.isRemote() || keepsViews.getAsBoolean(),
+            new View(pin, reader, false));
   }
 
-  /** Returns the pinned reader within a shard's reader, or empty if that is local. */
+  /** Returns the pinned reader within a shard's reader, or empty if that is the only replica. */
   public static Optional<PinnedShardReader> within(ShardReader reader) {
     var inner = reader instanceof BestEffortShardReader partial ? partial.view() : reader;
     return inner instanceof PinnedShardReader pinned ? Optional.of(pinned) : Optional.empty();
@@ -87,32 +90,58 @@ public final class PinnedShardReader implements ShardReader {
   @Override
   public <A> CompletionStage<A> read(ShardReadRequest<A> request, Deadline deadline) {
     var used = view;
+    if (!used.reader().isRemote()
+        && !used.isSubstitute()
+        && request instanceof ShardReadRequest.LoadContent local) {
+      return loadLocally(used, local, deadline).thenApply(request::respond);
+    }
     if (stamps.isEmpty() || !(request instanceof ShardReadRequest.LoadContent load)) {
       return used.reader().read(request, deadline);
     }
-    return load(used, load, deadline)
+    return load(used, load, stamps, deadline)
         .exceptionallyCompose(failure ->
             ViewLostException.matches(failure)
-                ? load(replace(used, true), load, deadline)
+                ? load(replace(used, true), load, stamps, deadline)
                 : CompletableFuture.failedStage(failure))
         .thenApply(request::respond);
   }
 
+  /** A local view with damaged content still has the timestamps, so it needs no preparation. */
+  private CompletionStage<List<ScoredPoint>> loadLocally(
+      View local, ShardReadRequest.LoadContent load, Deadline deadline) {
+    return local
+        .reader()
+        .read(load, deadline)
+        .exceptionallyCompose(failure -> {
+          if (!ViewLostException.matches(failure)) {
+            return CompletableFuture.failedStage(failure);
+          }
+          var pin = new ReplicaPin(scope);
+          return readStamps(local, load.hits().stream().map(ScoredPoint::id).toList(), deadline)
+              .thenCompose(
+                  expected -> load(new View(pin, open.apply(pin), true), load, expected, deadline))
+              .whenComplete((_, _) -> pin.release());
+        });
+  }
+
   /** A substitute is checked before and after the load, because a peer of 0.5.0 keeps no view. */
   private CompletionStage<List<ScoredPoint>> load(
-      View from, ShardReadRequest.LoadContent load, Deadline deadline) {
+      View from,
+      ShardReadRequest.LoadContent load,
+      Map<PointId, Integer> expected,
+      Deadline deadline) {
     if (!from.isSubstitute()) {
       return from.reader().read(load, deadline);
     }
     var ids = load.hits().stream().map(ScoredPoint::id).toList();
-    return requireSameVersions(from, ids, deadline)
+    return requireSameVersions(from, ids, expected, deadline)
         .thenCompose(_ -> from.reader().read(load, deadline))
-        .thenCompose(hits -> requireSameVersions(from, ids, deadline).thenApply(_ -> hits));
+        .thenCompose(
+            hits -> requireSameVersions(from, ids, expected, deadline).thenApply(_ -> hits));
   }
 
   private CompletionStage<Void> requireSameVersions(
-      View from, List<PointId> ids, Deadline deadline) {
-    var expected = stamps;
+      View from, List<PointId> ids, Map<PointId, Integer> expected, Deadline deadline) {
     return readStamps(from, ids, deadline)
         .thenAccept(found -> {
           for (var id : ids) {
@@ -178,6 +207,6 @@ public final class PinnedShardReader implements ShardReader {
 
   @Override
   public boolean isRemote() {
-    return true;
+    return view.reader().isRemote();
   }
 }

@@ -62,8 +62,13 @@ public final class ReplicaPin {
   /** Records the failure of a snapshot. Returns false if its peer has failed an earlier attempt. */
   boolean recordFailure(ShardReader snapshot) {
     var peer = ((Snapshot) snapshot).peer;
-    scope.failedPeers().add(peer);
+    avoid(peer);
     return !avoids(peer);
+  }
+
+  /** Has later attempts ask this peer last. */
+  void avoid(PeerId peer) {
+    scope.failedPeers().add(peer);
   }
 
   void release() {

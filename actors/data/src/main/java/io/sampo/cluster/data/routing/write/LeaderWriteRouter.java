@@ -348,7 +348,26 @@ public final class LeaderWriteRouter {
             rememberAttempt(dependencies.sets().self());
             mayHaveRun = true;
           }
-        });
+        })
+        .exceptionallyCompose(failure ->
+            local.isDamaged() && hasOtherLeader()
+                ? reject(
+                    new Rejection.ShardUnavailable(
+                        String.valueOf(Futures.cause(failure).getMessage())))
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  /**
+   * Returns true if another replica can take over from a damaged local one. That one then counts as
+   * not serving, so that even a strongly ordered write waits for its successor.
+   */
+  private boolean hasOtherLeader() {
+    var set = dependencies.sets().of(id);
+    return set.states().keySet().stream()
+        .anyMatch(peer ->
+            !peer.equals(set.self())
+                && stateOf(peer) == LeaderState.ACTIVE
+                && dependencies.peers().allows(PeerUse.LEAD, peer));
   }
 
   /**
@@ -378,7 +397,10 @@ public final class LeaderWriteRouter {
         .here()
         .apply(id)
         .flatMap(ReplicaHandle::damage)
-        .<Rejection>map(reason -> new Rejection.Internal("Failed to Update Points,  " + reason))
+        .<Rejection>map(reason ->
+            hasOtherLeader()
+                ? new Rejection.ShardUnavailable(reason)
+                : new Rejection.Internal("Failed to Update Points,  " + reason))
         .orElseGet(
             () -> new Rejection.ShardUnavailable("the replica of shard " + id.shard() + " starts"));
   }
@@ -393,7 +415,12 @@ public final class LeaderWriteRouter {
             return perform(decide(Failure.ofLocal(error), leaders), leaders, error);
           });
     }
-    var action = decide(isDamaged() ? Failure.LOCAL_DAMAGED : Failure.LOCAL_NOT_READY, leaders);
+    boolean awaitsSuccessor =
+        ordering(dependencies.sets().of(id)) == Ordering.STRONG && hasOtherLeader();
+    var action =
+        decide(
+            isDamaged() && !awaitsSuccessor ? Failure.LOCAL_DAMAGED : Failure.LOCAL_NOT_READY,
+            leaders);
     return action == Action.FAIL
         ? failDamaged()
         : perform(action, leaders, new RejectedException(notLeading()));
