@@ -51,7 +51,7 @@ final class Database implements AutoCloseable {
   }
 
   /** Opens a database, and checks that the library has found its last batch. */
-  static Database open(LevelDbFiles files, Stamp last) {
+  static Database open(LevelDbFiles files, BatchStamp last) {
     boolean isNative = files.isNative();
     int bufferBytes = isNative ? NATIVE_WRITE_BUFFER_BYTES : LevelDb.WRITE_BUFFER_BYTES;
     var database = new Database(files.disk(), files.folder(), isNative, bufferBytes);

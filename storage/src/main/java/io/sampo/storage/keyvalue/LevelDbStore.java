@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 ///
 /// - The {@link Database} is a LevelDB, native where possible. It serves all reads.
 /// - The {@link Mirror} is a plain log of the same batches. These two are the *copies*.
-/// - Each batch ends with a {@link Stamp}: its number, and a digest of all entries.
+/// - Each batch ends with a {@link BatchStamp}: its number, and a digest of all entries.
 /// - The {@link Witness} holds the number of the last batch. It and the copies are the *parts*.
 ///
 /// ## Steps of a write
@@ -161,7 +161,7 @@ public final class LevelDbStore implements KeyValueStore {
 
   private void append(List<KeyValueBatch.Change> changes) {
     changes.forEach(checksums::apply);
-    var stamp = new Stamp(sequence + 1, checksums.digest());
+    var stamp = new BatchStamp(sequence + 1, checksums.digest());
     var batch = stamp.endBatch(changes);
     try {
       mirrorBytes = folder.mirror().append(batch);
@@ -227,7 +227,7 @@ public final class LevelDbStore implements KeyValueStore {
 
   private StoreCopy.End readFromLibrary(ObjLongConsumer<KeyValueBatch.Change> changes) {
     scan(new byte[0], (key, value) -> changes.accept(new KeyValueBatch.Change(key, value), 0));
-    changes.accept(new Stamp(sequence, checksums.digest()).toChange(), 1);
+    changes.accept(new BatchStamp(sequence, checksums.digest()).toChange(), 1);
     return new StoreCopy.End(folder.path(), 0, 0);
   }
 

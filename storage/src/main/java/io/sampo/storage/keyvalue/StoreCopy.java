@@ -37,7 +37,7 @@ final class StoreCopy {
   private long latest = -1;
 
   /** Null unless the latest change is a stamp. */
-  private @Nullable Stamp stamp;
+  private @Nullable BatchStamp stamp;
 
   /** Reads a copy. Throws {@link StorageException} if it is damaged before its last batch. */
   StoreCopy(Source source) {
@@ -49,11 +49,11 @@ final class StoreCopy {
   }
 
   private void add(KeyValueBatch.Change change, long number) {
-    boolean isStamp = Stamp.isKey(change.key());
+    boolean isStamp = BatchStamp.isKey(change.key());
     var value = change.value();
     if (number > latest) {
       latest = number;
-      stamp = isStamp && value != null ? Stamp.decode(value) : null;
+      stamp = isStamp && value != null ? BatchStamp.decode(value) : null;
     }
     if (!isStamp && latestByKey.merge(ByteBuffer.wrap(change.key()), number, Math::max) == number) {
       checksums.apply(change);
@@ -73,8 +73,8 @@ final class StoreCopy {
     return isOfEarlierRelease() ? 1 : 0;
   }
 
-  Stamp stamp() {
-    return new Stamp(sequence(), checksums.digest());
+  BatchStamp stamp() {
+    return new BatchStamp(sequence(), checksums.digest());
   }
 
   EntryChecksums checksums() {

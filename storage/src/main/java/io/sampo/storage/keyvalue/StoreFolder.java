@@ -2,14 +2,9 @@ package io.sampo.storage.keyvalue;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.LockFile;
 import java.io.Closeable;
-import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /** The layout of the folder of a {@link LevelDbStore}. */
 record StoreFolder(Disk disk, Path path) {
@@ -63,25 +58,6 @@ record StoreFolder(Disk disk, Path path) {
 
   /** Keeps other users out of the store until the result is closed. */
   Closeable lock() {
-    var file = path.resolve("LOCK");
-    try {
-      var channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      boolean isLocked = false;
-      try {
-        isLocked = channel.tryLock() != null;
-      } catch (OverlappingFileLockException _) {
-        // This process has the lock already.
-      } finally {
-        if (!isLocked) {
-          channel.close();
-        }
-      }
-      if (!isLocked) {
-        throw new StorageException(new StorageFailure.Lost(file, "the store is in use"));
-      }
-      return channel;
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return LockFile.acquire(path.resolve("LOCK"));
   }
 }

@@ -106,7 +106,7 @@ record StoreRecovery(
   }
 
   /** Deletes the old database first, because space may be short. */
-  private Database rebuild(Stamp last, boolean isNative) {
+  private Database rebuild(BatchStamp last, boolean isNative) {
     var disk = folder.disk();
     var mirror = new StoreCopy(folder.mirror());
     if (!mirror.stamp().equals(last)) {

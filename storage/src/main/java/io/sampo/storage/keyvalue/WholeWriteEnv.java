@@ -1,7 +1,10 @@
 package io.sampo.storage.keyvalue;
 
-import java.io.FileOutputStream;
+import io.sampo.storage.io.DiskFile;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
 import java.io.IOException;
+import java.nio.file.Path;
 import org.iq80.leveldb.Logger;
 import org.iq80.leveldb.env.DbLock;
 import org.iq80.leveldb.env.Env;
@@ -20,32 +23,57 @@ import org.iq80.leveldb.util.Slice;
 final class WholeWriteEnv implements Env {
   private final Env library = EnvImpl.createEnv(MmapLimiter.newLimiter(0));
 
-  /** Unlike a channel, a stream continues a short write. */
-  private record Output(FileOutputStream stream) implements WritableFile {
+  private static final class Output implements WritableFile {
+    private final DiskFile file;
+    private long sizeBytes;
+
+    Output(Path path, boolean appends) throws IOException {
+      var disk = LocalDisk.INSTANCE;
+      try {
+        file = appends && disk.exists(path) ? disk.open(path) : disk.create(path);
+        sizeBytes = file.size();
+      } catch (StorageException e) {
+        throw unwrap(e);
+      }
+    }
+
     @Override
     public void append(Slice data) throws IOException {
-      stream.write(data.getRawArray(), data.getRawOffset(), data.length());
+      run(() -> file.write(data.toByteBuffer(), sizeBytes));
+      sizeBytes += data.length();
     }
 
     @Override
     public void force() throws IOException {
-      stream.getChannel().force(false);
+      run(file::force);
     }
 
     @Override
     public void close() throws IOException {
-      stream.close();
+      run(file::close);
+    }
+
+    private static void run(Runnable call) throws IOException {
+      try {
+        call.run();
+      } catch (StorageException e) {
+        throw unwrap(e);
+      }
+    }
+
+    private static IOException unwrap(StorageException e) {
+      return e.getCause() instanceof IOException cause ? cause : new IOException(e);
     }
   }
 
   @Override
   public WritableFile newWritableFile(File file) throws IOException {
-    return new Output(new FileOutputStream(file.getPath()));
+    return new Output(Path.of(file.getPath()), false);
   }
 
   @Override
   public WritableFile newAppendableFile(File file) throws IOException {
-    return new Output(new FileOutputStream(file.getPath(), true));
+    return new Output(Path.of(file.getPath()), true);
   }
 
   @Override

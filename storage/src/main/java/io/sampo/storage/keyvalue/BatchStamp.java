@@ -13,16 +13,16 @@ import java.util.List;
  * @param sequence the number of the batch
  * @param digest the {@linkplain EntryChecksums digest} of all other entries after it
  */
-record Stamp(long sequence, long digest) {
+record BatchStamp(long sequence, long digest) {
   private static final byte[] KEY = "\0stamp".getBytes(UTF_8);
 
   static boolean isKey(byte[] key) {
     return Arrays.equals(key, KEY);
   }
 
-  static Stamp decode(byte[] value) {
+  static BatchStamp decode(byte[] value) {
     var bytes = ByteBuffer.wrap(value);
-    return new Stamp(bytes.getLong(), bytes.getLong());
+    return new BatchStamp(bytes.getLong(), bytes.getLong());
   }
 
   KeyValueBatch.Change toChange() {
