@@ -22,6 +22,7 @@ import io.sampo.http.routes.ReplicaPromotionRoutes;
 import io.sampo.http.routes.RestoreRoutes;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
+import io.sampo.http.routes.SalvageRoutes;
 import io.sampo.http.routes.ShardRoutes;
 import io.sampo.http.routes.SnapshotRoutes;
 import io.sampo.http.routes.StandbyRoutes;
@@ -81,6 +82,7 @@ public final class RestServer {
     routes.addAll(ClusterRoutes.of(api.cluster()));
     routes.addAll(ShardRoutes.of(api.collections(), api.cluster()));
     routes.addAll(ReplicaPromotionRoutes.of(api.promotions()));
+    routes.addAll(SalvageRoutes.of(api.salvages()));
     routes.addAll(SnapshotRoutes.of(api.snapshots()));
     routes.addAll(BackupRoutes.of(api.snapshots()));
     routes.addAll(RestoreRoutes.of(api.snapshots()));

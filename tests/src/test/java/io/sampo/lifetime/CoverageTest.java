@@ -38,8 +38,8 @@ class CoverageTest {
           "they need a second cluster",
           "POST /collections/\\{}/shards/\\{}/snapshot/partial/.*",
           "they let a shard follow one of another server",
-          "POST /collections/\\{}/shards/\\{}/replicas/promote",
-          "it needs a lost peer, and gives up acknowledged writes",
+          "POST /collections/\\{}/shards/\\{}/(replicas/promote|salvage)",
+          "they need a lost peer or damaged files, and give up acknowledged writes",
           "POST /collections/\\{}/shards/\\{}/cleanup",
           "it only waits for a resharding");
 

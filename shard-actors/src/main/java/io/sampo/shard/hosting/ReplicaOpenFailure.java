@@ -31,6 +31,10 @@ record ReplicaOpenFailure(Throwable cause) {
 
   /** Returns the message for clients, the log and {@code /issues}. */
   String message(ReplicaId id) {
-    return "shard %s is set aside because it cannot be opened: %s".formatted(id.shard(), reason());
+    var text =
+        "shard %s is set aside because it cannot be opened: %s".formatted(id.shard(), reason());
+    return isDiskFull() || reason().equals(SUPERSEDED)
+        ? text
+        : text + ". Without a healthy replica, 'sampo salvage' saves its intact points";
   }
 }

@@ -27,6 +27,7 @@ enum ClusterCommand {
       "POST /collections/{}/shards/{}/replicas/promote",
       1,
       draw -> draw.onShard("\"peer_id\": " + draw.holder())),
+  SALVAGE("POST /collections/{}/shards/{}/salvage", 1, draw -> draw.onShard("\"dry_run\": true")),
   CLEAN_UP("POST /collections/{}/shards/{}/cleanup", 1, draw -> draw.onShard("")),
   COMPACT_LOG("POST /cluster/recover", 1, draw -> draw.route("")),
   REMOVE_PEER("DELETE /cluster/peer/{}", 2, CommandDraw::removal),
@@ -38,6 +39,7 @@ enum ClusterCommand {
   CLI_STATUS("sampo status", 1, draw -> draw.cli(draw.collection())),
   CLI_DRAIN("sampo drain", 1, draw -> draw.cli(draw.drain())),
   CLI_RESHARD("sampo reshard", 1, draw -> draw.cli(draw.reshard())),
+  CLI_SALVAGE("sampo salvage", 1, draw -> draw.cli(draw.salvage())),
   CLI_PROMOTE("sampo promote-replica", 1, draw -> draw.cli(draw.promotion()));
 
   /** A request, or a command line if {@code method} is empty. */

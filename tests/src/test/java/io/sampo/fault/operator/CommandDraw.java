@@ -124,6 +124,11 @@ record CommandDraw(
     return "%s %d --yes".formatted(collection, shard) + sometimes(" --peer " + holder());
   }
 
+  /** Only a dry run, because a real one may give up a shard that its peer could get back. */
+  String salvage() {
+    return "%s %d --dry-run".formatted(collection, shard);
+  }
+
   Call operation(String members) {
     return new Call(
         "POST",

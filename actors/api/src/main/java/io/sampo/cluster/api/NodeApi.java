@@ -4,6 +4,7 @@ import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
@@ -23,6 +24,7 @@ public record NodeApi(
     InferenceApi inference,
     ClusterApi cluster,
     ReplicaPromotionApi promotions,
+    SalvageApi salvages,
     SnapshotsApi snapshots,
     UpkeepApi upkeep,
     DiagnosticsApi diagnostics,
@@ -39,6 +41,7 @@ public record NodeApi(
         inference,
         cluster,
         promotions,
+        salvages,
         snapshots,
         upkeep,
         diagnostics,

@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.RunningArchivers;
@@ -21,11 +22,18 @@ import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
 import io.sampo.cluster.data.hosting.UnusedDataFinder;
 import io.sampo.cluster.data.hosting.VolumeReconciler;
 import io.sampo.cluster.data.hosting.WalOperationReader;
+import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.cluster.data.recall.RecallSampler;
+import io.sampo.cluster.data.salvage.ReplacedReplicas;
+import io.sampo.cluster.data.salvage.ReplicaCopies;
+import io.sampo.cluster.data.salvage.SalvageContext;
+import io.sampo.cluster.data.salvage.SalvageService;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.actor.ReadPolicy;
 import io.sampo.shard.actor.ReplicaSettings;
@@ -90,6 +98,8 @@ final class DataPlane {
   private final ActorRef<LocalReplicaManager.Command> host;
   private final DefaultLocalReplicaFileStore files;
   private final Scrubber scrubber;
+  private final SalvageContext salvage;
+  private final ReplacedReplicas replaced;
   private final RepairedVectors repairs;
   private final ExpiredPointDeleter expiredPoints;
   private final RecallSampler recall;
@@ -106,6 +116,7 @@ final class DataPlane {
       RunningArchivers archivers,
       ClusterClock clock,
       IntSupplier safeDiskPercent,
+      PeerClient calls,
       Disk disk) {
     this.clock = clock;
     this.settings = settings;
@@ -181,6 +192,8 @@ final class DataPlane {
     var moving = new ReshardingMergeThrottle(settings.nanoTime());
     moves = moving.watching(executors.moves());
     FreeDiskSpaceProvider space = settings.diskBudget()::claim;
+    salvage = newSalvageContext(system, calls, disk);
+    replaced = new ReplacedReplicas(salvage);
     var idle =
         new IdleTimeIndexingExecutor(
             executors.background(), executors.spare(), settings.nanoTime());
@@ -202,7 +215,7 @@ final class DataPlane {
     host = system.systemActorOf(LocalReplicaManager.create(setup), "replica-host", Props.empty());
     files =
         new DefaultLocalReplicaFileStore(
-            settings.storagePath().resolve("frozen"), catalog, folders, self, space, host::tell);
+            folders.frozen(), catalog, folders, self, space, host::tell);
     disk.delete(files.frozen());
   }
 
@@ -235,6 +248,35 @@ final class DataPlane {
             settings.metrics()::foundDifference,
             settings.scheduler(),
             executors.gathers()));
+  }
+
+  private SalvageContext newSalvageContext(ActorSystem<?> system, PeerClient calls, Disk disk) {
+    return new SalvageContext(
+        catalog::state,
+        this::hasCurrentCatalog,
+        calls,
+        registry,
+        new ReplicaCopies(disk, folders, system),
+        scratchEngines(),
+        new PekkoWalTruncator(system),
+        settings.diskBudget()::claim,
+        settings.scheduler(),
+        executors.restores());
+  }
+
+  /** Returns the factory for shards that a restore reads or a salvage writes. */
+  TemporaryShardEngineFactory scratchEngines() {
+    return new TemporaryShardEngineFactory(
+        executors.reads(), settings.clock(), settings.memory(), settings.uuids(), repairs::add);
+  }
+
+  /** Starts serving salvages, and in a cluster also repairing shards by itself. Called once. */
+  SalvageApi startSalvages(ShardIncarnations incarnations) {
+    var service = new SalvageService(salvage, replaced, incarnations, host::tell);
+    if (settings.cluster().isPresent() && settings.get(StorageKeys.RECOVERY_MODE).isEmpty()) {
+      service.startRepairs();
+    }
+    return service;
   }
 
   private ExpiredPointDeleter newExpiredPointDeleter() {
@@ -283,7 +325,8 @@ final class DataPlane {
         copies,
         volume,
         scrubber,
-        repairs::add);
+        repairs::add,
+        replaced::keepClosed);
   }
 
   private ReplicaSettings replicaSettings(
@@ -320,6 +363,7 @@ final class DataPlane {
   void openShards(CompletableFuture<Void> loaded, ReplicaPromotionApi promotions) {
     retention.markComplete();
     volume.start(departing, promotions);
+    replaced.start();
     var desired =
         new ReplicaAssignmentPublisher(
             catalog,

@@ -6,6 +6,7 @@ import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
@@ -43,7 +44,6 @@ import io.sampo.cluster.data.feed.FeedPeers;
 import io.sampo.cluster.data.feed.LocalFeed;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.hosting.RaftStateFileWriter;
-import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
@@ -224,6 +224,7 @@ public final class LocalNode {
   private final BackupAssembly backups;
   private final ReplicaLagTracker positions;
   private final ShardIncarnations incarnations;
+  private final SalvageApi salvages;
   private final NodeHealthProbe health;
   private final StandbyService standby;
 
@@ -267,6 +268,7 @@ public final class LocalNode {
             foundation.archivers(),
             clock,
             quotas::safeDiskPercent,
+            calls,
             DISK);
     findings = newFindings();
     upkeep = newUpkeep(quotas);
@@ -310,6 +312,7 @@ public final class LocalNode {
             executors.management());
     incarnations =
         new ShardIncarnations(self, catalog, commands, apis.routes(), services.peers(), positions);
+    salvages = data.startSalvages(incarnations);
     backups = newBackups(foundation, counts);
     health = newHealth(backups.snapshots());
     standby = newStandby();
@@ -399,12 +402,7 @@ public final class LocalNode {
                 apis.collections(),
                 apis.restoration(),
                 incarnations,
-                new TemporaryShardEngineFactory(
-                    executors.reads(),
-                    settings.clock(),
-                    settings.memory(),
-                    settings.uuids(),
-                    data.repairs()::add),
+                data.scratchEngines(),
                 settings.get(StorageKeys.RECOVERY_MODE).isEmpty(),
                 settings.scheduler(),
                 executors.restores()),
@@ -646,6 +644,10 @@ public final class LocalNode {
     return incarnations;
   }
 
+  public SalvageApi salvages() {
+    return salvages;
+  }
+
   public QuotaAndIssueServices upkeep() {
     return upkeep;
   }
@@ -688,6 +690,7 @@ public final class LocalNode {
         inference,
         cluster,
         incarnations,
+        salvages,
         backups.snapshots(),
         upkeep,
         startDiagnostics(audit, logging),

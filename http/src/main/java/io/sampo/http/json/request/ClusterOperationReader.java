@@ -1,6 +1,7 @@
 package io.sampo.http.json.request;
 
 import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
@@ -246,6 +247,13 @@ public final class ClusterOperationReader {
     return JsonObjectAccessor.of(json, "PromoteReplica")
         .only("peer_id")
         .required("peer_id", ClusterOperationReader::peer);
+  }
+
+  public static SalvageApi.Options salvage(Json json) {
+    var members = JsonObjectAccessor.of(json, "Salvage").only("dry_run", "keep_uncertain");
+    return new SalvageApi.Options(
+        members.or("dry_run", JsonValueConverters::bool, false),
+        members.or("keep_uncertain", JsonValueConverters::bool, false));
   }
 
   private static PeerId peer(Json json) {

@@ -31,6 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       RestoreCommand.class,
       ForkCommand.class,
       PromoteReplicaCommand.class,
+      SalvageCommand.class,
       FollowCommand.class,
       SwitchoverCommand.class,
       PromoteCommand.class,

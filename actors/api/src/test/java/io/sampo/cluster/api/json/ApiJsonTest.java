@@ -14,6 +14,7 @@ import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.ReshardingInfo;
+import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.monitoring.ClusterEvent;
@@ -90,6 +91,9 @@ class ApiJsonTest {
             ID, "r", "archive", TIME, "c", "replaying", 1, 2, 0, 1, 7, true, "slow"),
         "{'id':%s,'collection':'r','source':'archive','at':%s,'name':'c','stage':'replaying','shards_done':1,'shards_total':2,'collections_done':0,'collections_total':1,'peer_id':7,'creates_collection':true,'error':'slow'}"
             .formatted(ID_TEXT, TIME_TEXT));
+    assertBinds(
+        new SalvageApi.SalvageReport(1, 5, 1, List.of(7), 0L, 0, List.of(), null, "/s/x"),
+        "{'peer_id':1,'points':5,'lost_points':1,'lost_ids':[7],'unnamed_points':0,'uncertain_points':0,'uncertain_ids':[],'kept_in':'/s/x'}");
     assertBinds(
         new ReplicaPromotionApi.Replicas(
             List.of(

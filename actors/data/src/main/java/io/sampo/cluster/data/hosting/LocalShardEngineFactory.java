@@ -27,19 +27,22 @@ public final class LocalShardEngineFactory implements EngineFactory {
   private final VolumeReconciler volume;
   private final Scrubber scrubber;
   private final BiConsumer<UUID, VectorRepair> repairs;
+  private final BiConsumer<ReplicaId, Path> keepDamaged;
 
   public LocalShardEngineFactory(
       EngineSettings settings,
       CollectionInfoFileWriter copies,
       VolumeReconciler volume,
       Scrubber scrubber,
-      BiConsumer<UUID, VectorRepair> repairs) {
+      BiConsumer<UUID, VectorRepair> repairs,
+      BiConsumer<ReplicaId, Path> keepDamaged) {
     this.settings = settings;
     this.copies = copies;
     this.volume = volume;
     this.markers = copies.markers();
     this.scrubber = scrubber;
     this.repairs = repairs;
+    this.keepDamaged = keepDamaged;
   }
 
   @Override
@@ -139,6 +142,11 @@ public final class LocalShardEngineFactory implements EngineFactory {
   public void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
     closed(folder).deleteSummary();
     ShardSnapshotInstaller.adopt(folder, frozen, replicaState);
+  }
+
+  @Override
+  public void keepDamaged(ReplicaId id, Path folder) {
+    keepDamaged.accept(id, folder);
   }
 
   /** Removes the shard's folder, and also the collection's folder if no other shard remains. */

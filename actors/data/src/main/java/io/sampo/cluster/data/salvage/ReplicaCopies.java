@@ -1,0 +1,135 @@
+package io.sampo.cluster.data.salvage;
+
+import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.runtime.Futures;
+import io.sampo.shard.codec.ReplicaStateCodec;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.SectorChecksums;
+import io.sampo.storage.journal.JournalExtension;
+import io.sampo.storage.salvage.Inventory;
+import io.sampo.storage.segment.SegmentFiles;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+
+/**
+ * Makes and stores copies of local replicas: hard links to their files, and their unflushed
+ * operations. A copy is laid out like a collection with one shard, so that {@code sampo import}
+ * reads it. It is made in a scratch folder, and gets its name once it is durable. Thread-safe;
+ * methods block.
+ */
+public final class ReplicaCopies {
+  private final Disk disk;
+  private final ShardFolders folders;
+  private final ActorSystem<?> system;
+  private final AtomicLong scratches = new AtomicLong();
+
+  public ReplicaCopies(Disk disk, ShardFolders folders, ActorSystem<?> system) {
+    this.disk = disk;
+    this.folders = folders;
+    this.system = system;
+  }
+
+  Disk disk() {
+    return disk;
+  }
+
+  ShardFolders folders() {
+    return folders;
+  }
+
+  /** Returns an unused path in the folder that each start empties. */
+  Path newScratch() {
+    return folders.frozen().resolve("salvage-" + scratches.incrementAndGet());
+  }
+
+  static Path shardIn(Path copy, ReplicaId id) {
+    return copy.resolve(id.shard().toString());
+  }
+
+  WalRemains walOf(ReplicaId id, Path folder) {
+    Futures.join(JournalExtension.start(system));
+    return new WalRemains(JournalExtension.get(system), id, Inventory.readManifest(disk, folder));
+  }
+
+  /** Copies a replica that is set aside. */
+  void copyClosed(ReplicaId id, Path folder, Path copy) {
+    var shard = shardIn(copy, id);
+    link(folder, shard, _ -> true);
+    new OperationBatches(disk, shard).write(walOf(id, shard));
+    ShardFolders.describe(disk, folder, copy);
+  }
+
+  /** Copies a replica that is in service, with the sector checksums that locate later damage. */
+  void copyOpen(ReplicaId id, ReplicaHandle replica, Path folder, Path copy) {
+    var shard = shardIn(copy, id);
+    disk.createFolder(copy);
+    for (var name : Futures.join(replica.files().freeze(shard)).lengths().keySet()) {
+      var checksums = SectorChecksums.fileOf(folder.resolve(name));
+      if (disk.exists(checksums)) {
+        ImmutableFileOperations.link(checksums, SectorChecksums.fileOf(shard.resolve(name)));
+      }
+    }
+    for (var name : disk.list(shard)) {
+      if (SegmentFiles.isSegment(name)) {
+        disk.forceFolder(shard.resolve(name));
+      }
+    }
+    ShardFolders.describe(disk, folder, copy);
+  }
+
+  /** Leaves out the indexes, which no salvage reads, and the downloads of a transfer. */
+  private void link(Path from, Path to, Predicate<String> files) {
+    disk.createFolder(to);
+    for (var name : disk.exists(from) ? disk.list(from) : List.<String>of()) {
+      if (SegmentFiles.isSegment(name)) {
+        link(from.resolve(name), to.resolve(name), file -> !SegmentFiles.isDerived(file));
+      } else if (files.test(name) && ImmutableFileOperations.isFile(from.resolve(name))) {
+        ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
+      }
+    }
+    disk.forceFolder(to);
+  }
+
+  /** Returns the operations that a copy of a shard is known to have. */
+  VersionVector operationsIn(Path shard) {
+    return Inventory.readManifest(disk, shard)
+        .map(manifest -> ReplicaStateCodec.versionVector(manifest.replicaState()))
+        .orElse(VersionVector.NONE)
+        .with(new OperationBatches(disk, shard).operations());
+  }
+
+  /** Returns the size of a shard's files, or 0 if its manifest is lost. */
+  long bytesIn(Path shard) {
+    return Inventory.readManifest(disk, shard).stream()
+        .flatMap(manifest -> manifest.allSegments().stream())
+        .flatMap(segment -> segment.files().extents().values().stream())
+        .mapToLong(FileLengthAndChecksums::lengthBytes)
+        .sum();
+  }
+
+  /** Moves a copy to where only the operator deletes it, and returns that folder. */
+  synchronized Path archive(ReplicaId id, Path copy) {
+    var name =
+        IntStream.iterate(1, number -> number + 1)
+            .mapToObj(number -> folders.salvaged().resolve(name(id, number)))
+            .filter(path -> !disk.exists(path))
+            .findFirst()
+            .orElseThrow();
+    disk.createFolder(folders.salvaged());
+    ImmutableFileOperations.publish(copy, name);
+    return name;
+  }
+
+  static String name(ReplicaId id, long number) {
+    return "%s-%s-%d".formatted(id.collection(), id.shard(), number);
+  }
+}
