@@ -130,7 +130,7 @@ public final class BackupAssembly {
                 services.members(),
                 foundation.store(),
                 foundation.temporary(),
-                newCreator(frozen),
+                newCreator(pinner),
                 pinner,
                 staged,
                 restores,
@@ -143,7 +143,7 @@ public final class BackupAssembly {
             archives);
   }
 
-  private SnapshotCreator newCreator(Path frozen) {
+  private SnapshotCreator newCreator(ReplicaFilePinner pinner) {
     var listener =
         new ListenerCatchUp(
             services.self(),
@@ -160,7 +160,7 @@ public final class BackupAssembly {
             services.replicas(),
             listener,
             services.scheduler());
-    return new SnapshotCreator(selector, listener, frozen);
+    return new SnapshotCreator(selector, listener, pinner);
   }
 
   private LocalBackups.Dependencies backupDependencies() {
@@ -241,6 +241,7 @@ public final class BackupAssembly {
     restores.start();
     if (services.opensShards()) {
       archives.start();
+local.replaceLinks();
     }
   }
 

@@ -1,5 +1,8 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.backup.BackupSchedule;
+import io.sampo.cluster.api.backup.ScheduleStatus;
+import java.util.Objects;
 import static com.google.common.io.Files.fileTraverser;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
@@ -126,6 +129,21 @@ abstract class ArchiveFixture {
   /** Makes the next inspection due. */
   void passHour() {
     clockOffsetMillis.addAndGet(Duration.ofHours(1).toMillis());
+  }
+
+  /** Lets an hourly schedule run once more, and returns its backup. The first call creates it. */
+  String runHourly(TestNode peer, long keepLast) {
+    var schedules = peer.node().snapshots().backups().schedules();
+    var last = schedules.list().stream().findAny().map(ScheduleStatus::lastBackup).orElse(null);
+    if (last == null) {
+      // Its runs are half an hour away, so that none begins by itself.
+      long offsetSec = (clock.instant().getEpochSecond() + 1800) % 3600;
+      get(schedules.put("hourly", new BackupSchedule(List.of(), 3600, offsetSec, keepLast, false)));
+    } else {
+      passHour();
+    }
+    Polling.await(() -> !Objects.equals(last, schedules.list().getFirst().lastBackup()));
+    return Objects.requireNonNull(schedules.list().getFirst().lastBackup());
   }
 
   static @Nullable String damage(TestNode peer) {

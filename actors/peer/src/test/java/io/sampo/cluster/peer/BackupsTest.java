@@ -302,12 +302,12 @@ class BackupsTest {
 
   @Test
   @Tag("long")
-  void aScheduledBackupThatFailsItsVerificationIsDeleted() throws IOException {
-    try (var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0)) {
+  void aScheduledBackupThatFailsItsVerificationIsDeleted() throws Exception {
+try (var bucket = TestBucket.start(); var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0, Optional.of(bucket.settings()))) {
       create(node, "c");
       write(node, "c", 0, POINTS, 1);
       var manual = backup(node);
-      damageOne(folder.resolve("peer-1/snapshots/backups/files/0"));
+      bucket.serveZeros();
 
       assertThat(runSchedule(node, ONCE, true).lastError()).contains("is damaged");
       assertThat(backups(node)).containsExactly(manual);
@@ -423,7 +423,7 @@ class BackupsTest {
     return TestNode.get(peer.node().snapshots().backups().create(List.of(collections)));
   }
 
-  private static List<Backup> backups(TestNode peer) {
+  static List<Backup> backups(TestNode peer) {
     return TestNode.get(peer.node().snapshots().backups().list());
   }
 

@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.cluster.backup.store.JsonChecksum;
+import io.sampo.storage.snapshot.BadSnapshotException;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.cluster.control.catalog.CatalogCodec;
@@ -175,9 +177,11 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     var file = descriptor.file();
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       reserved.grow(DECODED_FACTOR * file.sizeBytes());
+var content = store.readDescriptor(file.name());
+JsonChecksum.verify(content);
       var chain =
           Optional.ofNullable(
-                  CatalogCodec.read(bytes(file.name(), store.read(file.name())), Chain.class))
+                  CatalogCodec.read(content, Chain.class))
               .filter(found ->
                   found.format() == Chain.FORMAT
                       && found.collection().equals(descriptor.collection())
@@ -186,7 +190,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
         LOG.warn("Archive {} is damaged, or written by a later version of Sampo", file.name());
       }
       return chain;
-    } catch (UncheckedIOException e) {
+    } catch (BadSnapshotException | UncheckedIOException e) {
       LOG.warn("Archive {} cannot be used: {}", file.name(), e.getMessage());
       return Optional.empty();
     } catch (StorageException | RejectedException e) {
@@ -197,8 +201,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     }
   }
 
-  void write(Chain chain) {
-    store.write(descriptor(chain.collection(), chain.id()), CatalogCodec.write(chain, Chain.class));
+  private static byte[] encode(Chain chain) { return JsonChecksum.add(CatalogCodec.write(chain, Chain.class)); }
+
+void write(Chain chain) {
+    store.write(descriptor(chain.collection(), chain.id()), encode(chain));
   }
 
   /**
@@ -206,7 +212,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
    * it was {@code seen}.
    */
   boolean replace(Descriptor seen, Chain chain) {
-    return store.replace(seen.file(), CatalogCodec.write(chain, Chain.class));
+    return store.replace(seen.file(), encode(chain));
   }
 
   /** Changes a chain that this peer is not appending to. Throws if it has changed meanwhile. */

@@ -113,7 +113,10 @@ final class ArchiveRetention {
 
   private void trim(OpenChain chain) {
     var before = chain.stored();
-    if (expirer.needsTrim(before)) {
+    if (expirer.wouldKeepDamagedBase(before)) {
+      watch.suspect();
+      watch.inspectIfDue();
+    } else if (expirer.needsTrim(before)) {
       chain.update(expirer::trim);
       if (untrimmed == null && !chain.stored().equals(before)) {
         untrimmed = before;

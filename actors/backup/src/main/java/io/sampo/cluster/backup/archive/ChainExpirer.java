@@ -33,6 +33,15 @@ record ChainExpirer(ArchiveContext context) {
         : !ArchivePolicy.trim(open, context.clock()).equals(open);
   }
 
+  /**
+   * Returns true if a trim would drop a usable base in favour of one whose content turns out to be
+   * damaged. An inspection must then record that, which makes the next trim keep the earlier base.
+   */
+  boolean wouldKeepDamagedBase(Chain stored) {
+    var kept = ArchivePolicy.trim(withCurrentRetention(stored), context.clock()).usableBases();
+    return kept.size() < stored.usableBases().size() && !context.backups().isIntact(kept.getFirst().backup());
+  }
+
   /** Returns what is to be kept of the open chain. */
   Chain trim(Chain stored) {
     var chain = withCurrentRetention(stored);
@@ -99,6 +108,9 @@ record ChainExpirer(ArchiveContext context) {
                   context.nowMillis(), context.isForeign(chain) ? "its writer is gone" : reason));
     } else if (isExpired(chain)) {
       remove(chain);
+    } else if (wouldKeepDamagedBase(stored)) {
+      context.backups().forgetDamage();
+      new ChainInspector(context).inspect(stored);
     } else {
       var trimmed = ArchivePolicy.trim(chain, context.clock());
       context.repository().update(stored, trimmed);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -86,6 +87,18 @@ final class BackupCalls {
   static final PeerCall<Expire, Boolean> EXPIRE =
       PeerTasks.call("expire", Expire.class, Boolean.class);
 
+  /**
+   * Asks which of these backups in the peer's store cannot be restored.
+   *
+   * @param fresh a backup that has just checked its files
+   */
+  record FindDamaged(List<String> backups, String fresh) {}
+
+  record DamagedBackups(List<String> names) {}
+
+  static final PeerCall<FindDamaged, DamagedBackups> FIND_DAMAGED =
+      PeerTasks.call("find_damaged", FindDamaged.class, DamagedBackups.class).since(PeerProtocolVersions.RELEASE_0_6);
+
   /** Requests the index of the peer's catalog. */
   record CatalogIndex() {}
 
@@ -94,7 +107,7 @@ final class BackupCalls {
 
   /**
    * Stores the pinned files with these keys; false if the peer's store is not that of the pending
-   * backup.
+   * backup, or a file is damaged.
    */
   record Upload(UUID pending, long hold, Set<String> keys) {}
 

@@ -1,5 +1,9 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.storage.model.PeerId;
+import io.sampo.shard.model.ReplicaId;
+import java.util.HashMap;
+import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.backup.incremental.BackupDescriptor.CollectionBackup;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
@@ -51,14 +55,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates a backup in this peer's store. Peers that share the store upload their own files. Those
- * of other peers are downloaded, so that a backup is always complete in one place. Methods block.
+ * Creates a backup in this peer's store. It pins a replica of each shard, has the {@link BackupUploader} store the files, and publishes the
+ * descriptor last. If a replica turns out to be damaged, it starts over with another one. Methods block.
  */
 record BackupCreator(
     Catalog catalog,
     ReplicaFilePinner pinner,
     BackupRepository repository,
-    BackupSweeper sweeper,
+    BackupSweeper sweeper, BackupUploader uploader,
     PeerTasks peers,
     InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
@@ -69,7 +73,11 @@ record BackupCreator(
   private static final Backoff PIN_BACKOFF = Backoff.ofMillis(100, 3_200);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(5);
 
-  private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards) {}
+  private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards) {
+    PeerId peerOf(ReplicaId replica) {
+      return shards.stream().map(ListedShard::pinned).filter(shard -> shard.entry().replica(shard.shard()).equals(replica)).findAny().orElseThrow().files().peer();
+    }
+  }
 
   /** A run of a schedule, with its {@link StoredBackup.Origin#sequence}. */
   record ScheduledRun(StoredBackupSchedule schedule, long sequence) {}
@@ -84,54 +92,29 @@ record BackupCreator(
     }
   }
 
-  /** The new files of a shard, and whether its own peer has stored them. */
-  private record ShardUpload(
-      PinnedReplicaFiles from,
-      List<ShardSnapshotFileEntry> files,
-      CompletableFuture<Boolean> byOwner) {}
+  /**
+   * What a backup is for.
+   *
+   * @param check may reject the pinned shards
+   * @param room may reject the size of the new files
+   */
+  private record Purpose(Optional<ScheduledRun> run, @Nullable UUID archive, Consumer<BackupDescriptor> check, LongConsumer room) {}
 
   /** Backs up the named collections, or all if none is named. */
   StoredBackup create(List<String> named, Optional<ScheduledRun> run) {
-    return create(named, run, null, (_, _) -> {});
+    return create(named, new Purpose(run, null, _ -> {}, uploader::requireRoom));
   }
 
   /** Backs up one collection for its archive; the checks can reject it before a file is stored. */
   StoredBackup createBase(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
-    return create(
-        List.of(entry.name()),
-        Optional.empty(),
-        entry.uuid(),
-        (descriptor, shards) -> {
-          if (catalog.state().collection(entry.uuid()).isEmpty()) {
-            throw new RejectedException(Rejection.NotFound.collection(entry.name()));
-          }
-          check.accept(descriptor.collections().getFirst().versionVectors());
-          room.accept(newRemoteBytes(shards));
-        });
-  }
-
-  /** Leaves out this peer's files, which are linked if the store is on the same disk. */
-  private long newRemoteBytes(List<ListedShard> shards) {
-    var remote =
-        shards.stream()
-            .filter(shard -> shard.pinned().files() instanceof PinnedReplicaFiles.Remote)
-            .toList();
-    if (remote.isEmpty()) {
-      return 0;
-    }
-    var reusable = reusable(repository.dataFiles(keys(remote)), repository.damagedKeys());
-    return bytes(remote.stream().flatMap(BackupCreator::files).filter(reusable.negate()));
-  }
-
-  /** Returns a test for the files that a new backup need not store again. */
-  private static Predicate<ShardSnapshotFileEntry> reusable(
-      List<StoredFile> stored, Set<String> damaged) {
-    var sizes =
-        stored.stream()
-            .filter(file -> !file.archived() && !damaged.contains(file.shortName()))
-            .collect(Collectors.toMap(StoredFile::shortName, StoredFile::sizeBytes));
-    return file -> sizes.getOrDefault(file.key(), -1L) == file.extent().lengthBytes();
+    Consumer<BackupDescriptor> checkAll = descriptor -> {
+      if (catalog.state().collection(entry.uuid()).isEmpty()) {
+        throw new RejectedException(Rejection.NotFound.collection(entry.name()));
+      }
+      check.accept(descriptor.collections().getFirst().versionVectors());
+    };
+    return create(List.of(entry.name()), new Purpose(Optional.empty(), entry.uuid(), checkAll, room));
   }
 
   private static Set<String> keys(List<ListedShard> shards) {
@@ -141,49 +124,115 @@ record BackupCreator(
         .collect(Collectors.toSet());
   }
 
-  private StoredBackup create(
-      List<String> named,
-      Optional<ScheduledRun> run,
-      @Nullable UUID archive,
-      BiConsumer<BackupDescriptor, List<ListedShard>> check) {
-
-    var schedule = run.map(ScheduledRun::schedule);
-    long started = clock.millis();
-    var pinned = pin(named);
+  private StoredBackup create(List<String> named, Purpose purpose) {
+    var creation = new Creation(named, purpose);
     try {
-      var origin =
-          new StoredBackup.Origin(
-              started,
-              clock.millis(),
-              schedule.map(StoredBackupSchedule::name).orElse(null),
-              schedule.map(stored -> stored.definition().id()).orElse(null),
-              archive,
-              run.map(ScheduledRun::sequence).orElse(null));
-
-      var descriptor = describe(pinned, origin);
-      check.accept(descriptor, pinned.shards());
-      var keys = keys(pinned.shards());
-      // A base has one of possibly thousands of collections, whose files are all in the pool.
-      Supplier<List<StoredFile>> stored =
-          archive == null ? repository::dataFiles : () -> repository.dataFiles(keys);
-      var backup =
-          sweeper.protecting(
-              descriptor,
-              keys,
-              pending -> {
-                long added = storeNewFiles(pinned.shards(), stored.get(), pending);
-                requireStored(keys, stored.get());
-                return repository.publish(
-                    descriptor.withAddedBytes(added), peers.self(), clock.instant(), pending);
-              });
-      LOG.info(
-          "Created backup {} of {} bytes, {} of them new",
-          backup.name(),
-          backup.sizeBytes(),
-          backup.addedBytes());
+      var backup = creation.run();
+      LOG.info("Created backup {} of {} bytes, {} of them new", backup.name(), backup.sizeBytes(), backup.addedBytes());
       return backup;
     } finally {
-      pinned.shards().forEach(shard -> shard.pinned().close());
+      creation.discardUnused();
+    }
+  }
+
+  /** The attempts at one backup. A later one shares the files that the earlier ones have stored. */
+  private final class Creation {
+    private final List<String> named;
+    private final Purpose purpose;
+    private final long startedMillis = clock.millis();
+    private final Map<ReplicaId, List<PeerId>> suspects = new HashMap<>();
+
+    /** The sizes, by key, of the files that an attempt has set out to store, and no descriptor lists. */
+    private final Map<String, Long> added = new HashMap<>();
+
+    Creation(List<String> named, Purpose purpose) {
+      this.named = named;
+      this.purpose = purpose;
+    }
+
+    StoredBackup run() {
+      var pinned = pin(named, suspects);
+      while (true) {
+        try {
+          return store(pinned);
+        } catch (DamagedReplicaException damage) {
+          pinned = pinOthers(pinned, damage);
+        }
+      }
+    }
+
+    private Pinned pinOthers(Pinned failed, DamagedReplicaException damage) {
+      var tried = suspects.computeIfAbsent(damage.replica(), _ -> new ArrayList<>());
+      tried.add(failed.peerOf(damage.replica()));
+      if (tried.size() == ReplicaFilePinner.MAX_DAMAGED_ATTEMPTS) {
+        throw damage;
+      }
+      LOG.warn("A backup starts over: {}", damage.getMessage());
+      try {
+        return pin(named, suspects);
+      } catch (CompletionException _) {
+        throw damage; // it explains why the shard has no replica left
+      }
+    }
+
+    private StoredBackup store(Pinned pinned) {
+      try {
+        var descriptor = describe(pinned, origin());
+        purpose.check().accept(descriptor);
+        var keys = keys(pinned.shards());
+        return sweeper.protecting(descriptor, keys, pending -> {
+          upload(pinned, keys, pending);
+          return publish(descriptor, keys, pending);
+        });
+      } finally {
+        pinned.shards().forEach(shard -> shard.pinned().close());
+      }
+    }
+
+    private StoredBackup.Origin origin() {
+      var schedule = purpose.run().map(ScheduledRun::schedule);
+      return new StoredBackup.Origin(startedMillis, clock.millis(),
+          schedule.map(StoredBackupSchedule::name).orElse(null),
+          schedule.map(stored -> stored.definition().id()).orElse(null),
+          purpose.archive(),
+          purpose.run().map(ScheduledRun::sequence).orElse(null));
+    }
+
+    private void upload(Pinned pinned, Set<String> keys, UUID pending) {
+      var all = pinned.shards().stream().map(shard -> new BackupUploader.ShardFiles(shard.pinned().files(), shard.files())).toList();
+      var lacking = uploader.findNew(all, stored(keys));
+      var files = lacking.stream().flatMap(shard -> shard.files().stream()).toList();
+      purpose.room().accept(bytes(files.stream()));
+      files.forEach(file -> added.put(file.key(), file.extent().lengthBytes()));
+      uploader.store(lacking, pending);
+    }
+
+    private StoredBackup publish(BackupDescriptor descriptor, Set<String> keys, UUID pending) {
+      var stored = stored(keys);
+      // Guards against deletions that ignore pending backups, such as those of an earlier release.
+      if (stored.size() < keys.size()) {
+        throw new RejectedException(new Rejection.Internal("files of the backup have disappeared from the store; try again"));
+      }
+      long addedBytes = keys.stream().mapToLong(key -> added.getOrDefault(key, 0L)).sum();
+      added.keySet().removeAll(keys);
+      return repository.publish(descriptor.completed(addedBytes, PoolVerifier.tagsOf(stored)), peers.self(), clock.instant(), pending);
+    }
+
+    private List<StoredFile> stored(Set<String> keys) {
+      // A base has one of possibly thousands of collections, whose files are all in the pool.
+      return purpose.archive() != null
+          ? repository.dataFiles(BackupDescriptor.SHARED_POOL, keys)
+          : repository.dataFiles(BackupDescriptor.SHARED_POOL).stream().filter(file -> keys.contains(file.shortName())).toList();
+    }
+
+    /**
+     * Keeps a failing schedule from filling the disk. In a bucket the files stay until the next sweep,
+     * so that a repeated backup need not upload them again.
+     */
+    void discardUnused() {
+      if (!added.isEmpty() && repository.isLocal()) {
+        sweeper.discard(added.keySet());
+      }
     }
   }
 
@@ -191,11 +240,11 @@ record BackupCreator(
    * Retries with the current catalog, because a resharding or restore may advance, and a collection
    * being created or deleted has shards that are not open.
    */
-  private Pinned pin(List<String> named) {
+  private Pinned pin(List<String> named, Map<ReplicaId, List<PeerId>> suspects) {
     var entries = entries(named);
     for (int attempt = 1; ; attempt++) {
       try {
-        return pinOnce(entries);
+        return pinOnce(entries, suspects);
       } catch (CompletionException | RejectedException e) {
         if (attempt == MAX_PIN_ATTEMPTS || !isTransient(Futures.cause(e))) {
           throw e;
@@ -206,9 +255,9 @@ record BackupCreator(
     }
   }
 
-  private Pinned pinOnce(Collection<CollectionEntry> entries) {
+  private Pinned pinOnce(Collection<CollectionEntry> entries, Map<ReplicaId, List<PeerId>> suspects) {
     entries.forEach(BackupCreator::requireComplete);
-    var shards = pinner.hold(entries);
+    var shards = pinner.hold(entries, suspects);
     try {
       catchUpWithPeers(shards);
       if (!entries.stream()
@@ -284,7 +333,10 @@ record BackupCreator(
         : Optional.empty();
   }
 
-  private static boolean isTransient(Throwable failure) {
+  private boolean isTransient(Throwable failure) {
+    if (DamagedReplicaException.descriptionIn(failure).isPresent()) {
+      return peers.candidates().size() > 1; // another replica may be about to become current
+    }
     return failure instanceof RejectedException e && !(e.rejection() instanceof Rejection.Internal);
   }
 
@@ -323,76 +375,11 @@ record BackupCreator(
             0,
             collections,
             catalog.state().aliases(),
-            origin);
+            origin, List.of());
     return descriptor.only(descriptor.collectionNames());
   }
 
-  /** Stores the files that no earlier backup has, and returns their size. */
-  private long storeNewFiles(List<ListedShard> shards, List<StoredFile> stored, UUID pending) {
-    var damaged = repository.damagedKeys();
-    var reusable = reusable(stored, damaged);
-    var added = new HashSet<String>();
-    var uploads = new ArrayDeque<ShardUpload>();
-    for (var listed : shards) {
-      var shard = listed.pinned();
-      var files =
-          files(listed).filter(file -> !reusable.test(file) && added.add(file.key())).toList();
-      var keys = files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet());
-      // This peer's own work goes first, so that it overlaps with that of the others.
-      remote(shard)
-          .map(owner ->
-              peers.ask(
-                  owner.peer(),
-                  BackupCalls.UPLOAD,
-                  new BackupCalls.Upload(pending, owner.hold(), keys)))
-          .ifPresentOrElse(
-              byOwner -> uploads.addLast(new ShardUpload(shard.files(), files, byOwner)),
-              () ->
-                  uploads.addFirst(
-                      new ShardUpload(
-                          shard.files(), files, CompletableFuture.completedFuture(false))));
-    }
-    for (var upload : uploads) {
-      if (!upload.byOwner().join()) {
-        upload
-            .files()
-            .forEach(file -> repository.add(file.key(), to -> upload.from().fetch(file, to)));
-      }
-    }
-    damaged.stream().filter(added::contains).forEach(repository::unmarkDamaged);
-    return bytes(uploads.stream().flatMap(upload -> upload.files().stream()));
-  }
-
-  /**
-   * Stores this peer's files for a backup that another peer creates, if both have the same store.
-   */
-  boolean upload(BackupCalls.Upload request) {
-    if (!sweeper.isPending(request.pending())) {
-      return false;
-    }
-    var folder = ReplicaFileSnapshotStore.place(pinner.frozen(), request.hold());
-    var left = new HashSet<>(request.keys());
-    var manifest = LocalDisk.INSTANCE.read(folder.resolve(ShardSnapshotFileEntry.MANIFEST));
-    // The request does not say which kind of keys it has.
-    for (var keys : Keys.values()) {
-      if (!left.isEmpty()) {
-        for (var file : ShardSnapshotFileEntry.of(manifest, keys)) {
-          if (left.remove(file.key())) {
-            repository.add(file.key(), to -> file.place(folder.resolve(file.path()), to));
-          }
-        }
-      }
-    }
-    return true;
-  }
-
-  /** Guards against deletions that ignore pending backups, such as those of an earlier release. */
-  private static void requireStored(Set<String> keys, List<StoredFile> stored) {
-    if (stored.stream().map(StoredFile::shortName).filter(keys::contains).count() < keys.size()) {
-      throw new RejectedException(
-          new Rejection.Internal("files of the backup have disappeared from the store; try again"));
-    }
-  }
+  
 
   private static Stream<ShardSnapshotFileEntry> files(ListedShard shard) {
     return shard.files().stream();

@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.incremental;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.cluster.backup.store.JsonChecksum;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param pool the folder of its data files: {@link #SHARED_POOL}, or in earlier releases the id of
  *     the peer that created it
  * @param aliases the aliases of the backed-up collections
+ * @param verifiedTags for each of its objects in a bucket, a hash of the name and the tag that the
+ *     object had when its content was known to be right; absent up to 0.5.0
  */
 record BackupDescriptor(
     int format,
@@ -40,7 +44,7 @@ record BackupDescriptor(
     long addedBytes,
     List<CollectionBackup> collections,
     Map<String, String> aliases,
-    StoredBackup.@Nullable Origin origin) {
+    StoredBackup.@Nullable Origin origin, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> verifiedTags) {
   static final long SHARED_POOL = 0;
 
   /**
@@ -51,7 +55,9 @@ record BackupDescriptor(
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
-  /** One collection in the backup, with each shard's manifest of files. */
+  BackupDescriptor { verifiedTags = verifiedTags == null ? List.of() : List.copyOf(verifiedTags); }
+
+/** One collection in the backup, with each shard's manifest of files. */
   record CollectionBackup(SnapshotHeader.Content content, Map<Integer, String> manifests) {
     private boolean isComplete() {
       return content != null
@@ -115,11 +121,12 @@ record BackupDescriptor(
     var theirAliases = new TreeMap<>(aliases);
     theirAliases.values().retainAll(new HashSet<>(names));
     var parts = collections.stream().filter(part -> names.contains(part.content().name())).toList();
-    return new BackupDescriptor(format, pool, sizeBytes, addedBytes, parts, theirAliases, origin);
+    return new BackupDescriptor(format, pool, sizeBytes, addedBytes, parts, theirAliases, origin, verifiedTags);
   }
 
-  BackupDescriptor withAddedBytes(long bytes) {
-    return new BackupDescriptor(format, pool, sizeBytes, bytes, collections, aliases, origin);
+  /** Returns the descriptor with what is known once the files are stored. */
+BackupDescriptor completed(long bytes, List<Long> tags) {
+    return new BackupDescriptor(format, pool, sizeBytes, bytes, collections, aliases, origin, tags);
   }
 
   /** Returns the header of a full snapshot with the same content. */
@@ -130,10 +137,11 @@ record BackupDescriptor(
   }
 
   byte[] toBytes() {
-    return JsonMappers.bytes(JSON.writer(), this);
+    return JsonChecksum.add(JsonMappers.bytes(JSON.writer(), this));
   }
 
   static BackupDescriptor read(byte[] bytes) throws BadSnapshotException {
+JsonChecksum.verify(bytes);
     try {
       var json = JSON.readTree(bytes);
       SnapshotHeader.requireReadable(json.path("format").asInt(), FILE_IDS_FORMAT);

@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
  */
 public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, MemoryBudget memory) {
   static final String ROOT = "backups";
-  static final String SUFFIX = ".json";
+  static final String POOLS = ROOT + "/files";
+static final String SUFFIX = ".json";
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
   private static final String DAMAGED = ROOT + "/damaged";
@@ -66,13 +67,11 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
 
   /** Reads a descriptor; empty if it has been deleted since it was listed. */
   Optional<BackupDescriptor> read(StoredFile file) throws BadSnapshotException {
-    try (var reserved = memory.open(MemoryBudget.Use.REQUEST);
-        var in = store.read(file.name())) {
+    try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       reserved.grow(2 * file.sizeBytes());
       return Optional.of(
-          BackupDescriptor.read(JsonMemoryEstimator.reserved(in.readAllBytes(), reserved)));
-    } catch (IOException e) {
-      throw StorageException.of(Path.of(file.name()), e);
+          BackupDescriptor.read(JsonMemoryEstimator.reserved(store.readDescriptor(file.name()), reserved)));
+    
     } catch (StorageException | RejectedException e) {
       if (store.find(file.name()).isEmpty()) {
         return Optional.empty();
@@ -124,26 +123,31 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
         .collect(Collectors.toCollection(HashSet::new));
   }
 
-  /** Lists all data files of the shared pool. */
-  List<StoredFile> dataFiles() {
-    return store.list(folder(BackupDescriptor.SHARED_POOL));
+  /** Lists all data files of a pool. */
+  List<StoredFile> dataFiles(long pool) {
+    return store.list(folder(pool));
+  }
+
+  /** Returns true if the store is a folder, which takes over the very files that are added to it. */
+  boolean isLocal() {
+    return store.localPath(ROOT).isPresent();
   }
 
   /** Looks up data files one by one, at a cost that does not depend on the size of the pool. */
-  List<StoredFile> dataFiles(Set<String> keys) {
+  List<StoredFile> dataFiles(long pool, Set<String> keys) {
     return keys.stream()
-        .map(key -> dataFile(BackupDescriptor.SHARED_POOL, key))
+        .map(key -> dataFile(pool, key))
         .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_LOOKUPS, store::find))
         .flatMap(Optional::stream)
         .toList();
   }
 
   /** Stores a data file, which {@code copier} writes to the path that it is given. */
-  void add(String key, Consumer<Path> copier) {
+  void add(long pool, String key, Consumer<Path> copier) {
     var copy = temporary.next();
     try {
       copier.accept(copy);
-      store.add(copy, dataFile(BackupDescriptor.SHARED_POOL, key));
+      store.add(copy, dataFile(pool, key));
     } finally {
       LocalDisk.INSTANCE.delete(copy);
     }
@@ -195,7 +199,7 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
   }
 
   private static String folder(long pool) {
-    return ROOT + "/files/" + pool;
+    return POOLS + "/" + pool;
   }
 
   static RejectedException notFound(String backup) {

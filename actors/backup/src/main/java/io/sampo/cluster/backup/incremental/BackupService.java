@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.runtime.Futures;
+import java.util.stream.Collectors;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.backup.restore.RestoreService;
@@ -179,6 +181,19 @@ public final class BackupService implements BackupsApi {
                       .formatted(backup, collection, collection)));
         });
     local.delete(backup);
+  }
+
+  /**
+   * Returns those of the backups that cannot be restored. During an upgrade from 0.5.0, those in the
+   * stores of other peers are not checked.
+   */
+  CompletionStage<Set<String>> findDamaged(List<String> backups, String fresh) {
+    return shortTask(() -> backups.stream().collect(Collectors.groupingBy(local::locate)))
+        .thenCompose(byPeer -> Futures.results(byPeer.entrySet().stream()
+            .filter(store -> store.getKey().equals(peers.self()) || local.allPeersVerify())
+            .map(store -> peers.ask(store.getKey(), BackupCalls.FIND_DAMAGED, new BackupCalls.FindDamaged(store.getValue(), fresh)))
+            .toList()))
+        .thenApply(found -> found.stream().flatMap(damaged -> damaged.names().stream()).collect(Collectors.toSet()));
   }
 
   CompletionStage<Boolean> expire(String backup) {

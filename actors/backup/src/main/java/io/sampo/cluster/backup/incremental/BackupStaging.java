@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.cluster.backup.incremental.BackupCalls.DamagedFiles;
 import io.sampo.cluster.backup.incremental.BackupCalls.StoredShard;
 import io.sampo.cluster.backup.restore.ExtractedShardsDirectory;
@@ -99,9 +100,13 @@ record BackupStaging(
       var key = keyOf.apply(rest.file());
       if (sharesStore) {
         var name = BackupRepository.dataFile(shard.pool(), key);
-        return rest.offsetBytes() == 0
-            ? repository.store().read(name)
-            : open(name, rest.offsetBytes(), rest.lengthBytes());
+        if (rest.offsetBytes() > 0) {
+          return open(name, rest.offsetBytes(), rest.lengthBytes());
+        }
+        // This stream reports a bad sector as damage, so that the file gets marked.
+        return repository.store().localPath(name)
+            .<InputStream>map(path -> VerifyingInputStream.open(path, rest.file().extent()))
+            .orElseGet(() -> repository.store().read(name));
       }
       var request =
           new BackupCalls.ReadChunk(

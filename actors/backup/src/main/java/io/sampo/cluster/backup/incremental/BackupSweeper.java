@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.storage.io.StorageException;
 import io.sampo.cluster.backup.store.SnapshotStore.Removal;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.Backoff;
@@ -84,13 +85,23 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
             .map(BackupDescriptor::pool)
             .orElse(BackupDescriptor.SHARED_POOL);
     removeDescriptor(file);
-    sweep(pool, "backup " + backup);
+    sweep(pool, repository.keys(pool), "backup " + backup);
   }
 
   /** Deletes those of an archive's bases that still exist, with one sweep for all. */
   void deleteBases(Collection<String> backups) {
     backups.forEach(backup -> repository.find(backup).ifPresent(this::removeDescriptor));
-    sweep(BackupDescriptor.SHARED_POOL, "a base backup");
+    long pool = BackupDescriptor.SHARED_POOL;
+    sweep(pool, repository.keys(pool), "a base backup");
+  }
+
+  /** Deletes the files of a failed attempt that no backup needs. Only warns of a failure. */
+  void discard(Set<String> keys) {
+    try {
+      sweep(BackupDescriptor.SHARED_POOL, new HashSet<>(keys), "an unfinished backup");
+    } catch (StorageException | RejectedException e) {
+      LOG.warn("Cannot delete the files of an unfinished backup: {}", e.getMessage());
+    }
   }
 
   private void removeDescriptor(StoredFile file) {
@@ -99,8 +110,8 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
     LOG.info("Deleted backup {}", BackupRepository.nameOf(file));
   }
 
-  private void sweep(long pool, String deleted) {
-    var sweep = new Sweep(pool, repository.keys(pool), new HashSet<>());
+  private void sweep(long pool, Set<String> candidates, String deleted) {
+    var sweep = new Sweep(pool, candidates, new HashSet<>());
     // Reading all descriptors can take longer than a lease, so it is done first.
     spare(sweep, BackupRepository.ROOT);
     int failures = 0;

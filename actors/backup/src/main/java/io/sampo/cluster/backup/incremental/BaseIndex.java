@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.incremental;
 
+import java.util.Collection;
+import java.util.HashSet;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +17,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the backups that archives have taken, and those among them that are damaged. Descriptors do
+ * Finds the backups that archives have taken, and those among them that are damaged. It also knows which objects the backups have verified. Descriptors do
  * not change, so it reads each one once. All collections share one listing of the data files.
  * Thread-safe; methods block.
  */
@@ -27,15 +29,17 @@ final class BaseIndex {
 
   private @Nullable Inventory inventory;
 
-  /** What a descriptor says, in eight bytes per file of a base. */
+  /** What a descriptor says, in eight bytes per file of a base, and eight per object. */
   private static final class Entry {
     final @Nullable UUID archive;
     final long[] files;
-    final boolean isReadable;
+    final long[] verifiedTags;
+final boolean isReadable;
 
-    Entry(@Nullable UUID archive, long[] files, boolean isReadable) {
+    Entry(@Nullable UUID archive, long[] files, long[] verifiedTags, boolean isReadable) {
       this.archive = archive;
       this.files = files;
+this.verifiedTags = verifiedTags;
       this.isReadable = isReadable;
     }
   }
@@ -69,6 +73,21 @@ final class BaseIndex {
                 : damage(base, "is missing", false));
   }
 
+  /** Returns those of the tags that are in no descriptor's {@link BackupDescriptor#verifiedTags}. */
+  synchronized Set<Long> unverified(Collection<Long> tags) {
+    var unknown = new HashSet<>(tags);
+    removeVerified(unknown);
+    if (!unknown.isEmpty()) {
+      list(Set.of());
+      removeVerified(unknown);
+    }
+    return unknown;
+  }
+
+  private void removeVerified(Set<Long> tags) {
+    entries.values().forEach(entry -> Arrays.stream(entry.verifiedTags).forEach(tags::remove));
+  }
+
   /** Makes the next {@link #damageOf} examine the store. */
   synchronized void invalidate() {
     inventory = null;
@@ -80,7 +99,7 @@ final class BaseIndex {
     // In this order, because a backup is published after its files.
     list(marked);
     long[] stored =
-        repository.dataFiles().stream()
+        repository.dataFiles(BackupDescriptor.SHARED_POOL).stream()
             // A marker may outlast the replacement of its file.
             .filter(
                 file -> file.written().isAfter(times.getOrDefault(file.shortName(), Instant.MIN)))
@@ -135,9 +154,9 @@ final class BaseIndex {
               : descriptor.files().stream()
                   .mapToLong(one -> fingerprint(one.key(), one.extent().lengthBytes()))
                   .toArray();
-      return Optional.of(new Entry(archive, files, true));
+      return Optional.of(new Entry(archive, files, descriptor.verifiedTags().stream().mapToLong(Long::longValue).toArray(), true));
     } catch (BadSnapshotException _) {
-      return Optional.of(new Entry(null, new long[0], false));
+      return Optional.of(new Entry(null, new long[0], new long[0], false));
     }
   }
 

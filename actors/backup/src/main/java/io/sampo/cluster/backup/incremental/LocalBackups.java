@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
@@ -44,6 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalBackups {
   private static final Logger LOG = LoggerFactory.getLogger(LocalBackups.class);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
+private static final Duration LINK_RETRY_PAUSE = Duration.ofMinutes(1);
 
   /**
    * The services of this peer.
@@ -70,6 +72,9 @@ public final class LocalBackups {
   private final BackupStaging staging;
   private final BackupCreator creator;
   private final BaseIndex bases;
+private final PoolVerifier verifier;
+private final LinkReplacer links;
+private final BackupUploader uploader;
 
   /** Creating, verifying and deleting backups take turns on this peer. */
   private final PerKeyTaskQueue<LocalBackups> turns = new PerKeyTaskQueue<>();
@@ -86,10 +91,34 @@ public final class LocalBackups {
     peers = dependencies.peers();
     sweeper = new BackupSweeper(repository, peers.scheduler(), dependencies.ids());
     staging = new BackupStaging(repository, peers, repository.temporary(), repository.memory());
-    creator =
-        new BackupCreator(
-            dependencies.catalog(), pinner, repository, sweeper, peers, dependencies.clock());
     bases = new BaseIndex(repository);
+    verifier = new PoolVerifier(repository, bases);
+    links = new LinkReplacer(repository);
+    uploader = new BackupUploader(repository, verifier, links, peers, pinner.frozen(), this::allPeersVerify);
+    creator = new BackupCreator(dependencies.catalog(), pinner, repository, sweeper, uploader, peers, dependencies.clock());
+  }
+
+  /** Returns false while a peer may run 0.5.0, which verifies files only for a restore. */
+  boolean allPeersVerify() {
+    return dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_6);
+  }
+
+  /** Starts replacing the hard links of earlier releases, and repeats that while any remain. */
+  public void replaceLinks() {
+    var _ = CompletableFuture.runAsync(links::replaceAll, dependencies.fileTasks())
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            LOG.warn("Cannot check the backups for hard links: {}", Futures.cause(failure).getMessage());
+          }
+          if (failure != null || !links.failures().isEmpty()) {
+            peers.scheduler().later(LINK_RETRY_PAUSE, this::replaceLinks);
+          }
+        });
+  }
+
+  /** Returns, by backup, why it still shares files with live data. */
+  public Map<String, String> linkedBackups() {
+    return links.failures();
   }
 
   /** Starts serving the calls that concern only this peer's store and replicas. */
@@ -101,7 +130,8 @@ public final class LocalBackups {
         list -> new BackupCalls.Listing(repository.list(list.known())));
     peers.serve(BackupCalls.HAS, shortTasks, has -> repository.find(has.backup()).isPresent());
     peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> dependencies.catalog().state().index());
-    peers.serve(BackupCalls.UPLOAD, dependencies.fileTasks(), creator::upload);
+    peers.serve(BackupCalls.UPLOAD, dependencies.fileTasks(), upload -> sweeper.isPending(upload.pending()) && uploader.upload(upload));
+    peers.client().serve(BackupCalls.FIND_DAMAGED, find -> exclusively(() -> new BackupCalls.DamagedBackups(verifier.findDamaged(find.backups(), find.fresh()))));
     peers.serve(BackupCalls.READ_CHUNK, shortTasks, staging::read);
     peers.serveAction(
         BackupCalls.DISCARD, shortTasks, discard -> staging.discard(discard.operation()));
@@ -140,7 +170,7 @@ public final class LocalBackups {
    * Backs up a collection for its archive. Blocks.
    *
    * @param check may reject the shards
-   * @param room may reject the bytes that other peers would add to this peer's store
+   * @param room may reject the bytes that it would add to this peer's store
    */
   public StoredBackup createBase(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
@@ -213,6 +243,11 @@ public final class LocalBackups {
    */
   public Optional<BaseDamage> damageOf(String base, long period) {
     return bases.damageOf(base, period);
+  }
+
+  /** Checks the content of a base in this peer's store, and marks its damaged files. Blocks. */
+  public boolean isIntact(String base) {
+    return verifier.findDamaged(List.of(base), null).isEmpty();
   }
 
   /** Makes the next {@link #damageOf} examine the store. Blocks. */

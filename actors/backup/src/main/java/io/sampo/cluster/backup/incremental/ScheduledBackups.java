@@ -1,5 +1,9 @@
 package io.sampo.cluster.backup.incremental;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import java.util.ArrayList;
+import java.util.Set;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.runtime.ClusterClock;
@@ -14,6 +18,8 @@ import java.util.stream.Stream;
 
 /** The steps of a scheduled run: create, verify, and apply the retention. */
 public record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps {
+private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
+
   @Override
   public CompletionStage<String> backUp(StoredBackupSchedule stored) {
     var created = backups.create(stored).thenApply(StoredBackup::name);
@@ -36,12 +42,25 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
   public CompletionStage<Void> expire(StoredBackupSchedule stored, String newest) {
     return backups
         .listStored()
-        .thenCompose(all -> {
+        .thenCompose(all -> findExpired(all, stored.definition(), newest))
+        .thenCompose(expired -> {
           CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);
-          for (var name : expired(all, stored.definition(), newest, backups.clock())) {
+          for (var name : expired) {
             deleted = deleted.thenCompose(_ -> backups.expire(name));
           }
           return deleted.thenAccept(_ -> {});
+        });
+  }
+
+  /** Checks the schedule's backups first, unless none would expire even if all are good. */
+  private CompletionStage<List<String>> findExpired(List<StoredBackup> all, StoredBackupSchedule.Definition definition, String newest) {
+    if (expired(all, definition, newest, Set.of(), backups.clock()).isEmpty()) {
+      return CompletableFuture.completedStage(List.of());
+    }
+    return backups.findDamaged(own(all, definition.id()).map(StoredBackup::name).toList(), newest)
+        .thenApply(damaged -> {
+          damaged.forEach(name -> LOG.warn("Backup {} is damaged, and does not count for keep_last", name));
+          return expired(all, definition, newest, damaged, backups.clock());
         });
   }
 
@@ -71,11 +90,10 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
   static List<String> expired(
       List<StoredBackup> byDate,
       StoredBackupSchedule.Definition definition,
-      String newest,
-      ClusterClock clock) {
+      String newest, Set<String> damaged, ClusterClock clock) {
     long keepLast = definition.schedule().keepLast();
     var interval = Duration.ofSeconds(definition.schedule().intervalSec());
-    var surplus = expired(byDate, definition.id(), keepLast, newest);
+    var surplus = expired(byDate, definition.id(), keepLast, newest, damaged);
     long harmlessMillis = Math.max(ClusterClock.MAX_SKEW.toMillis(), interval.toMillis() / 2);
     if (surplus.isEmpty() || clock.spreadMillis(interval) <= harmlessMillis) {
       return surplus;
@@ -91,19 +109,25 @@ public record ScheduledBackups(BackupService backups) implements BackupScheduler
   /**
    * Selects by succession, and among the backups of earlier releases by date. {@code newest} stays
    * wherever it is sorted. The last one stays too, so that two overlapping runs do not delete each
-   * other's backups.
+   * other's backups. A damaged backup does not count. It may have intact collections, so it stays until {@code keepLast} good ones have followed it.
    */
   static List<String> expired(
-      List<StoredBackup> byDate, UUID schedule, long keepLast, String newest) {
+      List<StoredBackup> byDate, UUID schedule, long keepLast, String newest, Set<String> damaged) {
     var own =
         own(byDate.reversed(), schedule)
             .sorted(Comparator.comparingLong(ScheduledBackups::sequence).reversed())
             .map(StoredBackup::name)
             .toList();
-    return own.stream()
-        .filter(name -> !name.equals(newest))
-        .skip(keepLast - 1)
-        .filter(name -> !name.equals(own.getFirst()))
-        .toList();
+    var expired = new ArrayList<String>();
+    long good = damaged.contains(newest) ? 0 : 1;
+    for (var name : own) {
+      if (!name.equals(newest)) {
+        if (good >= keepLast && !name.equals(own.getFirst())) {
+          expired.add(name);
+        }
+        good += damaged.contains(name) ? 0 : 1;
+      }
+    }
+    return expired;
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import java.util.zip.CRC32C;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.io.StorageException;
@@ -17,7 +18,8 @@ import java.util.UUID;
 
 /**
  * The files in {@code sweeps/}. Each lists the keys of the data files that a sweep may be deleting,
- * one per line. Those of release 0.2.0 are empty, and stand for all keys. Methods block.
+ * one per line, after a line with their checksum. A marker without a valid checksum, as from a release
+ * up to 0.5.0, stands for all keys. Methods block.
  */
 record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
   /** How long a sweep may start deletions before it needs a new marker. */
@@ -32,8 +34,14 @@ record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
   /** Writes or replaces a marker, and returns its name. */
   String write(UUID id, Collection<String> keys) {
     var name = FOLDER + "/" + id;
-    repository.store().write(name, String.join("\n", keys).getBytes(StandardCharsets.UTF_8));
+    repository.store().write(name, withChecksum(String.join("\n", keys)).getBytes(StandardCharsets.UTF_8));
     return name;
+  }
+
+  private static String withChecksum(String lines) {
+    var crc = new CRC32C();
+    crc.update(lines.getBytes(StandardCharsets.UTF_8));
+    return Long.toHexString(crc.getValue()) + "\n" + lines;
   }
 
   /**
@@ -68,8 +76,9 @@ record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
   /** Returns true if the marker still exists and stands for one of the keys. */
   private boolean covers(StoredFile marker, Set<String> keys) {
     try (var in = repository.store().read(marker.name())) {
-      var listed = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return listed.isEmpty() || listed.lines().anyMatch(keys::contains);
+      var content = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+      var listed = content.substring(content.indexOf('\n') + 1);
+      return !content.equals(withChecksum(listed)) || listed.lines().anyMatch(keys::contains);
     } catch (IOException | StorageException | RejectedException _) {
       return repository.store().find(marker.name()).isPresent();
     }

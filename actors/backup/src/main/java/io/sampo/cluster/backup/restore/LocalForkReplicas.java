@@ -1,5 +1,10 @@
 package io.sampo.cluster.backup.restore;
 
+import java.nio.file.Path;
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
@@ -28,8 +33,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Fills this peer's replicas of forks from its replicas of their sources. Sealed files are linked,
- * and neither read nor verified. Thread-safe.
+ * Fills this peer's replicas of forks from its replicas of their sources. Sealed files are verified
+ * and then linked. Thread-safe.
  */
 public final class LocalForkReplicas {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -117,14 +122,30 @@ public final class LocalForkReplicas {
         dependencies
             .replicas()
             .find(source)
-            .filter(ReplicaFileSnapshotStore::isCurrent)
+            .filter(ReplicaFileSnapshotStore::isCurrentOrDamaged)
             .orElseThrow(() -> unavailable(source));
     var pinned = files.files().frozen().resolve(files.ids().get().toString());
     try {
-      Futures.join(replica.files().freeze(pinned));
+      freezeVerified(source, replica, pinned);
       files.install(id, pinned, false, () -> current(task).isPresent());
     } finally {
       LocalDisk.INSTANCE.delete(pinned);
+    }
+  }
+
+  /** Starts over after a damaged index, which the source has discarded by then. */
+  private static void freezeVerified(ReplicaId id, ReplicaHandle source, Path folder) {
+    for (int attempt = 1; ; attempt++) {
+      var frozen = Futures.join(FrozenReplica.freeze(id, source, folder));
+      try {
+        frozen.files().forEach(frozen::verify);
+        return;
+      } catch (DamagedReplicaException e) {
+        if (!e.isIndex() || attempt == ReplicaFilePinner.MAX_DAMAGED_ATTEMPTS) {
+          throw e;
+        }
+        LocalDisk.INSTANCE.delete(folder);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.cluster.backup.store.JsonChecksum;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
@@ -151,7 +152,7 @@ public final class StagedSnapshots {
             existing.map(entry -> keptShards(entry, plans.getFirst())).orElse(Set.of()));
     var contents = new Contents(plans, header.aliases(), retention, qdrantArchive);
     DISK.createFolder(files.of(id)); // a snapshot without shards extracts nothing
-    DISK.replace(files.of(id).resolve(PLAN), CatalogCodec.write(contents, Contents.class));
+    DISK.replace(files.of(id).resolve(PLAN), JsonChecksum.add(CatalogCodec.write(contents, Contents.class)));
     return contents;
   }
 
@@ -173,9 +174,11 @@ public final class StagedSnapshots {
       throw new RejectedException(
           new Rejection.NotFound("The snapshot to restore is no longer on peer " + files.self()));
     }
-    var contents = CatalogCodec.read(DISK.read(folder.resolve(PLAN)), Contents.class);
-    var archive = contents.qdrantArchive();
     try {
+      var plan = DISK.read(folder.resolve(PLAN));
+      JsonChecksum.verify(plan);
+      var contents = CatalogCodec.read(plan, Contents.class);
+      var archive = contents.qdrantArchive();
       return archive == null
           ? new SampoSnapshotSource(id, contents, folder, replicaFiles, memory, false)
           : new QdrantSnapshotSource(

@@ -1,5 +1,9 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.storage.io.StorageException;
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
@@ -16,22 +20,29 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
   /** Returns the shard manifest, which lists the pinned files. */
   byte[] manifest();
 
-  /** Copies one pinned file to a new local file. */
-  void fetch(ShardSnapshotFileEntry file, Path to);
+  /** Returns the peer that has the files. */
+  PeerId peer();
+
+  /**
+   * Copies one pinned file to a new local file, and verifies it.
+   *
+   * @param mayLink true if the result may be a hard link to the replica's file
+   * @throws DamagedReplicaException if the file is damaged
+   */
+  void fetch(ShardSnapshotFileEntry file, Path to, boolean mayLink);
 
   @Override
   void close();
 
   /** A point-in-time copy of a replica's files on this peer. */
-  record Local(ShardSnapshotFiles files) implements PinnedReplicaFiles {
+  record Local(PeerId peer, FrozenReplica files) implements PinnedReplicaFiles {
     @Override
     public byte[] manifest() {
-      return LocalDisk.INSTANCE.read(files.manifest());
+      return files.manifest();
     }
 
     @Override
-    public void fetch(ShardSnapshotFileEntry file, Path to) {
-      file.place(files.folder().resolve(file.path()), to);
+    public void fetch(ShardSnapshotFileEntry file, Path to, boolean mayLink) { if (mayLink) { files.link(file, to); } else { files.copy(file, to); }
     }
 
     @Override
@@ -45,8 +56,17 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
       RemoteFileDownloader files, PeerId peer, ReplicaId replica, long hold, byte[] manifest)
       implements PinnedReplicaFiles {
     @Override
-    public void fetch(ShardSnapshotFileEntry file, Path to) {
-      files.fetch(peer, hold, file, to);
+    public void fetch(ShardSnapshotFileEntry file, Path to, boolean mayLink) {
+      try {
+        files.fetch(peer, hold, file, to);
+      } catch (RuntimeException e) {
+        var damage =
+            e instanceof StorageException received && received.failure() instanceof StorageFailure.Corrupt
+                // A peer of 0.5.0 sends its files unverified.
+                ? "%s of shard %s does not match its checksums".formatted(file.path(), replica.shard())
+                : DamagedReplicaException.descriptionIn(e).orElseThrow(() -> e);
+        throw new DamagedReplicaException(replica, "on peer " + peer + ", " + damage, false);
+      }
     }
 
     @Override

@@ -1,5 +1,12 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.storage.io.LocalDisk;
+import java.util.Map;
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.storage.io.DiskBudget;
+import java.util.Comparator;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
@@ -44,6 +51,9 @@ public record ReplicaFilePinner(
     Path frozen,
     Supplier<UUID> ids) {
 
+  /** How often the copy of a shard may meet damage, in different replicas or index files. */
+  public static final int MAX_DAMAGED_ATTEMPTS = 8;
+
   /** A shard and a point-in-time copy of its files. */
   public record PinnedShard(CollectionEntry entry, ShardId shard, PinnedReplicaFiles files)
       implements AutoCloseable {
@@ -56,14 +66,16 @@ public record ReplicaFilePinner(
   /**
    * Takes a point-in-time copy of every shard of the collections. The copies are taken
    * concurrently, so that they are close together in time. Blocks.
+   *
+   * @param suspects per shard, the peers on which earlier attempts have met damage, in that order. They
+   *     are tried last, and succeed if they have only lost an index.
    */
-  public List<PinnedShard> hold(Collection<CollectionEntry> entries) {
+  public List<PinnedShard> hold(Collection<CollectionEntry> entries, Map<ReplicaId, List<PeerId>> suspects) {
     var holding = new ArrayList<CompletableFuture<PinnedShard>>();
     for (var entry : entries) {
       for (var shard : ReadableShards.of(entry)) {
         holding.add(
-            hold(entry, shard)
-                .thenApply(files -> new PinnedShard(entry, shard, files))
+            hold(entry, shard, suspects.getOrDefault(entry.replica(shard), List.of())).thenApply(files -> new PinnedShard(entry, shard, files))
                 .toCompletableFuture());
       }
     }
@@ -75,13 +87,47 @@ public record ReplicaFilePinner(
     }
   }
 
+  /**
+   * Fills a folder with the verified files of another replica, in place of this peer's damaged one.
+   * Throws {@code damage} if there is none. Blocks.
+   */
+  FrozenReplica substitute(CollectionEntry entry, DamagedReplicaException damage, Path folder) {
+    var suspects = new ArrayList<>(List.of(self));
+    while (suspects.size() < MAX_DAMAGED_ATTEMPTS) {
+      try (var pinned = Futures.join(hold(entry, damage.replica().shard(), suspects))) {
+        suspects.add(pinned.peer());
+        download(pinned, folder);
+        return new FrozenReplica(damage.replica(), Optional.empty(), folder);
+      } catch (DamagedReplicaException _) {
+        // That peer is a suspect now.
+      } catch (CompletionException _) {
+        break;
+      }
+    }
+    throw damage;
+  }
+
+  private static void download(PinnedReplicaFiles pinned, Path folder) {
+    LocalDisk.INSTANCE.delete(folder);
+    LocalDisk.INSTANCE.createFolder(folder);
+    var manifest = pinned.manifest();
+    for (var file : ShardSnapshotFileEntry.of(manifest)) {
+      var to = folder.resolve(file.path());
+      LocalDisk.INSTANCE.createFolder(to.resolveSibling(""));
+      DiskBudget.meterBulk(to).accept(file.extent().lengthBytes());
+      pinned.fetch(file, to, true);
+    }
+    LocalDisk.INSTANCE.replaceWithoutSync(folder.resolve(ShardSnapshotFileEntry.MANIFEST), manifest);
+  }
+
   /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
-  private CompletionStage<PinnedReplicaFiles> hold(CollectionEntry entry, ShardId shard) {
+  private CompletionStage<PinnedReplicaFiles> hold(CollectionEntry entry, ShardId shard, List<PeerId> suspects) {
     var peers =
         entry
             .holders(shard, ReplicaState::isActive)
             .collect(Collectors.toCollection(ArrayList::new));
     Collections.rotate(peers, shard.value());
+    peers.sort(Comparator.comparingInt(suspects::lastIndexOf));
     var byLiveness = peers.stream().collect(Collectors.partitioningBy(canWork));
     var candidates = new ArrayDeque<>(byLiveness.getOrDefault(true, List.of()));
     candidates.addAll(byLiveness.getOrDefault(false, List.of()));
@@ -97,24 +143,28 @@ public record ReplicaFilePinner(
   /** Makes a point-in-time copy of this peer's replica, which must be whole. Blocks. */
   public PinnedReplicaFiles own(CollectionEntry entry, ShardId shard) {
     return Futures.join(
-        hold(
-            here(entry, shard)
+        hold(entry.replica(shard), here(entry, shard)
                 .orElseThrow(() ->
                     new RejectedException(
                         new Rejection.BadInput(
                             "Shard " + shard + " is not a local or queue proxy shard")))));
   }
 
-  private Optional<ReplicaFiles> here(CollectionEntry entry, ShardId shard) {
+  private Optional<ReplicaHandle> here(CollectionEntry entry, ShardId shard) {
     return replicas
         .find(entry.replica(shard))
         .filter(found -> found.state().holdsData())
-        .map(ReplicaHandle::files);
+        ;
   }
 
-  private CompletionStage<PinnedReplicaFiles> hold(ReplicaFiles here) {
-    return here.freeze(frozen.resolve(ids.get().toString()))
-        .thenApply(PinnedReplicaFiles.Local::new);
+  private CompletionStage<PinnedReplicaFiles> hold(ReplicaId id, ReplicaHandle here) {
+    var folder = frozen.resolve(ids.get().toString());
+    return FrozenReplica.freeze(id, here, folder)
+        .<PinnedReplicaFiles>thenApply(files -> new PinnedReplicaFiles.Local(self, files))
+        .exceptionallyComposeAsync(failure -> {
+          LocalDisk.INSTANCE.delete(folder);
+          return CompletableFuture.failedStage(failure);
+        }, Thread::startVirtualThread);
   }
 
   /** Tries the peers in order until one makes a point-in-time copy of its replica. */
@@ -127,8 +177,8 @@ public record ReplicaFilePinner(
     if (peer.equals(self)) {
       return replicas
           .find(replica)
-          .filter(ReplicaFileSnapshotStore::isCurrent)
-          .map(found -> hold(found.files()))
+          .filter(ReplicaFileSnapshotStore::isCurrentOrDamaged)
+          .map(found -> hold(replica, found))
           .orElseGet(() -> CompletableFuture.failedFuture(failure))
           .exceptionallyCompose(cause -> hold(replica, peers, cause));
     }

@@ -1,5 +1,10 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.handle.FrozenReplica;
+import java.util.HashMap;
+import java.util.function.Function;
+import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotEntry.OmittedShard;
 import io.sampo.cluster.api.backup.SnapshotScope;
@@ -33,11 +38,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates snapshots of local replicas. It first hard-links the files of all replicas, which is
- * fast, and then copies them into an archive or links them into a folder. Methods block.
- *
- * @param frozen a folder on the same file system as the shards, for hard links; emptied at startup
+ * fast, and then copies them into an archive or links them into a folder. Every file is verified on the way. If one is damaged, the snapshot takes that shard from another
+ * peer, and writes its output again. Methods block.
  */
-public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listener, Path frozen) {
+public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listener, ReplicaFilePinner pinner) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCreator.class);
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -47,7 +51,7 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
   /** A snapshot, and the shards that it should hold but lacks. */
   public record Created<T>(T snapshot, List<OmittedShard> omitted) {}
 
-  private record Frozen(CollectionEntry entry, ShardId id, String name, ShardSnapshotFiles files) {}
+  private record Frozen(CollectionEntry entry, String name, FrozenReplica replica) {}
 
   private record Capture(SnapshotHeader header, List<Part> parts, List<Frozen> shards) {
     List<OmittedShard> omitted() {
@@ -61,44 +65,30 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
 
   /** Writes a snapshot archive to a new file. */
   public Created<SnapshotWriter.WrittenSnapshot> write(SnapshotScope scope, Path file) {
-    var folder = frozen.resolve(String.valueOf(file.getFileName()));
-    try {
-      var capture = capture(scope, folder);
-      return new Created<>(
-          write(capture.header(), capture.shards(), Set.of(), file), capture.omitted());
-    } finally {
-      DISK.delete(folder);
-    }
+    return create(scope, file, capture -> write(capture.header(), capture.shards(), Set.of(), file));
   }
 
   /** Creates a snapshot as a folder instead of an archive, hard-linking immutable segment files. */
   public Created<UnpackedSnapshot> link(SnapshotScope scope, Path into) {
-    var folder = frozen.resolve(String.valueOf(into.getFileName()));
-    try {
-      var capture = capture(scope, folder);
-      var names = new ArrayList<>(List.of(SnapshotHeader.NAME));
-      DISK.createFolder(into);
-      DISK.replaceWithoutSync(into.resolve(SnapshotHeader.NAME), capture.header().toBytes());
-      for (var shard : capture.shards()) {
-        link(shard.files(), into.resolve(shard.name()));
-        shard.files().lengths().keySet().forEach(name -> names.add(shard.name() + "/" + name));
-      }
-      var snapshot = new UnpackedSnapshot(into);
-      snapshot.seal(names);
-      return new Created<>(snapshot, capture.omitted());
-    } finally {
-      DISK.delete(folder);
-    }
+    return create(scope, into, capture -> link(capture, into));
   }
 
-  private static void link(ShardSnapshotFiles files, Path into) {
-    DISK.createFolder(into);
-    ImmutableFileOperations.link(files.manifest(), into.resolve(ShardSnapshotFileEntry.MANIFEST));
-    for (var file : ShardSnapshotFileEntry.of(DISK.read(files.manifest()))) {
-      var to = into.resolve(file.path());
-      DISK.createFolder(to.resolveSibling(""));
-      file.place(files.folder().resolve(file.path()), to);
+  private static UnpackedSnapshot link(Capture capture, Path into) {
+    var names = new ArrayList<String>();
+    Function<String, Path> add = name -> {
+      names.add(name);
+      DISK.createFolder(into.resolve(name).resolveSibling(""));
+      return into.resolve(name);
+    };
+    DISK.replaceWithoutSync(add.apply(SnapshotHeader.NAME), capture.header().toBytes());
+    for (var shard : capture.shards()) {
+      var replica = shard.replica();
+      DISK.replaceWithoutSync(add.apply(shard.name() + "/" + ShardSnapshotFileEntry.MANIFEST), replica.manifest());
+      replica.files().forEach(file -> replica.link(file, add.apply(shard.name() + "/" + file.path())));
     }
+    var snapshot = new UnpackedSnapshot(into);
+    snapshot.seal(names);
+    return snapshot;
   }
 
   /**
@@ -107,11 +97,12 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
    */
   public Optional<SnapshotWriter.WrittenSnapshot> writePartial(
       SnapshotScope.OfShard scope, ShardManifest known, Path file) {
-    var folder = frozen.resolve(String.valueOf(file.getFileName()));
-    try {
-      var capture = capture(scope, folder);
-      var shard = capture.shards().getFirst();
-      var manifest = DISK.read(shard.files().manifest());
+    return create(scope, file, capture -> writePartial(capture, known, file)).snapshot();
+  }
+
+  private static Optional<SnapshotWriter.WrittenSnapshot> writePartial(Capture capture, ShardManifest known, Path file) {
+    var shard = capture.shards().getFirst();
+    var manifest = shard.replica().manifest();
       var left = new HashSet<String>();
       // A server of 0.3.0 knows its files by their checksums.
       for (var keys : Keys.values()) {
@@ -125,9 +116,62 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
       }
       var header = header(SnapshotHeader.Kind.PARTIAL, capture.header().collections());
       return Optional.of(write(header, List.of(shard), left, file));
+  }
+
+  /** Captures the shards and has {@code writer} create {@code output}, until it meets no damage. */
+  private <T> Created<T> create(SnapshotScope scope, Path output, Function<Capture, T> writer) {
+    var folder = pinner.frozen().resolve(String.valueOf(output.getFileName()));
+    var failures = new HashMap<ReplicaId, Integer>();
+    try {
+      var capture = capture(scope, folder);
+      while (true) {
+        try {
+          return new Created<>(writer.apply(capture), capture.omitted());
+        } catch (DamagedReplicaException damage) {
+          if (failures.merge(damage.replica(), 1, Integer::sum) == ReplicaFilePinner.MAX_DAMAGED_ATTEMPTS) {
+            throw damage;
+          }
+          LOG.warn("A snapshot starts over: {}", damage.getMessage());
+          DISK.delete(output);
+          capture = replace(capture, damage);
+        }
+      }
     } finally {
       DISK.delete(folder);
     }
+  }
+
+  /** Returns the capture with other files for the damaged shard. */
+  private Capture replace(Capture capture, DamagedReplicaException damage) {
+    var shards = capture.shards().stream()
+        .map(shard -> shard.replica().id().equals(damage.replica()) ? replace(shard, damage) : shard)
+        .toList();
+    if (!isUsable(capture.parts(), shards)) {
+      throw ReadableShards.changed();
+    }
+    return new Capture(capture.header(), capture.parts(), shards);
+  }
+
+  private Frozen replace(Frozen shard, DamagedReplicaException damage) {
+    var own = shard.replica();
+    if (damage.isIndex() && own.source().isPresent()) {
+      DISK.delete(own.folder());
+      Futures.join(own.source().get().freeze(own.folder()));
+      return shard;
+    }
+    return new Frozen(shard.entry(), shard.name(), pinner.substitute(shard.entry(), damage, own.folder()));
+  }
+
+  /** Returns false if the shards have changed since they were selected. Throws if one cannot be restored. */
+  private boolean isUsable(List<Part> parts, List<Frozen> shards) {
+    var substituted = shards.stream().map(Frozen::replica).filter(replica -> replica.source().isEmpty()).map(FrozenReplica::id).collect(Collectors.toSet());
+    if (!parts.stream().allMatch(part -> selector.isUnchanged(part, substituted))) {
+      return false;
+    }
+    for (var shard : shards) {
+      ReadableShards.requireRestorable(shard.entry(), shard.replica().id().shard(), shard.replica().manifest());
+    }
+    return true;
   }
 
   /**
@@ -144,11 +188,7 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
                   .flatMap(part -> part.replicas().keySet().stream().map(part.entry()::replica)));
       var shards = freeze(parts, folder);
       listener.awaitCatalogOf(sources);
-      if (parts.stream().allMatch(selector::isUnchanged)) {
-        for (var shard : shards) {
-          ReadableShards.requireRestorable(
-              shard.entry(), shard.id(), DISK.read(shard.files().manifest()));
-        }
+      if (isUsable(parts, shards)) {
         parts.stream()
             .filter(part -> !part.omitted().isEmpty())
             .forEach(part ->
@@ -169,14 +209,13 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
     try (var writer = new SnapshotWriter(file)) {
       writer.add(SnapshotHeader.NAME, header.toBytes());
       for (var shard : shards) {
-        var files = shard.files();
-        files
-            .lengths()
-            .forEach((name, length) -> {
-              if (!left.contains(name)) {
-                writer.add(shard.name() + "/" + name, files.folder().resolve(name), length);
-              }
-            });
+        var replica = shard.replica();
+        writer.add(shard.name() + "/" + ShardSnapshotFileEntry.MANIFEST, replica.manifest());
+        for (var one : replica.files()) {
+          if (!left.contains(one.path())) {
+            replica.read(one, in -> writer.add(shard.name() + "/" + one.path(), in, one.extent().lengthBytes()));
+          }
+        }
       }
       return writer.finish();
     }
@@ -211,18 +250,18 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
    * Takes a point-in-time copy of each replica using hard links. The copies are taken concurrently,
    * so that they are close together in time.
    */
-  private static List<Frozen> freeze(List<Part> parts, Path folder) {
+  private List<Frozen> freeze(List<Part> parts, Path folder) {
     var all = new ArrayList<CompletableFuture<Frozen>>();
     for (int i = 0; i < parts.size(); i++) {
       for (var replica : parts.get(i).replicas().entrySet()) {
         var entry = parts.get(i).entry();
         var name = SnapshotHeader.folder(i, replica.getKey().value());
         all.add(
-            replica
-                .getValue()
-                .files()
-                .freeze(folder.resolve(name))
-                .thenApply(files -> new Frozen(entry, replica.getKey(), name, files))
+            FrozenReplica.freeze(entry.replica(replica.getKey()), replica.getValue(), folder.resolve(name))
+                .exceptionallyComposeAsync(failure -> Futures.cause(failure) instanceof DamagedReplicaException damage
+                    ? CompletableFuture.completedStage(pinner.substitute(entry, damage, folder.resolve(name)))
+                    : CompletableFuture.failedStage(failure), Thread::startVirtualThread)
+                .thenApply(files -> new Frozen(entry, name, files))
                 .toCompletableFuture());
       }
     }

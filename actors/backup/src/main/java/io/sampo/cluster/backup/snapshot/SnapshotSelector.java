@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.shard.model.ReplicaId;
+import java.util.Set;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -104,8 +106,12 @@ public record SnapshotSelector(
     return parts;
   }
 
-  /** Returns true if the replicas have stayed whole, in the same incarnations and hash rings. */
-  boolean isUnchanged(Part part) {
+  /**
+   * Returns true if the replicas have stayed whole, in the same incarnations and hash rings.
+   *
+   * @param substituted the shards that are taken from other peers, whose local replicas do not matter
+   */
+  boolean isUnchanged(Part part, Set<ReplicaId> substituted) {
     var state = catalog.state();
     var before = part.entry();
     return ReadableShards.areUnchanged(before, state)
@@ -113,7 +119,7 @@ public record SnapshotSelector(
             .allMatch(now ->
                 part.replicas().keySet().stream()
                     .allMatch(shard ->
-                        whole(now, shard).isPresent()
+                        (substituted.contains(now.replica(shard)) || whole(now, shard).isPresent())
                             && now.epochsOf(shard).incarnation()
                                 == before.epochsOf(shard).incarnation()));
   }
@@ -126,7 +132,7 @@ public record SnapshotSelector(
     var here = new LinkedHashMap<ShardId, ReplicaHandle>();
     var omitted = new ArrayList<ShardId>();
     for (var shard : shards(scope, entry)) {
-      // On a normal peer, a damaged replica that is still in sync fails with its own error.
+      // On a normal peer, a damaged replica that is still in sync is substituted.
       var replica = whole(entry, shard).filter(found -> !isListener || found.damage().isEmpty());
       if (replica.isPresent()) {
         here.put(shard, replica.get());

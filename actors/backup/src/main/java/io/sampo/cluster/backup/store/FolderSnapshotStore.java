@@ -126,7 +126,16 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
                 name, ImmutableFileOperations.size(file), ImmutableFileOperations.modified(file)))
         : UnpackedSnapshot.at(file)
             .map(one ->
-                new StoredFile(name, one.sizeBytes(), ImmutableFileOperations.modified(file)));
+                new StoredFile(name, sizeOf(one), ImmutableFileOperations.modified(file)));
+  }
+
+  /** A damaged snapshot counts as empty, so that it can be listed and deleted. Reading it fails. */
+  private static long sizeOf(UnpackedSnapshot snapshot) {
+    try {
+      return snapshot.sizeBytes();
+    } catch (StorageException _) {
+      return 0;
+    }
   }
 
   @Override
@@ -135,7 +144,10 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
   }
 
   @Override
-  public void add(Path file, String name) {
+  public Optional<Path> localPath(String name) { return Optional.of(locate(name)); }
+
+@Override
+public void add(Path file, String name) {
     ImmutableFileOperations.publish(file, place(name));
   }
 

@@ -1,5 +1,9 @@
 package io.sampo.cluster.backup.store;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.sampo.storage.io.StorageException;
+import org.jspecify.annotations.Nullable;
 import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.storage.model.RejectedException;
@@ -18,6 +22,8 @@ import java.util.Optional;
 
 /** The snapshots in one folder of the store, each with a checksum sidecar file. Methods block. */
 public record SnapshotDirectory(SnapshotStore store, String folder) {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
+
   /** Suffix of the sidecar file that holds a snapshot's SHA-256. */
   private static final String CHECKSUM = ".checksum";
 
@@ -38,15 +44,21 @@ public record SnapshotDirectory(SnapshotStore store, String folder) {
         LocalDateTime.ofInstant(file.written(), ZoneId.systemDefault())
             .truncatedTo(ChronoUnit.SECONDS),
         file.sizeBytes(),
-        hasChecksum ? small(file.name() + CHECKSUM) : null);
+        hasChecksum ? readChecksum(file.name() + CHECKSUM) : null);
   }
 
-  private String small(String name) {
+  /** Returns null for a damaged sidecar. The snapshot has checksums of its own, and stays usable. */
+  private @Nullable String readChecksum(String name) {
     try (var in = store.read(name)) {
-      return new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+      var checksum = new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();
+      if (checksum.matches("\\p{XDigit}{64}")) {
+        return checksum;
+      }
+      LOG.warn("{} is damaged", name);
+    } catch (IOException | StorageException e) {
+      LOG.warn("Cannot read {}: {}", name, e.getMessage());
     }
+    return null;
   }
 
   private String place(String name) {
@@ -80,7 +92,7 @@ public record SnapshotDirectory(SnapshotStore store, String folder) {
 
   /**
    * Adds a snapshot that is a folder of hard links rather than an archive. It has no checksum,
-   * because creating it does not read the files.
+   * because its archive exists only during a download.
    */
   public SnapshotEntry add(UnpackedSnapshot snapshot, String name) {
     store.add(snapshot.folder(), place(name));

@@ -1,5 +1,9 @@
 package io.sampo.cluster.backup.store;
 
+import java.nio.channels.ClosedChannelException;
+import java.io.IOException;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.ImmutableFileOperations;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -45,9 +49,30 @@ public interface SnapshotStore {
   /** Opens an existing file. The caller closes the stream. */
   InputStream read(String name);
 
+  /**
+   * Reads a small file in full.
+   *
+   * @throws BadSnapshotException if a local file opens but cannot be read, as with a bad sector
+   */
+  default byte[] readDescriptor(String name) throws BadSnapshotException {
+    try (var in = read(name)) {
+      return in.readAllBytes();
+    } catch (IOException e) {
+      if (localPath(name).isPresent() && !(e instanceof ClosedChannelException)) {
+        throw new BadSnapshotException(name + " cannot be read: " + e.getMessage());
+      }
+      throw StorageException.of(Path.of(name), e);
+    }
+  }
+
   /** Opens a byte range, which must be within the file. */
   default InputStream read(String name, long offsetBytes, long lengthBytes) {
     return ImmutableFileOperations.part(read(name), Path.of(name), offsetBytes, lengthBytes);
+  }
+
+  /** Returns the path that a name has or would have, if the store is in this peer's file system. */
+  default Optional<Path> localPath(String name) {
+    return Optional.empty();
   }
 
   /** Durably adds a local file to the store. The source file may be moved. */

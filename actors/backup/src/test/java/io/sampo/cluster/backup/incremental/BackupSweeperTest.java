@@ -39,7 +39,7 @@ class BackupSweeperTest {
   private static final String SWEEPS = "backups/sweeps";
   private static final Duration REMOVAL_DELAY = Duration.ofMinutes(20);
   private static final BackupDescriptor EMPTY =
-      new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), null);
+      new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), null, List.of());
 
   private final Store store = new Store();
   private final Queue<Removal> outcomes = new ArrayDeque<>();
@@ -160,7 +160,7 @@ class BackupSweeperTest {
     var collections = Stream.generate(this::newId).limit(10).toList();
     for (var collection : collections) {
       var origin = new StoredBackup.Origin(0, 0, null, null, collection, null);
-      var base = new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin);
+      var base = new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin, List.of());
       store.write("backups/" + collection + ".json", base.toBytes());
     }
     var index = new BaseIndex(repository);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.backup.BackupSchedule;
@@ -30,17 +31,27 @@ class ScheduledBackupsTest {
             backup("b", OWN),
             backup("c", OWN));
 
-    assertThat(ScheduledBackups.expired(all, OWN, 3, "c")).isEmpty();
-    assertThat(ScheduledBackups.expired(all, OWN, 2, "c")).containsExactly("a");
-    assertThat(ScheduledBackups.expired(all, OWN, 1, "a")).containsExactly("b");
+    assertThat(ScheduledBackups.expired(all, OWN, 3, "c", Set.of())).isEmpty();
+    assertThat(ScheduledBackups.expired(all, OWN, 2, "c", Set.of())).containsExactly("a");
+    assertThat(ScheduledBackups.expired(all, OWN, 1, "a", Set.of())).containsExactly("b");
+  }
+
+  @Test
+  void aDamagedBackupDoesNotDisplaceAGoodOne() {
+    var all = List.of(backup("a", OWN), backup("b", OWN), backup("c", OWN), backup("d", OWN));
+
+    assertThat(ScheduledBackups.expired(all, OWN, 2, "d", Set.of("c"))).containsExactly("a");
+    assertThat(ScheduledBackups.expired(all, OWN, 2, "d", Set.of("b", "c"))).isEmpty();
+    assertThat(ScheduledBackups.expired(all, OWN, 2, "d", Set.of("b"))).containsExactly("b", "a");
+    assertThat(ScheduledBackups.expired(all, OWN, 1, "d", Set.of("d"))).containsExactly("b", "a");
   }
 
   @Test
   void overlappingRunsLeaveABackup() {
     var all = List.of(backup("a", OWN), backup("b", OWN));
 
-    assertThat(ScheduledBackups.expired(all, OWN, 1, "a")).isEmpty();
-    assertThat(ScheduledBackups.expired(all, OWN, 1, "b")).containsExactly("a");
+    assertThat(ScheduledBackups.expired(all, OWN, 1, "a", Set.of())).isEmpty();
+    assertThat(ScheduledBackups.expired(all, OWN, 1, "b", Set.of())).containsExactly("a");
   }
 
   @Test
@@ -53,7 +64,7 @@ class ScheduledBackupsTest {
             dated("fast", 400 * DAY, 11L),
             dated("released", 500 * DAY, null));
 
-    assertThat(ScheduledBackups.expired(byDate, OWN, 2, "last"))
+    assertThat(ScheduledBackups.expired(byDate, OWN, 2, "last", Set.of()))
         .containsExactly("fast", "first", "released");
     assertThat(ScheduledBackups.nextSequence(byDate, OWN, 5)).isEqualTo(14);
     assertThat(ScheduledBackups.nextSequence(byDate, OWN, 50)).isEqualTo(50);
@@ -75,13 +86,13 @@ class ScheduledBackupsTest {
             dated("a", 1000 * DAY, 1L),
             dated("b", 1001 * DAY, 2L),
             dated("c", 1001 * DAY + step, 3L));
-    assertThat(ScheduledBackups.expired(all, daily, "c", clock)).containsExactly("a");
+    assertThat(ScheduledBackups.expired(all, daily, "c", Set.of(), clock)).containsExactly("a");
 
     error.set(step);
-    assertThat(ScheduledBackups.expired(all, daily, "c", clock)).isEmpty();
+    assertThat(ScheduledBackups.expired(all, daily, "c", Set.of(), clock)).isEmpty();
 
     time.addAndGet(DAY + 1);
-    assertThat(ScheduledBackups.expired(all, daily, "c", clock)).containsExactly("a");
+    assertThat(ScheduledBackups.expired(all, daily, "c", Set.of(), clock)).containsExactly("a");
   }
 
   private static StoredBackup dated(String name, long millis, @Nullable Long sequence) {

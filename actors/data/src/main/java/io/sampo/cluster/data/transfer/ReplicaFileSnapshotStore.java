@@ -1,5 +1,8 @@
 package io.sampo.cluster.data.transfer;
 
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.shard.handle.DamagedReplicaException;
+import org.jspecify.annotations.Nullable;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.shard.handle.ReplicaHandle;
@@ -45,11 +48,7 @@ public final class ReplicaFileSnapshotStore {
    */
   private static final long HOLD_TIMEOUT_NANOS = Duration.ofDays(1).toNanos();
 
-  /**
-   * Files up to this size are read onto the heap. Only the garbage collector releases a mapping, so
-   * thousands of small shards could exhaust the process's limit.
-   */
-  private static final int MAX_UNMAPPED_BYTES = 256 << 10;
+  
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -61,11 +60,8 @@ public final class ReplicaFileSnapshotStore {
   private final Map<Long, Frozen> frozen = new ConcurrentHashMap<>();
   private final PerKeyTaskQueue<Long> taskQueue = new PerKeyTaskQueue<>();
 
-  /**
-   * A point-in-time copy of a replica's files. A large file is memory-mapped when it is first read.
-   */
-  private record Frozen(
-      ShardSnapshotFiles files, long sinceNanos, Map<String, MemorySegment> mapped) {}
+  /** A point-in-time copy. It has no reader once a transfer has found it damaged. */
+  private record Frozen(@Nullable ChunkReader reader, long sinceNanos) {}
 
   /**
    * Creates the registry of point-in-time replica copies.
@@ -100,12 +96,12 @@ public final class ReplicaFileSnapshotStore {
                 .thenApplyAsync(files -> register(transfer, files), executor));
   }
 
-  private CompletionStage<ShardSnapshotFiles> freezeNow(ReplicaId id, long transfer) {
+  private CompletionStage<FrozenReplica> freezeNow(ReplicaId id, long transfer) {
     return replicas
         .find(id)
         .filter(replica ->
-            transfer < FIRST_NON_TRANSFER_ID ? replica.state().mayBeSource() : isCurrent(replica))
-        .map(replica -> replica.files().freeze(place(transfer)))
+            transfer < FIRST_NON_TRANSFER_ID ? replica.state().mayBeSource() : isCurrentOrDamaged(replica))
+        .map(replica -> FrozenReplica.freeze(id, replica, place(transfer)))
         .orElseThrow(() ->
             new RejectedException(
                 new Rejection.ShardUnavailable(
@@ -122,13 +118,18 @@ public final class ReplicaFileSnapshotStore {
         && (state.servesReads() ? replica.reads().view().isPresent() : replica.isCaughtUp());
   }
 
-  private byte[] register(long transfer, ShardSnapshotFiles files) {
-    frozen.put(transfer, new Frozen(files, nanoTime.getAsLong(), new ConcurrentHashMap<>()));
+  /** Also accepts a replica that is set aside, so that freezing it fails with the reason. */
+  public static boolean isCurrentOrDamaged(ReplicaHandle replica) {
+    return replica.damage().isPresent() || isCurrent(replica);
+  }
+
+  private byte[] register(long transfer, FrozenReplica files) {
+    frozen.put(transfer, new Frozen(new ChunkReader(files), nanoTime.getAsLong()));
     if (over(catalog.state()).contains(transfer)) {
       remove(transfer);
       throw new RejectedException(new Rejection.Precondition("transfer " + transfer + " is over"));
     }
-    return DISK.read(files.manifest());
+    return files.manifest();
   }
 
   /**
@@ -137,31 +138,20 @@ public final class ReplicaFileSnapshotStore {
    */
   public ByteBuffer read(long transfer, Chunk chunk) {
     var kept = frozen.get(transfer);
-    if (kept == null) {
+    if (kept == null || kept.reader() == null) {
       return ByteBuffer.allocate(0);
     }
-    var files = kept.files();
-    long length = files.lengths().getOrDefault(chunk.file(), 0L);
-    if (chunk.offsetBytes() < 0 || chunk.offsetBytes() + chunk.lengthBytes() > length) {
-      throw new IllegalArgumentException("there is no " + chunk);
-    }
-    if (length <= MAX_UNMAPPED_BYTES) {
-      var content = ByteBuffer.allocate(chunk.lengthBytes());
-      try (var file = DISK.open(files.folder().resolve(chunk.file()))) {
-        file.read(content.duplicate(), chunk.offsetBytes());
+    try {
+      return kept.reader().read(chunk);
+    } catch (DamagedReplicaException e) {
+      if (transfer >= FIRST_NON_TRANSFER_ID) {
+        throw e;
       }
-      return content;
+      // The target of a transfer asks for the same chunk again after an error, but for a new manifest
+      // after a release. That one lacks a damaged index.
+      frozen.replace(transfer, kept, new Frozen(null, kept.sinceNanos()));
+      return ByteBuffer.allocate(0);
     }
-    var content =
-        kept.mapped()
-            .computeIfAbsent(
-                chunk.file(),
-                name -> ImmutableFileOperations.map(files.folder().resolve(name), length))
-            .asSlice(chunk.offsetBytes(), chunk.lengthBytes());
-    if (!content.isLoaded()) {
-      content.load(); // otherwise a network thread would block on the disk
-    }
-    return content.asByteBuffer();
   }
 
   /** Deletes the point-in-time copy of replica files that has the id {@code transfer}. */

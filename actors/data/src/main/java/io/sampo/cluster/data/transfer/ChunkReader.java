@@ -1,0 +1,82 @@
+package io.sampo.cluster.data.transfer;
+
+import io.sampo.storage.io.LocalDisk;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Set;
+import java.lang.foreign.MemorySegment;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import io.sampo.shard.handle.FrozenReplica;
+import java.util.HashSet;
+import java.nio.ByteBuffer;
+import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.engine.ImageSource.Chunk;
+
+/**
+ * Reads the chunks of a frozen replica for another peer. It verifies each block before its first chunk
+ * leaves: the receiver compares the checksums too, but cannot have the replica repaired. Thread-safe.
+ */
+final class ChunkReader {
+  /**
+   * Files up to this size are read onto the heap. Only the garbage collector releases a mapping, so
+   * thousands of small shards could exhaust the process's limit.
+   */
+  private static final int MAX_UNMAPPED_BYTES = 256 << 10;
+
+  private static final int BLOCK = FileLengthAndChecksums.BLOCK;
+
+  private final FrozenReplica replica;
+  private final Map<String, ShardSnapshotFileEntry> files = new HashMap<>();
+  private final Map<String, MemorySegment> mapped = new ConcurrentHashMap<>();
+  private final Set<Block> verified = new HashSet<>();
+
+  private record Block(String file, long offsetBytes) {}
+
+  ChunkReader(FrozenReplica replica) {
+    this.replica = replica;
+    replica.files().forEach(file -> files.put(file.path(), file));
+  }
+
+  /** Blocks on disk IO. */
+  ByteBuffer read(Chunk chunk) {
+    var file = files.get(chunk.file());
+    long end = chunk.offsetBytes() + chunk.lengthBytes();
+    if (file == null || chunk.offsetBytes() < 0 || end > file.extent().lengthBytes()) {
+      throw new IllegalArgumentException("there is no " + chunk);
+    }
+    for (long at = chunk.offsetBytes() / BLOCK * BLOCK; at < end; at += BLOCK) {
+      verifyOnce(file, at);
+    }
+    var path = replica.folder().resolve(file.path());
+    if (file.extent().lengthBytes() <= MAX_UNMAPPED_BYTES) {
+      var content = ByteBuffer.allocate(chunk.lengthBytes());
+      try (var open = LocalDisk.INSTANCE.open(path)) {
+        open.read(content.duplicate(), chunk.offsetBytes());
+      }
+      return content;
+    }
+    var content = mapped.computeIfAbsent(file.path(), _ -> map(file, path)).asSlice(chunk.offsetBytes(), chunk.lengthBytes());
+    if (!content.isLoaded()) {
+      content.load(); // otherwise a network thread would block on the disk
+    }
+    return content.asByteBuffer();
+  }
+
+  private MemorySegment map(ShardSnapshotFileEntry file, Path path) {
+    long lengthBytes = file.extent().lengthBytes();
+    // A shortened file cannot be mapped. Its last block shows that as damage.
+    verifyOnce(file, (lengthBytes - 1) / BLOCK * BLOCK);
+    return ImmutableFileOperations.map(path, lengthBytes);
+  }
+
+  private synchronized void verifyOnce(ShardSnapshotFileEntry file, long offsetBytes) {
+    var block = new Block(file.path(), offsetBytes);
+    if (!verified.contains(block)) {
+      replica.verifyBlock(file, offsetBytes);
+      verified.add(block);
+    }
+  }
+}
