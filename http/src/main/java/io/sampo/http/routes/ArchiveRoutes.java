@@ -27,7 +27,7 @@ public final class ArchiveRoutes {
   }
 
   private CompletionStage<RestResponse> list() {
-    return RestResponseFactory.later(snapshots.archives().list(), ApiJson::write);
+    return RestResponseFactory.withWarnings(warnings -> snapshots.archives().list(warnings));
   }
 
   private CompletionStage<RestResponse> status() {
@@ -45,8 +45,6 @@ public final class ArchiveRoutes {
     return SnapshotRoutes.awaited(
         call,
         () ->
-            RestResponseFactory.later(
-                snapshots.archives().restore(request.collection(), request.at(), request.name()),
-                ApiJson::write));
+            RestResponseFactory.withWarnings(warnings -> snapshots.archives().restore(request.collection(), request.at(), request.name(), warnings)));
   }
 }

@@ -34,7 +34,7 @@ public final class BackupRoutes {
   }
 
   private CompletionStage<RestResponse> list() {
-    return RestResponseFactory.later(snapshots.backups().list(), ApiJson::write);
+    return RestResponseFactory.withWarnings(warnings -> snapshots.backups().list(warnings));
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {
@@ -46,7 +46,7 @@ public final class BackupRoutes {
   private CompletionStage<RestResponse> restore(RestCall call) {
     var wanted = collections(call);
     return SnapshotRoutes.awaited(
-        call, () -> RestResponseFactory.bool(snapshots.backups().restore(name(call), wanted)));
+        call, () -> RestResponseFactory.withWarnings(warnings -> snapshots.backups().restore(name(call), wanted, warnings)));
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {

@@ -120,8 +120,7 @@ public final class SnapshotRoutes {
     return awaited(
         call,
         () ->
-            RestResponseFactory.bool(
-                snapshots.recover(scope, request.source(), request.recovery())));
+            RestResponseFactory.withWarnings(warnings -> snapshots.recover(scope, request.source(), request.recovery().withWarnings(warnings))));
   }
 
   /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
@@ -133,7 +132,7 @@ public final class SnapshotRoutes {
     var recovery = RequestParamParser.recovery(call);
     var source = new SnapshotSource.Upload(file -> call.upload().save("snapshot", file));
     return awaited(
-        call, () -> RestResponseFactory.bool(snapshots.recover(scope, source, recovery)));
+        call, () -> RestResponseFactory.withWarnings(warnings -> snapshots.recover(scope, source, recovery.withWarnings(warnings))));
   }
 
   private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {

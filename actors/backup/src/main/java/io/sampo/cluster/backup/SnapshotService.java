@@ -375,7 +375,7 @@ final class SnapshotService implements SnapshotsApi {
   private void restoreFile(Path file, SnapshotScope scope, RestoreOptions recovery) {
     if (QdrantStorageReader.isSnapshot(file)) {
       runRestore(
-          scope,
+          scope, recovery,
           () ->
               dependencies
                   .staged()
@@ -418,15 +418,15 @@ final class SnapshotService implements SnapshotsApi {
       RestoreOptions recovery,
       Supplier<PinnedReplicaFiles> own) {
     try (archive) {
-      runRestore(scope, () -> dependencies.staged().extract(scope, archive, recovery, own));
+      runRestore(scope, recovery, () -> dependencies.staged().extract(scope, archive, recovery, own));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Stages a snapshot and waits for its restore, which the metrics count meanwhile. */
-  private void runRestore(SnapshotScope scope, Supplier<RestoreSource> stage) {
-    Runnable work = () -> dependencies.restores().restore(stage.get());
+  private void runRestore(SnapshotScope scope, RestoreOptions options, Supplier<RestoreSource> stage) {
+    Runnable work = () -> dependencies.restores().restore(stage.get(), options.warnings());
     scope
         .named()
         .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);

@@ -43,7 +43,7 @@ class ArchiveCopyTest extends ArchiveFixture {
       awaitArchived(copy);
       var node = isRunning ? original : start(1, original.port(), ResidencySettings.UNLIMITED);
       if (isRunning) {
-        assertRestoresUnlessParted(node, state(node));
+        assertRestores(node, state(node));
       }
       Polling.await(() -> damage(node) != null);
       awaitArchived(node);
@@ -74,7 +74,54 @@ class ArchiveCopyTest extends ArchiveFixture {
   }
 
   @Test
-  void theOriginalStartsOverIfACopyDeletesTheArchiveUnnoticed() throws Exception {
+  void theMomentsBetweenAPartingAndTheNextBaseAreRestored() throws Exception {
+  bucket = TestBucket.start();
+  var node = start(1);
+  node.create(1, 1, null);
+  archive(node, 3600);
+  awaitArchived(node);
+  copyDisks();
+  try (var copy = startCopy()) {
+    write(copy, "c", 5, 20, 2);
+    awaitArchived(copy);
+  }
+  var bases = occupy(node.node().executors().copies());
+  State between;
+  try {
+    write(node, "c", 0, 10, 1);
+    Polling.await(() -> damage(node) != null);
+    write(node, "c", 8, 12, 3);
+    between = state(node);
+    write(node, "c", 0, 30, 4);
+  } finally {
+    bases.complete(null);
+  }
+
+  Polling.await(() -> ranges(node).size() == 2);
+  assertRestores(node, between);
+  assertRestores(node, state(node));
+}
+
+@Test
+void theScheduleOfACopyDeletesNoBackupThatTheOriginalHasTakenSince() throws Exception {
+  bucket = TestBucket.start();
+  var node = start(1);
+  node.create(1, 1, null);
+  runHourly(node, 1);
+  copyDisks();
+  var ofOriginal = runHourly(node, 1);
+  stopPeers();
+
+  try (var copy = startCopy()) {
+    var first = runHourly(copy, 1);
+    runHourly(copy, 1);
+
+    assertThat(bases(copy)).contains(ofOriginal).doesNotContain(first);
+  }
+}
+
+@Test
+void theOriginalStartsOverIfACopyDeletesTheArchiveUnnoticed() throws Exception {
     bucket = TestBucket.start();
     // No hour may begin by itself.
     clockOffsetMillis.set(3_600_000 - System.currentTimeMillis() % 3_600_000);
@@ -142,21 +189,7 @@ class ArchiveCopyTest extends ArchiveFixture {
     assertThat(damage(node)).isNull();
   }
 
-  /**
-   * Asserts that the state is restored, or that the restore is rejected because the archive has a
-   * gap at that time. A node that detects a second writer ends its range, and can restore later
-   * times only after its next base backup.
-   */
-  private void assertRestoresUnlessParted(TestNode node, State state) {
-    try {
-      assertRestores(node, state);
-    } catch (CompletionException e) {
-      assertThat(e).hasMessageContaining("cannot be restored");
-      var ended = ranges(node).getFirst();
-      assertThat(ended.endReason()).startsWith("gap");
-      assertThat(ended.to().toEpochMilli()).isLessThan(state.millis());
-    }
-  }
+  
 
   private static void switchOff(TestNode peer) {
     configure(peer, "sampo_changes", Map.of());

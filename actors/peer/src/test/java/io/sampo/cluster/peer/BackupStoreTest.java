@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import java.util.ArrayList;
 import io.sampo.storage.io.LocalDisk;
 import java.time.Duration;
 import java.util.Comparator;
@@ -105,7 +106,9 @@ class BackupStoreTest extends CopyFixture {
     // With this bit flipped, the backup would seem to need none of the shared files.
     Files.writeString(descriptor, content.replace("\"peer\":0", "\"peer\":1"));
 
-    assertThat(backups(node)).containsExactly(other);
+    var warnings = new ArrayList<String>();
+assertThat(get(node.node().snapshots().backups().list(warnings::add))).containsExactly(other);
+assertThat(warnings).singleElement().asString().contains(damaged.name());
     assertThatThrownBy(() -> restore(node, damaged)).hasMessageContaining("checksum");
     get(node.node().snapshots().backups().delete(other.name()));
     Files.writeString(descriptor, content);
@@ -150,7 +153,20 @@ class BackupStoreTest extends CopyFixture {
     assertRestores(node, state(node));
   }
 
-  private void damageAllBut(List<Path> spared) throws IOException {
+  @Test
+void listsWarnOfAMissingPeer() {
+  var snapshots = start(1, 2).node().snapshots();
+  var warnings = new ArrayList<String>();
+  get(snapshots.backups().list(warnings::add));
+  peers.removeLast().close();
+
+  get(snapshots.backups().list(warnings::add));
+  get(snapshots.archives().list(warnings::add));
+
+  assertThat(warnings).hasSize(2).allMatch(text -> text.startsWith("Peer 2 does not respond"));
+}
+
+private void damageAllBut(List<Path> spared) throws IOException {
     for (var file : dataFiles()) {
       if (!spared.contains(file) && Files.size(file) > 0) {
         Fault.FLIPPED.apply(file);

@@ -161,7 +161,7 @@ final class RestoreCommand extends ClientCommand {
 
   private CommandExitCode restore(Session session)
       throws CommandFailure, AdminException, InterruptedException {
-    var backups = new BackupClient(session.client());
+    var backups = new BackupClient(session.client().withWarnings(session::warn));
     var backup =
         backups
             .find(name)

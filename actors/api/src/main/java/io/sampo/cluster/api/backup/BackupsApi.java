@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.backup;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
@@ -45,7 +46,10 @@ public interface BackupsApi {
   CompletionStage<Backup> create(List<String> collections);
 
   /** Lists all backups, oldest first. */
-  CompletionStage<List<Backup>> list();
+  default CompletionStage<List<Backup>> list() { return list(_ -> {}); }
+
+/** Does the same, and warns of missing peers, and of the damaged descriptors in this peer's store. */
+CompletionStage<List<Backup>> list(Consumer<String> warnings);
 
   /**
    * Restores collections from a backup, creating missing ones with their original replication
@@ -53,7 +57,10 @@ public interface BackupsApi {
    *
    * @param collections the collections to restore; empty means all
    */
-  CompletionStage<Boolean> restore(String backup, List<String> collections);
+  default CompletionStage<Boolean> restore(String backup, List<String> collections) { return restore(backup, collections, _ -> {}); }
+
+/** Does the same, and warns of each placement of a shard key that cannot be kept. */
+CompletionStage<Boolean> restore(String backup, List<String> collections, Consumer<String> warnings);
 
   /** Deletes a backup and the files that no other backup references. */
   CompletionStage<Boolean> delete(String backup);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import java.util.function.Consumer;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
@@ -80,10 +81,7 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         ArchiveCalls.DELETE_CHAIN,
         tasks,
         delete -> deleteHere(delete.collection(), delete.chain()));
-    peers.serveAction(
-        ArchiveCalls.RESTORE_MOMENT,
-        tasks,
-        moment -> restores.restore(ArchiveSource.plan(context, moment, verifier)));
+    ArchiveCalls.RESTORE_MOMENT.serve(peers, tasks, (moment, warnings) -> restores.restore(ArchiveSource.plan(context, moment, verifier), warnings));
     peers
         .client()
         .serve(
@@ -112,11 +110,11 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   @Override
-  public CompletionStage<List<Archive>> list() {
-    return context.async(() ->
-        lister
-            .index(lister.archiving(true))
-            .archives(collection -> context.archived(collection).isPresent()));
+  public CompletionStage<List<Archive>> list(Consumer<String> warnings) { return context.async(() -> {
+var index = lister.index(lister.archiving(true));
+index.missing().forEach(peer -> warnings.accept(PeerTasks.describeMissing(peer, "ranges")));
+return index.archives(collection -> context.archived(collection).isPresent());
+});
   }
 
   @Override
@@ -130,9 +128,9 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   @Override
-  public CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
+  public CompletionStage<Restored> restore(@Nullable String source, String at, String name, Consumer<String> warnings) {
     return FailureLog.watch(
-        "restore a moment as collection " + name, restorer.restore(source, at, name));
+        "restore a moment as collection " + name, restorer.restore(source, at, name, warnings));
   }
 
   @Override

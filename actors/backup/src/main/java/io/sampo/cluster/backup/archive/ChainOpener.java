@@ -187,23 +187,25 @@ final class ChainOpener {
    * cluster, the two part: the chain ends at this writer's last chunk, and this cluster takes a new
    * owner. Throws unless this peer's claim is confirmed, because only then does it know all
    * sessions of its own cluster.
+   *
+   * @return true if this cluster has ended the chain, and so keeps it
    */
-  void leave(OpenChain chain, Chain rival) {
+boolean leave(OpenChain chain, Chain rival) {
     long term = context.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
     var other = rival.session();
     if (other == null
-        || context.session(collection).filter(own -> own.continues(other)).isPresent()) {
-      return;
-    }
+        || context.session(collection).filter(own -> own.continues(other)).isPresent()) { return false; }
     var parted = new ArchiveSession(context.ids().get(), context.ids().get(), term);
     // If the chain already has another owner, the other writer has noticed first, and has ended it
     // at its own last chunk.
-    if (!rival.isForeignTo(chain.session())) {
+    boolean isFirst = !rival.isForeignTo(chain.session());
+if (isFirst) {
       chain.writer().seal();
       var ended = chain.stored().writtenBy(context.self(), parted, context.nowMillis());
-      context.repository().update(rival, ended.ended(chain.endHere("gap: " + FOREIGN_WRITER)));
+      context.repository().update(rival, ended.ended(chain.endHere(FOREIGN_WRITER)));
     }
     commit(parted);
     report(FOREIGN_WRITER);
+return isFirst;
   }
 }

@@ -102,7 +102,7 @@ final class ChainWriter {
   record Checkpoint(FeedCursor cursor, long chunk, CollectionEntry entry, long bytes) {}
 
   private final ArchiveContext context;
-  private final DefinitionLog definitionLog;
+  private DefinitionLog definitionLog;
 
   /** The chain as it was opened. Its bases and its end may have changed since. */
   private final Chain chain;
@@ -198,7 +198,10 @@ final class ChainWriter {
     }
   }
 
-  UUID id() {
+  /** Takes the definitions from a copy of the log from now on. */
+void follow(DefinitionLog copy) { definitionLog = copy; }
+
+UUID id() {
     return chain.id();
   }
 

@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /// | No chain | The collection is archived and not being restored, and a majority confirms the claim | Open: the last chain is continued if possible, or else a new one is started |
 /// | Open | A gap, a step back of the clock, or too many steps forward | No chain: it is ended with that reason, and the next round starts another |
 /// | Open | Archiving is switched off, or the collection is deleted | No chain: it is ended, and the claim is released once all chains have expired |
-/// | Open | Another writer has taken the descriptor | No chain: it is left to that writer, see {@link ChainOpener#leave} |
+/// | Open | Another writer has taken the descriptor | No chain: it is left to that writer ({@link ChainOpener#leave}), or kept as a {@link PartedChain} |
 /// | Any | The claim is lost, or the peer stops | Closed: no further round or upkeep starts, and a successor continues the chain |
 ///
 /// ## Steps of a round
@@ -97,7 +97,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   private final Object roundLock = new Object();
 
   private volatile @Nullable OpenChain open;
-  private volatile boolean isClosed;
+  private volatile @Nullable PartedChain parted;
+private volatile boolean isClosed;
   private volatile boolean hasClockEndedChain;
 
   /**
@@ -169,7 +170,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   void changed(CollectionChange change, List<Long> announced) {
     var after = change.after();
     if (after != null) {
-      definitionLog.add(context.nowMillis(), after, announced);
+      synchronized (definitionLog) {
+definitionLog.add(context.nowMillis(), after, announced);
+Optional.ofNullable(parted).ifPresent(chain -> chain.definitions().add(context.nowMillis(), after, announced));
+}
     }
     // Run a round soon. If this peer crashed before it, its successor would see only the result of
     // several changes, and not their order.
@@ -264,13 +268,19 @@ final class CollectionArchiver implements ClaimedJob.Worker {
       permits.acquireUninterruptibly();
       try {
         if (!isClosed && !runRound(seals)) {
-          runRound(seals);
-        }
-      } finally {
-        permits.release();
-      }
-    }
+          runRound(seals); }
+extendParted();
+} finally { permits.release(); } } }
+
+private void extendParted() {
+  var chain = parted;
+  if (chain == null || isClosed) { return; }
+  var entry = context.archived(collection).orElse(null);
+  var next = open;
+  if (entry == null || !chain.extend(entry, this::confirm) || (next != null && chain.reaches(next.stored()))) {
+    parted = null;
   }
+}
 
   /**
    * Runs one round. Returns false if another writer had taken the chain, so that the next round has
@@ -385,7 +395,8 @@ final class CollectionArchiver implements ClaimedJob.Worker {
     var end = chain.endHere(reason);
     long now = context.nowMillis();
     boolean isOwn = update(chain, stored -> stored.with(stored.times().setBackTo(now)).ended(end));
-    release(chain);
+    parted = null; // the same reason ends a chain that has parted
+release(chain);
     return isOwn;
   }
 
@@ -396,7 +407,10 @@ final class CollectionArchiver implements ClaimedJob.Worker {
   private boolean update(OpenChain chain, UnaryOperator<Chain> change) {
     var incident = chain.stored().incident();
     if (!chain.tryUpdate(change)) {
-      opener.leave(chain, chain.rival().orElseThrow(ArchiveRepository::changedMeanwhile));
+      if (opener.leave(chain, chain.rival().orElseThrow(ArchiveRepository::changedMeanwhile))) {
+synchronized (definitionLog) { // so that no change falls between the two logs
+parted = new PartedChain(context, chain, definitionLog);
+} }
       release(chain);
       return false;
     }

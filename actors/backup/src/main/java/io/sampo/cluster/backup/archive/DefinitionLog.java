@@ -132,7 +132,9 @@ final class DefinitionLog {
     hasOverflowed = false;
   }
 
-  synchronized List<Version> pending() {
+  synchronized DefinitionLog copy() { var copy = new DefinitionLog(); copy.versions.addAll(versions); copy.hasOverflowed = hasOverflowed; return copy; }
+
+synchronized List<Version> pending() {
     return List.copyOf(versions);
   }
 

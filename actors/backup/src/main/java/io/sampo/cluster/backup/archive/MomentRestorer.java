@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import java.util.function.Consumer;
 import io.sampo.cluster.api.backup.ArchivesApi.Restored;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.moment.Moment;
@@ -24,15 +25,13 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
   /** How long a restore waits until the writes up to its moment are archived. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
 
-  CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
+  CompletionStage<Restored> restore(@Nullable String source, String at, String name, Consumer<String> warnings) {
     var moment = parseMoment(at);
     requireNew(name);
     return context
         .async(() -> select(source, moment, name))
         .thenCompose(selected ->
-            context
-                .peers()
-                .ask(selected.range().peer(), ArchiveCalls.RESTORE_MOMENT, selected.request())
+            ArchiveCalls.RESTORE_MOMENT.ask(context.peers(), context.commands(), selected.range().peer(), selected.request(), warnings)
                 .thenApply(_ ->
                     new Restored(
                         selected.range().name(),

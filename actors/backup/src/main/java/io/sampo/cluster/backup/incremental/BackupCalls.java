@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.cluster.backup.task.WarningCall;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.wire.PeerCall;
@@ -66,8 +67,11 @@ final class BackupCalls {
   /** Restores a backup from the peer's store. */
   record Restore(String backup, List<String> collections) {}
 
-  static final PeerCall<Restore, Boolean> RESTORE =
-      PeerTasks.call("restore", Restore.class, Boolean.class);
+  private static final PeerCall<Restore, Boolean> RESTORE_PLAIN = PeerTasks.call("restore", Restore.class, Boolean.class);
+
+private static final PeerCall<Restore, WarningCall.Warnings> RESTORE_WITH_WARNINGS = PeerTasks.call("restore_with_warnings", Restore.class, WarningCall.Warnings.class).since(PeerProtocolVersions.RELEASE_0_6);
+
+static final WarningCall<Restore> RESTORE = new WarningCall<>(RESTORE_PLAIN, RESTORE_WITH_WARNINGS);
 
   /** Verifies a backup in the peer's store. */
   record Verify(String backup) {}

@@ -79,8 +79,8 @@ record BackupCreator(
     }
   }
 
-  /** A run of a schedule, with its {@link StoredBackup.Origin#sequence}. */
-  record ScheduledRun(StoredBackupSchedule schedule, long sequence) {}
+  /** A run of a schedule, with its {@link StoredBackup.Origin#sequence} and session. */
+  record ScheduledRun(StoredBackupSchedule schedule, long sequence, UUID session) {}
 
   /** A pinned shard with its manifest, and the files that this lists. */
   private record ListedShard(
@@ -195,7 +195,7 @@ record BackupCreator(
           schedule.map(StoredBackupSchedule::name).orElse(null),
           schedule.map(stored -> stored.definition().id()).orElse(null),
           purpose.archive(),
-          purpose.run().map(ScheduledRun::sequence).orElse(null));
+          purpose.run().map(ScheduledRun::sequence).orElse(null), purpose.run().map(ScheduledRun::session).orElse(null));
     }
 
     private void upload(Pinned pinned, Set<String> keys, UUID pending) {
@@ -365,7 +365,7 @@ record BackupCreator(
       }
       collections.add(
           new CollectionBackup(
-              SnapshotHeader.Content.of(entry, List.copyOf(manifests.keySet())), manifests));
+              SnapshotHeader.Content.of(entry, List.copyOf(manifests.keySet())).withPlacements(catalog.state(), entry.uuid()), manifests));
     }
     var descriptor =
         new BackupDescriptor(

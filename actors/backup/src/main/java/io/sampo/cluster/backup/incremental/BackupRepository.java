@@ -47,12 +47,10 @@ static final String SUFFIX = ".json";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss-SSS", Locale.ROOT);
 
-  /** Describes the valid backups, except for those named in {@code known}. */
-  List<StoredBackup> list(Set<String> known) {
-    return descriptors(ROOT).stream()
-        .filter(file -> !known.contains(nameOf(file)))
-        .flatMap(file -> readIfValid(file).map(descriptor -> describe(file, descriptor)).stream())
-        .toList();
+  /** Describes the valid backups, except for those named in {@code known}, and warns of the others. */
+List<StoredBackup> list(Set<String> known, Consumer<String> warnings) {
+  return descriptors(ROOT).stream().filter(file -> !known.contains(nameOf(file)))
+      .flatMap(file -> readIfValid(file, warnings).map(descriptor -> describe(file, descriptor)).stream()).toList();
   }
 
   List<StoredFile> descriptors(String folder) {
@@ -85,11 +83,14 @@ static final String SUFFIX = ".json";
   }
 
   /** Reads a descriptor. An invalid one yields empty, so it cannot block listing or deleting. */
-  Optional<BackupDescriptor> readIfValid(StoredFile file) {
+  Optional<BackupDescriptor> readIfValid(StoredFile file) { return readIfValid(file, _ -> {}); }
+
+private Optional<BackupDescriptor> readIfValid(StoredFile file, Consumer<String> warnings) {
     try {
       return read(file);
     } catch (BadSnapshotException e) {
       LOG.warn("Backup {} cannot be used: {}", nameOf(file), e.getMessage());
+warnings.accept(unusable(nameOf(file)) + e.getMessage());
       return Optional.empty();
     }
   }

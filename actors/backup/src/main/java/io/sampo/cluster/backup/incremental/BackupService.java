@@ -1,5 +1,7 @@
 package io.sampo.cluster.backup.incremental;
 
+import java.util.function.Consumer;
+import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import io.sampo.runtime.Futures;
 import java.util.stream.Collectors;
 import io.sampo.cluster.api.backup.BackupsApi;
@@ -52,6 +54,9 @@ public final class BackupService implements BackupsApi {
   private final Archives archives;
   private final RestoreService restores;
 
+/** Stands for this process in {@link ScheduleSessions}. */
+private final UUID session;
+
   public BackupService(
       LocalBackups.Dependencies dependencies,
       LocalBackups local,
@@ -63,11 +68,12 @@ public final class BackupService implements BackupsApi {
     this.restores = restores;
     repository = dependencies.repository();
     peers = dependencies.peers();
+session = dependencies.ids().get();
   }
 
   /** Starts serving the operations that are routed to this peer. */
   public void serve() {
-    peers.serveAction(BackupCalls.RESTORE, dependencies.shortTasks(), this::restoreHere);
+    BackupCalls.RESTORE.serve(peers, dependencies.shortTasks(), this::restoreHere);
     peers
         .client()
         .serve(BackupCalls.VERIFY, verify -> local.exclusively(() -> verifyHere(verify.backup())));
@@ -84,35 +90,38 @@ public final class BackupService implements BackupsApi {
   }
 
   CompletionStage<StoredBackup> create(StoredBackupSchedule stored) {
-    return listStored()
-        .thenCompose(all -> {
-          long sequence =
-              ScheduledBackups.nextSequence(
-                  all, stored.definition().id(), dependencies.catalog().state().index());
-          return local.create(
-              stored.schedule().collections(),
-              Optional.of(new BackupCreator.ScheduledRun(stored, sequence)));
-        });
-  }
+    return listStored(_ -> {}).thenCompose(all -> {
+  var state = dependencies.catalog().state();
+  long sequence = ScheduledBackups.nextSequence(all, stored.definition().id(), state.index());
+  var listed = all.stream().flatMap(backup -> Optional.ofNullable(backup.origin()).map(StoredBackup.Origin::session).stream()).collect(Collectors.toSet());
+  var sessions = ScheduleSessions.of(state, stored.name()).with(session, sequence, listed);
+  var run = new BackupCreator.ScheduledRun(stored, sequence, session);
+  return dependencies.commands().execute(sessions.toCommand(stored.name()), null)
+      .thenCompose(_ -> local.create(stored.schedule().collections(), Optional.of(run)));
+});
+}
+
+/** Lists the backups, without those that the same schedule has taken in a copy of this cluster. */
+CompletionStage<List<StoredBackup>> listOwn(StoredBackupSchedule schedule) {
+  var own = ScheduleSessions.of(dependencies.catalog().state(), schedule.name());
+  return listStored(_ -> {}).thenApply(all -> all.stream().filter(backup -> !backup.isForeignTo(own)).toList());
+}
 
   ClusterClock clock() {
     return dependencies.clock();
   }
 
   @Override
-  public CompletionStage<List<Backup>> list() {
-    return listStored().thenApply(all -> all.stream().map(StoredBackup::describe).toList());
+  public CompletionStage<List<Backup>> list(Consumer<String> warnings) { return listStored(warnings).thenApply(all -> all.stream().map(StoredBackup::describe).toList());
   }
 
-  CompletionStage<List<StoredBackup>> listStored() {
+  private CompletionStage<List<StoredBackup>> listStored(Consumer<String> warnings) {
     return shortTask(() -> {
       var byName = new TreeMap<String, StoredBackup>();
-      repository.list(Set.of()).forEach(backup -> byName.put(backup.name(), backup));
-      for (var listing :
-          peers
-              .askOthers(BackupCalls.LIST, new BackupCalls.ListBackups(byName.keySet()))
-              .byPeer()
-              .values()) {
+      repository.list(Set.of(), warnings).forEach(backup -> byName.put(backup.name(), backup));
+      var responses = peers.askOthers(BackupCalls.LIST, new BackupCalls.ListBackups(byName.keySet()));
+responses.missing().forEach(peer -> warnings.accept(PeerTasks.describeMissing(peer, "backups")));
+for (var listing : responses.byPeer().values()) {
         listing.backups().forEach(backup -> byName.put(backup.name(), backup));
       }
       return byName.values().stream()
@@ -127,10 +136,10 @@ public final class BackupService implements BackupsApi {
   }
 
   @Override
-  public CompletionStage<Boolean> restore(String backup, List<String> collections) {
+  public CompletionStage<Boolean> restore(String backup, List<String> collections, Consumer<String> warnings) {
     return FailureLog.watch(
         "restore backup " + backup,
-        route(backup, BackupCalls.RESTORE, new BackupCalls.Restore(backup, collections)));
+        shortTask(() -> local.locate(backup)).thenCompose(peer -> BackupCalls.RESTORE.ask(peers, dependencies.commands(), peer, new BackupCalls.Restore(backup, collections), warnings)));
   }
 
   @Override
@@ -140,11 +149,11 @@ public final class BackupService implements BackupsApi {
         route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup)));
   }
 
-  private void restoreHere(BackupCalls.Restore request) {
+  private void restoreHere(BackupCalls.Restore request, Consumer<String> warnings) {
     var backup = new RestoreEntry.Source.Backup(request.backup(), request.collections());
     var source = local.open(dependencies.ids().get(), backup, null, archives::inspectBases);
     source.check();
-    restores.restore(source);
+    restores.restore(source, warnings);
   }
 
   private VerifiedContent verifyHere(String backup) {

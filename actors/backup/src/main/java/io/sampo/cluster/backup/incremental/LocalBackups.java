@@ -127,7 +127,7 @@ private final BackupUploader uploader;
     peers.serve(
         BackupCalls.LIST,
         shortTasks,
-        list -> new BackupCalls.Listing(repository.list(list.known())));
+        list -> new BackupCalls.Listing(repository.list(list.known(), _ -> {})));
     peers.serve(BackupCalls.HAS, shortTasks, has -> repository.find(has.backup()).isPresent());
     peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> dependencies.catalog().state().index());
     peers.serve(BackupCalls.UPLOAD, dependencies.fileTasks(), upload -> sweeper.isPending(upload.pending()) && uploader.upload(upload));

@@ -41,7 +41,7 @@ private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class
   @Override
   public CompletionStage<Void> expire(StoredBackupSchedule stored, String newest) {
     return backups
-        .listStored()
+        .listOwn(stored)
         .thenCompose(all -> findExpired(all, stored.definition(), newest))
         .thenCompose(expired -> {
           CompletionStage<Boolean> deleted = CompletableFuture.completedStage(true);

@@ -40,7 +40,7 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     var plan = run.plan();
     // The collection may have changed while the files were downloaded.
     RestorePlan.compare(run.entry(), plan.content());
-    createKeys(plan.content());
+    createKeys();
     Futures.join(dependencies.points().awaitReplicas(run.entry()));
     var retained = run.source().retention().indexes();
     for (var shard : plan.targets(run.entry())) {
@@ -61,23 +61,21 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     alignIndexes(run.entry(), plan.content().indexes(), retained);
   }
 
-  private void createKeys(Content content) {
-    var replicas = new HashMap<ShardKey, @Nullable Integer>();
-    content.keyProperties().forEach(key -> replicas.put(key.key(), key.replicas()));
-    for (var key : content.keys()) {
-      var entry = run.entry();
-      if (entry.key(key.key()).isEmpty()) {
-        var wanted =
-            new ShardKeyProperties(key.key(), key.shards().size(), false, replicas.get(key.key()));
+  private List<ShardKeyProperties> keys() { return new RestoredKeys(run.plan(), dependencies.members().known()).all(); }
+
+private void createKeys() {
+for (var key : keys()) {
+var entry = run.entry();
+if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
         Futures.join(
-            dependencies.points().createShardKey(entry.name(), wanted.toRequest(entry.config())));
+            dependencies.points().createShardKey(entry.name(), key.toRequest(entry.config())));
       }
     }
   }
 
   /** Creates the missing keys that were Partial. They take no part in the restore. Blocks. */
   void createUnfilledKeys() {
-    for (var key : run.plan().content().keyProperties()) {
+    for (var key : keys()) {
       var entry = run.entry();
       if (key.unfilled() && entry.key(key.key()).isEmpty()) {
         Futures.join(

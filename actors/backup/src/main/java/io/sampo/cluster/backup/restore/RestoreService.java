@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import java.util.function.Consumer;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -123,7 +124,7 @@ public final class RestoreService {
   }
 
   /** Restores all collections of the source, which it closes when the restore ends. Blocks. */
-  public void restore(RestoreSource source) {
+  public void restore(RestoreSource source, Consumer<String> warnings) {
     var id = source.id();
     awaited.add(id);
     sources.put(id, source);
@@ -132,7 +133,10 @@ public final class RestoreService {
       if (source.plans().isEmpty()) {
         return;
       }
-      var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
+      for (var plan : source.plans()) {
+  new RestoredKeys(plan, dependencies.members().known()).warnings(dependencies.catalog().state()).forEach(warnings.andThen(LOG::warn));
+}
+var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
       startAndAwait(job, source);
       // A slow peer fails nothing.
       Futures.join(

@@ -92,7 +92,9 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
     return set(RUNS + name, run);
   }
 
-  private static CatalogCommand set(String key, @Nullable Record value) {
+  static String sessionsKey(String name) { return RUNS + name + "/sessions"; }
+
+static CatalogCommand set(String key, @Nullable Record value) {
     return new CatalogCommand.SetKey(
         key,
         value == null

@@ -227,7 +227,7 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
             .map(part ->
                 SnapshotHeader.Content.of(
                     part.entry(),
-                    part.replicas().keySet().stream().map(ShardId::value).sorted().toList()))
+                    part.replicas().keySet().stream().map(ShardId::value).sorted().toList()).withPlacements(state, part.entry().uuid()))
             .toList();
     return switch (scope) {
       case SnapshotScope.OfCollection _ -> header(SnapshotHeader.Kind.COLLECTION, contents);

@@ -1,5 +1,12 @@
 package io.sampo.cluster.backup.snapshot;
 
+import java.util.UUID;
+import io.sampo.storage.model.ShardKey;
+import java.util.stream.Stream;
+import java.util.HashMap;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
+import java.util.function.Function;
+import io.sampo.cluster.control.catalog.CatalogState;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
@@ -55,7 +62,7 @@ public record SnapshotHeader(
    * @param foreignPoints true if shards may store points that they do not own, as during a
    *     resharding
    * @param keyProperties of the keys that are unfilled, which {@code keys} omits, and of those with
-   *     a number of replicas of their own
+   *     a placement or a number of replicas of their own
    */
   public record Content(
       String name,
@@ -94,7 +101,29 @@ public record SnapshotHeader(
               .toList());
     }
 
-    /** Returns a test for the stored points of a shard that are to be restored. */
+    /** Returns the properties of all keys: those in {@code keys}, and then the unfilled ones. */
+public List<ShardKeyProperties> allKeys() {
+  var stored = new HashMap<ShardKey, ShardKeyProperties>();
+  keyProperties.forEach(key -> stored.put(key.key(), key));
+  var filled = keys.stream().map(key -> {
+    var own = stored.get(key.key());
+    return new ShardKeyProperties(key.key(), key.shards().size(), false, own == null ? null : own.replicas(), own == null ? List.of() : own.placement());
+  });
+  return Stream.concat(filled, keyProperties.stream().filter(ShardKeyProperties::unfilled)).toList();
+}
+
+/** Adds the placements that the keys of a collection have now. */
+public Content withPlacements(CatalogState state, UUID collection) {
+  return withPlacements(key -> ShardKeyPlacement.of(state, collection, key).peers());
+}
+
+public Content withPlacements(Function<ShardKey, List<Long>> peersOf) {
+  var properties = allKeys().stream().map(key -> key.withPlacement(peersOf.apply(key.key())))
+      .filter(key -> key.replicas() != null || !key.placement().isEmpty()).toList();
+  return new Content(name, config, indexes, keys, shardCount, shards, foreignPoints, properties);
+}
+
+/** Returns a test for the stored points of a shard that are to be restored. */
     public Predicate<PointId> ownedBy(int shard) {
       if (!foreignPoints) {
         return _ -> true;

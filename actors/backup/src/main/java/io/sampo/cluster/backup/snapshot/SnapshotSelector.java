@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.snapshot;
 
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.shard.model.ReplicaId;
 import java.util.Set;
 import io.sampo.cluster.api.backup.SnapshotScope;
@@ -103,8 +104,20 @@ public record SnapshotSelector(
       parts.forEach(
           part -> part.omitted().forEach(shard -> requireUnassigned(part.entry(), shard)));
     }
-    return parts;
+    if (isListener) {
+  parts.forEach(part -> requireCopies(part, state, isEmpty));
+}
+return parts;
+}
+
+/** A listener may lack only the shards that a placement keeps from it, and must have some other. */
+private void requireCopies(Part part, CatalogState state, boolean isEmpty) {
+  var lacking = part.omitted().stream().filter(shard -> isEmpty || ShardKeyPlacement.of(state, part.entry(), shard).allows(self)).findFirst();
+  if (lacking.isPresent()) {
+    throw new RejectedException(new Rejection.ShardUnavailable(
+        "the snapshot would lack shard %s of %s, of which this listener has no replica; add one with replicate_shard".formatted(lacking.get(), part.entry().name())));
   }
+}
 
   /**
    * Returns true if the replicas have stayed whole, in the same incarnations and hash rings.

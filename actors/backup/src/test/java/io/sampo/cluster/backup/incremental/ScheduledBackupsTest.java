@@ -96,7 +96,7 @@ class ScheduledBackupsTest {
   }
 
   private static StoredBackup dated(String name, long millis, @Nullable Long sequence) {
-    var origin = new StoredBackup.Origin(millis, millis, "nightly", OWN, null, sequence);
+    var origin = new StoredBackup.Origin(millis, millis, "nightly", OWN, null, sequence, null);
     return new StoredBackup(name, millis, List.of(), 0, 0, origin);
   }
 
@@ -107,6 +107,6 @@ class ScheduledBackupsTest {
         List.of(),
         0,
         0,
-        schedule == null ? null : new StoredBackup.Origin(0, 0, "nightly", schedule, null, null));
+        schedule == null ? null : new StoredBackup.Origin(0, 0, "nightly", schedule, null, null, null));
   }
 }

@@ -1,5 +1,8 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.storage.model.PeerId;
+import java.util.List;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.ShardId;
@@ -14,9 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replicas per shard; {@code null} for the collection's replication factor
  * @param unfilled true while it is Partial, and requests use its fallback key
+ * @param placement the peers of its {@link ShardKeyPlacement}; empty for any, and for a standby
  */
 public record ShardKeyProperties(
-    ShardKey key, int shards, boolean unfilled, @Nullable Integer replicas) {
+    ShardKey key, int shards, boolean unfilled, @Nullable Integer replicas, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> placement) {
+public ShardKeyProperties {
+  placement = placement == null ? List.of() : List.copyOf(placement); // absent up to 0.5.0
+}
+
 
   /** A key's replication factor is not stored, so this counts the replicas of its shards. */
   public static ShardKeyProperties of(CollectionEntry entry, ShardKeyEntry key) {
@@ -28,20 +36,21 @@ public record ShardKeyProperties(
         key.key(),
         key.shards().size(),
         unfilled,
-        unfilled || replicas != entry.config().params().replicationFactor() ? replicas : null);
-  }
+        unfilled || replicas != entry.config().params().replicationFactor() ? replicas : null, List.of()); }
+
+public ShardKeyProperties withPlacement(List<Long> peers) { return new ShardKeyProperties(key, shards, unfilled, replicas, peers); }
 
   /** Returns the request that creates the key in a collection with this configuration. */
   public NewShardKey toRequest(CollectionConfig config) {
-    if (unfilled) {
-      return new NewShardKey(key, shards, replicas, null, ReplicaState.PARTIAL);
+    var peers = placement.isEmpty() ? null : placement.stream().map(PeerId::new).toList();
+if (unfilled) {
+      return new NewShardKey(key, shards, replicas, peers, ReplicaState.PARTIAL);
     }
     // With fewer replicas, the key would reject its own points.
     return new NewShardKey(
         key,
         shards,
-        replicas == null ? null : Math.max(replicas, config.settings().minInSync()),
-        null,
+        replicas == null ? null : Math.max(replicas, config.settings().minInSync()), peers,
         null);
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.node.cli.admin;
 
+import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -59,6 +60,7 @@ public final class RestClient implements AutoCloseable {
   private final Optional<HttpProxy> proxy;
   private final Duration requestTimeout;
   private final HttpClient http;
+private final Consumer<String> warnings;
 
   /**
    * Creates a client without connecting.
@@ -83,11 +85,13 @@ public final class RestClient implements AutoCloseable {
     tls.ifPresent(builder::sslContext);
     proxy.map(HttpProxy::address).map(ProxySelector::of).ifPresent(builder::proxy);
     this.http = builder.build();
+this.warnings = _ -> {};
   }
 
-  private RestClient(RestClient other, String apiKey) {
+  private RestClient(RestClient other, Optional<String> apiKey, Consumer<String> warnings) {
     this.base = other.base;
-    this.apiKey = Optional.of(apiKey);
+    this.apiKey = apiKey;
+this.warnings = warnings;
     this.proxy = other.proxy;
     this.requestTimeout = other.requestTimeout;
     this.http = other.http;
@@ -95,8 +99,10 @@ public final class RestClient implements AutoCloseable {
 
   /** Returns a client with another key or token. Closing either client closes both. */
   public RestClient withApiKey(String key) {
-    return new RestClient(this, key);
-  }
+    return new RestClient(this, Optional.of(key), warnings); }
+
+/** Returns a client on the same connections that passes on the {@code warnings} of responses. */
+public RestClient withWarnings(Consumer<String> receiver) { return new RestClient(this, apiKey, receiver); }
 
   public Optional<String> apiKey() {
     return apiKey;
@@ -210,7 +216,8 @@ public final class RestClient implements AutoCloseable {
     if (!body.has("result")) {
       throw failure(response);
     }
-    return body.path("result");
+    body.path("warnings").forEach(warning -> warnings.accept(warning.asText()));
+return body.path("result");
   }
 
   /** Reads a result into its record or an array of them. */
