@@ -45,6 +45,9 @@ public final class ArchiveRoutes {
     return SnapshotRoutes.awaited(
         call,
         () ->
-            RestResponseFactory.withWarnings(warnings -> snapshots.archives().restore(request.collection(), request.at(), request.name(), warnings)));
+            RestResponseFactory.withWarnings(warnings ->
+                snapshots
+                    .archives()
+                    .restore(request.collection(), request.at(), request.name(), warnings)));
   }
 }

@@ -46,7 +46,10 @@ public final class BackupRoutes {
   private CompletionStage<RestResponse> restore(RestCall call) {
     var wanted = collections(call);
     return SnapshotRoutes.awaited(
-        call, () -> RestResponseFactory.withWarnings(warnings -> snapshots.backups().restore(name(call), wanted, warnings)));
+        call,
+        () ->
+            RestResponseFactory.withWarnings(
+                warnings -> snapshots.backups().restore(name(call), wanted, warnings)));
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {

@@ -1,14 +1,14 @@
 package io.sampo.http.routes;
 
-import java.util.function.Consumer;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.JsonValueWriter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 final class RestResponseFactory {
   private RestResponseFactory() {}
@@ -40,15 +40,18 @@ final class RestResponseFactory {
     return stage.thenApply(value -> new RestResponse.Result(out -> writer.write(value, out)));
   }
 
-/** Starts work that may warn, and responds with any {@code warnings} beside its result. */
-static <T> CompletionStage<RestResponse> withWarnings(Function<Consumer<String>, CompletionStage<T>> work) {
-  var warnings = new CopyOnWriteArrayList<String>();
-  return later(work.apply(warnings::add), (result, out) -> {
-    ApiJson.write(result, out);
-    if (!warnings.isEmpty()) {
-      out.writeFieldName("warnings");
-      ApiJson.write(warnings, out);
-    }
-  });
-}
+  /** Starts work that may warn, and responds with any {@code warnings} beside its result. */
+  static <T> CompletionStage<RestResponse> withWarnings(
+      Function<Consumer<String>, CompletionStage<T>> work) {
+    var warnings = new CopyOnWriteArrayList<String>();
+    return later(
+        work.apply(warnings::add),
+        (result, out) -> {
+          ApiJson.write(result, out);
+          if (!warnings.isEmpty()) {
+            out.writeFieldName("warnings");
+            ApiJson.write(warnings, out);
+          }
+        });
+  }
 }

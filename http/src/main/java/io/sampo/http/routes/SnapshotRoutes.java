@@ -120,7 +120,9 @@ public final class SnapshotRoutes {
     return awaited(
         call,
         () ->
-            RestResponseFactory.withWarnings(warnings -> snapshots.recover(scope, request.source(), request.recovery().withWarnings(warnings))));
+            RestResponseFactory.withWarnings(warnings ->
+                snapshots.recover(
+                    scope, request.source(), request.recovery().withWarnings(warnings))));
   }
 
   /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
@@ -132,7 +134,10 @@ public final class SnapshotRoutes {
     var recovery = RequestParamParser.recovery(call);
     var source = new SnapshotSource.Upload(file -> call.upload().save("snapshot", file));
     return awaited(
-        call, () -> RestResponseFactory.withWarnings(warnings -> snapshots.recover(scope, source, recovery.withWarnings(warnings))));
+        call,
+        () ->
+            RestResponseFactory.withWarnings(
+                warnings -> snapshots.recover(scope, source, recovery.withWarnings(warnings))));
   }
 
   private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {

@@ -1,5 +1,12 @@
 package io.sampo.storage.engine;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import java.nio.file.Files;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.io.IOException;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
+import java.util.ArrayList;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.digest.Digest;
@@ -125,7 +132,34 @@ class HardLinkSnapshotTest {
     }
   }
 
-  private Path copyOf(ShardSnapshotFileEntry file) {
+  @ParameterizedTest
+@ValueSource(strings = {"header", "CONTENTS", "manifest.json", "rows"})
+void aSnapshotOfLinksServesNoDamagedFile(String damaged) throws Exception {
+  var snapshot = new UnpackedSnapshot(folder.resolve("frozen"));
+  var names = new ArrayList<>(List.of("header"));
+  try (var rig = rig("shard")) {
+    rig.apply(upsert(1, 1));
+    freeze(rig).lengths().forEach((name, length) -> {
+      LocalDisk.INSTANCE.unshare(snapshot.folder().resolve(name), length);
+      names.add(name);
+    });
+  }
+  Files.writeString(snapshot.folder().resolve("header"), "settings");
+  snapshot.seal(names);
+  assertThat(download(snapshot)).isNotEmpty();
+  var file = snapshot.folder().resolve(names.stream().filter(name -> name.endsWith(damaged)).findFirst().orElse(damaged));
+  var content = Files.readAllBytes(file);
+  content[0] ^= 1;
+  Files.write(file, content);
+
+  assertThatThrownBy(() -> download(snapshot)).hasMessageContainingAll(damaged, "is damaged");
+}
+
+private static byte[] download(UnpackedSnapshot snapshot) throws IOException {
+  try (var in = UnpackedSnapshot.open(snapshot.folder())) { return in.readAllBytes(); }
+}
+
+private Path copyOf(ShardSnapshotFileEntry file) {
     return folder.resolve(file.path().replace('/', '-'));
   }
 }

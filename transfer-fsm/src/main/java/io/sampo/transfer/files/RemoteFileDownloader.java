@@ -41,6 +41,9 @@ public record RemoteFileDownloader(ReplicaFileClient line, TransferRateLimiter t
           .read(
               List.of(new ImageSource.Remainder(file, download.lengthBytes())),
               (_, content) -> download.append(content));
-    } catch (RuntimeException e) { ResumableDownload.discard(LocalDisk.INSTANCE, to); throw e; }
+    } catch (RuntimeException e) {
+      ResumableDownload.discard(LocalDisk.INSTANCE, to);
+      throw e;
+    }
   }
 }

@@ -34,7 +34,6 @@ import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -241,7 +240,7 @@ public final class BackupAssembly {
     restores.start();
     if (services.opensShards()) {
       archives.start();
-local.replaceLinks();
+      local.replaceLinks();
     }
   }
 

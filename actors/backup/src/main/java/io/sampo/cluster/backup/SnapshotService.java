@@ -375,7 +375,8 @@ final class SnapshotService implements SnapshotsApi {
   private void restoreFile(Path file, SnapshotScope scope, RestoreOptions recovery) {
     if (QdrantStorageReader.isSnapshot(file)) {
       runRestore(
-          scope, recovery,
+          scope,
+          recovery,
           () ->
               dependencies
                   .staged()
@@ -418,14 +419,16 @@ final class SnapshotService implements SnapshotsApi {
       RestoreOptions recovery,
       Supplier<PinnedReplicaFiles> own) {
     try (archive) {
-      runRestore(scope, recovery, () -> dependencies.staged().extract(scope, archive, recovery, own));
+      runRestore(
+          scope, recovery, () -> dependencies.staged().extract(scope, archive, recovery, own));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   /** Stages a snapshot and waits for its restore, which the metrics count meanwhile. */
-  private void runRestore(SnapshotScope scope, RestoreOptions options, Supplier<RestoreSource> stage) {
+  private void runRestore(
+      SnapshotScope scope, RestoreOptions options, Supplier<RestoreSource> stage) {
     Runnable work = () -> dependencies.restores().restore(stage.get(), options.warnings());
     scope
         .named()

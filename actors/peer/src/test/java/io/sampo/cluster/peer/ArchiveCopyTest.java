@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,53 +74,53 @@ class ArchiveCopyTest extends ArchiveFixture {
 
   @Test
   void theMomentsBetweenAPartingAndTheNextBaseAreRestored() throws Exception {
-  bucket = TestBucket.start();
-  var node = start(1);
-  node.create(1, 1, null);
-  archive(node, 3600);
-  awaitArchived(node);
-  copyDisks();
-  try (var copy = startCopy()) {
-    write(copy, "c", 5, 20, 2);
-    awaitArchived(copy);
+    bucket = TestBucket.start();
+    var node = start(1);
+    node.create(1, 1, null);
+    archive(node, 3600);
+    awaitArchived(node);
+    copyDisks();
+    try (var copy = startCopy()) {
+      write(copy, "c", 5, 20, 2);
+      awaitArchived(copy);
+    }
+    var bases = occupy(node.node().executors().copies());
+    State between;
+    try {
+      write(node, "c", 0, 10, 1);
+      Polling.await(() -> damage(node) != null);
+      write(node, "c", 8, 12, 3);
+      between = state(node);
+      write(node, "c", 0, 30, 4);
+    } finally {
+      bases.complete(null);
+    }
+
+    Polling.await(() -> ranges(node).size() == 2);
+    assertRestores(node, between);
+    assertRestores(node, state(node));
   }
-  var bases = occupy(node.node().executors().copies());
-  State between;
-  try {
-    write(node, "c", 0, 10, 1);
-    Polling.await(() -> damage(node) != null);
-    write(node, "c", 8, 12, 3);
-    between = state(node);
-    write(node, "c", 0, 30, 4);
-  } finally {
-    bases.complete(null);
+
+  @Test
+  void theScheduleOfACopyDeletesNoBackupThatTheOriginalHasTakenSince() throws Exception {
+    bucket = TestBucket.start();
+    var node = start(1);
+    node.create(1, 1, null);
+    runHourly(node, 1);
+    copyDisks();
+    var ofOriginal = runHourly(node, 1);
+    stopPeers();
+
+    try (var copy = startCopy()) {
+      var first = runHourly(copy, 1);
+      runHourly(copy, 1);
+
+      assertThat(bases(copy)).contains(ofOriginal).doesNotContain(first);
+    }
   }
 
-  Polling.await(() -> ranges(node).size() == 2);
-  assertRestores(node, between);
-  assertRestores(node, state(node));
-}
-
-@Test
-void theScheduleOfACopyDeletesNoBackupThatTheOriginalHasTakenSince() throws Exception {
-  bucket = TestBucket.start();
-  var node = start(1);
-  node.create(1, 1, null);
-  runHourly(node, 1);
-  copyDisks();
-  var ofOriginal = runHourly(node, 1);
-  stopPeers();
-
-  try (var copy = startCopy()) {
-    var first = runHourly(copy, 1);
-    runHourly(copy, 1);
-
-    assertThat(bases(copy)).contains(ofOriginal).doesNotContain(first);
-  }
-}
-
-@Test
-void theOriginalStartsOverIfACopyDeletesTheArchiveUnnoticed() throws Exception {
+  @Test
+  void theOriginalStartsOverIfACopyDeletesTheArchiveUnnoticed() throws Exception {
     bucket = TestBucket.start();
     // No hour may begin by itself.
     clockOffsetMillis.set(3_600_000 - System.currentTimeMillis() % 3_600_000);
@@ -188,8 +187,6 @@ void theOriginalStartsOverIfACopyDeletesTheArchiveUnnoticed() throws Exception {
     Polling.await(() -> ranges(node).size() == 2);
     assertThat(damage(node)).isNull();
   }
-
-  
 
   private static void switchOff(TestNode peer) {
     configure(peer, "sampo_changes", Map.of());

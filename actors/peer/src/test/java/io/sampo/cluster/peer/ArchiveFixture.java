@@ -1,8 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.backup.BackupSchedule;
-import io.sampo.cluster.api.backup.ScheduleStatus;
-import java.util.Objects;
 import static com.google.common.io.Files.fileTraverser;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
@@ -11,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Streams;
 import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.backup.archive.ArchiveCalls;
@@ -43,6 +42,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;

@@ -1,33 +1,32 @@
 package io.sampo.cluster.peer;
 
-import java.util.ArrayList;
-import io.sampo.storage.io.LocalDisk;
-import java.time.Duration;
-import java.util.Comparator;
-import io.sampo.cluster.backup.store.TestBucket;
-import io.sampo.shard.residency.ResidencySettings;
-import java.util.Collections;
-import io.sampo.storage.io.ImmutableFileOperations;
-import java.util.List;
-import java.util.Arrays;
-import java.nio.file.Files;
-import java.io.IOException;
-import org.junit.jupiter.api.Test;
-import io.sampo.cluster.backup.store.SnapshotStore;
-import java.nio.file.Path;
-import io.sampo.cluster.api.upkeep.Issue;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.sampo.cluster.peer.BackupsTest.backup;
-import static io.sampo.cluster.peer.BackupsTest.backups;
-import static io.sampo.cluster.peer.BackupsTest.entry;
-import static io.sampo.cluster.peer.BackupsTest.points;
 import static io.sampo.cluster.peer.BackupsTest.restore;
 import static io.sampo.cluster.peer.BackupsTest.write;
 import static io.sampo.cluster.peer.TestNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.upkeep.Issue;
+import io.sampo.cluster.backup.store.SnapshotStore;
+import io.sampo.cluster.backup.store.TestBucket;
+import io.sampo.shard.residency.ResidencySettings;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
-/** Tests that the files of backups are copies of their own, and what follows from damage to them. */
+/**
+ * Tests that the files of backups are copies of their own, and what follows from damage to them.
+ */
 class BackupStoreTest extends CopyFixture {
   @Test
   void aBackupSharesNoFileWithTheLiveOrTheRestoredCollection() throws IOException {
@@ -65,7 +64,10 @@ class BackupStoreTest extends CopyFixture {
     backup(node);
     assertThat(backup(node).addedBytes()).isZero();
     assertThat(bucket.downloads()).isZero();
-    var object = Collections.max(bucket.store().list("backups/files/0"), Comparator.comparingLong(SnapshotStore.StoredFile::sizeBytes));
+    var object =
+        Collections.max(
+            bucket.store().list("backups/files/0"),
+            Comparator.comparingLong(SnapshotStore.StoredFile::sizeBytes));
 
     bucket.store().write(object.name(), new byte[(int) object.sizeBytes()]);
     var next = backup(node);
@@ -88,8 +90,12 @@ class BackupStoreTest extends CopyFixture {
 
     var node = start(1, first.port(), ResidencySettings.UNLIMITED);
 
-    Polling.await(() -> node.node().upkeep().listIssues().stream().anyMatch(issue ->
-        issue instanceof Issue.LinkedBackup(var name, var reason, _) && name.equals(backup.name()) && reason.contains(damaged.toString())));
+    Polling.await(() ->
+        node.node().upkeep().listIssues().stream()
+            .anyMatch(issue ->
+                issue instanceof Issue.LinkedBackup(var name, var reason, _)
+                    && name.equals(backup.name())
+                    && reason.contains(damaged.toString())));
     assertThat(dataFiles()).filteredOn(ImmutableFileOperations::isLinked).containsExactly(damaged);
     assertThat(intact).hasSameBinaryContentAs(live(first, "rows"));
   }
@@ -107,8 +113,8 @@ class BackupStoreTest extends CopyFixture {
     Files.writeString(descriptor, content.replace("\"peer\":0", "\"peer\":1"));
 
     var warnings = new ArrayList<String>();
-assertThat(get(node.node().snapshots().backups().list(warnings::add))).containsExactly(other);
-assertThat(warnings).singleElement().asString().contains(damaged.name());
+    assertThat(get(node.node().snapshots().backups().list(warnings::add))).containsExactly(other);
+    assertThat(warnings).singleElement().asString().contains(damaged.name());
     assertThatThrownBy(() -> restore(node, damaged)).hasMessageContaining("checksum");
     get(node.node().snapshots().backups().delete(other.name()));
     Files.writeString(descriptor, content);
@@ -154,19 +160,19 @@ assertThat(warnings).singleElement().asString().contains(damaged.name());
   }
 
   @Test
-void listsWarnOfAMissingPeer() {
-  var snapshots = start(1, 2).node().snapshots();
-  var warnings = new ArrayList<String>();
-  get(snapshots.backups().list(warnings::add));
-  peers.removeLast().close();
+  void listsWarnOfAMissingPeer() {
+    var snapshots = start(1, 2).node().snapshots();
+    var warnings = new ArrayList<String>();
+    get(snapshots.backups().list(warnings::add));
+    peers.removeLast().close();
 
-  get(snapshots.backups().list(warnings::add));
-  get(snapshots.archives().list(warnings::add));
+    get(snapshots.backups().list(warnings::add));
+    get(snapshots.archives().list(warnings::add));
 
-  assertThat(warnings).hasSize(2).allMatch(text -> text.startsWith("Peer 2 does not respond"));
-}
+    assertThat(warnings).hasSize(2).allMatch(text -> text.startsWith("Peer 2 does not respond"));
+  }
 
-private void damageAllBut(List<Path> spared) throws IOException {
+  private void damageAllBut(List<Path> spared) throws IOException {
     for (var file : dataFiles()) {
       if (!spared.contains(file) && Files.size(file) > 0) {
         Fault.FLIPPED.apply(file);
@@ -175,11 +181,16 @@ private void damageAllBut(List<Path> spared) throws IOException {
   }
 
   private List<Path> dataFiles() {
-    return storedFiles("files").stream().map(folder.resolve("peer-1/snapshots/backups/files/0")::resolve).toList();
+    return storedFiles("files").stream()
+        .map(folder.resolve("peer-1/snapshots/backups/files/0")::resolve)
+        .toList();
   }
 
   private Path storedCopyOf(Path live) {
     var content = LocalDisk.INSTANCE.read(live);
-    return dataFiles().stream().filter(file -> Arrays.equals(LocalDisk.INSTANCE.read(file), content)).findAny().orElseThrow();
+    return dataFiles().stream()
+        .filter(file -> Arrays.equals(LocalDisk.INSTANCE.read(file), content))
+        .findAny()
+        .orElseThrow();
   }
 }

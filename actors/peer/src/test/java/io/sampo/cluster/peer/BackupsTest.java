@@ -303,7 +303,15 @@ class BackupsTest {
   @Test
   @Tag("long")
   void aScheduledBackupThatFailsItsVerificationIsDeleted() throws Exception {
-try (var bucket = TestBucket.start(); var node = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0, Optional.of(bucket.settings()))) {
+    try (var bucket = TestBucket.start();
+        var node =
+            TestNode.start(
+                folder,
+                1,
+                FreePortAllocator.next(),
+                Optional.empty(),
+                0,
+                Optional.of(bucket.settings()))) {
       create(node, "c");
       write(node, "c", 0, POINTS, 1);
       var manual = backup(node);

@@ -1,38 +1,41 @@
 package io.sampo.cluster.peer;
 
-import java.util.Optional;
-import io.sampo.storage.schema.OptimizersConfig;
-import io.sampo.shard.handle.ReplicaHandle;
-import io.sampo.storage.schema.VectorParams;
-import io.sampo.shard.model.PeerUse;
-import io.sampo.cluster.api.backup.BackupsApi;
-import java.util.List;
-import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import io.sampo.storage.schema.Distance;
-import io.sampo.storage.model.CollectionInfo;
-import io.sampo.storage.model.ShardId;
-import java.io.File;
-import java.io.RandomAccessFile;
-import com.google.common.collect.Streams;
 import static com.google.common.io.Files.fileTraverser;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.sampo.cluster.peer.BackupsTest.backup;
-import static io.sampo.cluster.peer.BackupsTest.backups;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
 import static io.sampo.cluster.peer.BackupsTest.restore;
 import static io.sampo.cluster.peer.BackupsTest.write;
 import static io.sampo.cluster.peer.TestNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
+import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.PeerUse;
+import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.VectorParams;
+import java.io.File;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 
-/** Gives the peers of an {@link ArchiveFixture} a collection with a sealed segment, and damages files. */
+/**
+ * Gives the peers of an {@link ArchiveFixture} a collection with a sealed segment, and damages
+ * files.
+ */
 abstract class CopyFixture extends ArchiveFixture {
   enum Fault {
-    FLIPPED, SHORTENED, MISSING;
+    FLIPPED,
+    SHORTENED,
+    MISSING;
 
     /** Changes the file in place, so that its hard links change too. */
     void apply(Path file) throws IOException {
@@ -51,16 +54,29 @@ abstract class CopyFixture extends ArchiveFixture {
     }
   }
 
-  /** Creates {@code c} with one shard on all peers, waits until each has indexed it, and returns its points. */
+  /**
+   * Creates {@code c} with one shard on all peers, waits until each has indexed it, and returns its
+   * points.
+   */
   List<String> fill() {
     var first = peers.getFirst();
-    Polling.await(() -> first.node().metadataPlane().peers().allowing(PeerUse.TAKE).size() == peers.size());
-    first.create(1, peers.size(), null, VectorParams.of(2, Distance.EUCLID), new OptimizersConfig(null, null, null, null, null, 1L, null, null, null));
+    Polling.await(
+        () -> first.node().metadataPlane().peers().allowing(PeerUse.TAKE).size() == peers.size());
+    first.create(
+        1,
+        peers.size(),
+        null,
+        VectorParams.of(2, Distance.EUCLID),
+        new OptimizersConfig(null, null, null, null, null, 1L, null, null, null));
     write(first, "c", 0, 500, 1);
     for (var peer : peers) {
-      Polling.await(() -> findLive(peer, "graph").isPresent() && findLive(peer, "ids").isPresent()
-          && replica(peer).filter(ReplicaFileSnapshotStore::isCurrent)
-              .filter(found -> found.stats().summary().status() == CollectionInfo.Status.GREEN).isPresent());
+      Polling.await(() ->
+          findLive(peer, "graph").isPresent()
+              && findLive(peer, "ids").isPresent()
+              && replica(peer)
+                  .filter(ReplicaFileSnapshotStore::isCurrent)
+                  .filter(found -> found.stats().summary().status() == CollectionInfo.Status.GREEN)
+                  .isPresent());
     }
     return points(first, "c");
   }
@@ -76,7 +92,10 @@ abstract class CopyFixture extends ArchiveFixture {
 
   private Optional<Path> findLive(TestNode peer, String prefix) {
     var shard = folder.resolve("peer-" + peer.id() + "/collections/c/0").toFile();
-    return Streams.stream(fileTraverser().breadthFirst(shard)).filter(file -> file.getName().startsWith(prefix)).map(File::toPath).findAny();
+    return Streams.stream(fileTraverser().breadthFirst(shard))
+        .filter(file -> file.getName().startsWith(prefix))
+        .map(File::toPath)
+        .findAny();
   }
 
   static void assertRestores(TestNode peer, BackupsApi.Backup backup, List<String> expected) {

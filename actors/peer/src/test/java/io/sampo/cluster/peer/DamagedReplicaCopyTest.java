@@ -1,42 +1,42 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.backup.ShardManifest;
-import java.util.Set;
-import io.sampo.cluster.api.backup.SnapshotSource;
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.shard.handle.DamagedReplicaException;
-import org.junit.jupiter.params.provider.EnumSource;
-import io.sampo.cluster.api.backup.RestoreOptions;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.CompletionStage;
-import io.sampo.storage.model.ShardId;
-import io.sampo.cluster.backup.store.FolderSnapshotStore;
-import io.sampo.cluster.api.collections.ReplicaChangeRequest;
-import io.sampo.transfer.model.TransferMethod;
-import io.sampo.cluster.backup.store.TestBucket;
-import io.sampo.shard.handle.ReplicaHandle;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.util.List;
-import java.nio.file.Files;
-import io.sampo.cluster.api.backup.SnapshotScope;
-import io.sampo.storage.model.PeerId;
-import java.io.IOException;
-import io.sampo.shard.handle.FrozenReplica;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.Supplier;
-import io.sampo.shard.model.ReplicaState;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static io.sampo.cluster.peer.BackupsTest.backup;
 import static io.sampo.cluster.peer.BackupsTest.backups;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
-import static io.sampo.cluster.peer.BackupsTest.restore;
-import static io.sampo.cluster.peer.BackupsTest.write;
 import static io.sampo.cluster.peer.TestNode.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.backup.ShardManifest;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
+import io.sampo.cluster.backup.store.FolderSnapshotStore;
+import io.sampo.cluster.backup.store.TestBucket;
+import io.sampo.shard.handle.DamagedReplicaException;
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import io.sampo.transfer.model.TransferMethod;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests backups, snapshots, forks and transfers of replicas whose damage nobody has noticed yet. */
+/**
+ * Tests backups, snapshots, forks and transfers of replicas whose damage nobody has noticed yet.
+ */
 class DamagedReplicaCopyTest extends CopyFixture {
   private static final String VECTORS = "vectors-0";
   private static final SnapshotScope COLLECTION = new SnapshotScope.OfCollection("c");
@@ -47,13 +47,14 @@ class DamagedReplicaCopyTest extends CopyFixture {
   void everyCopyOfTheOnlyReplicaFailsWithTheFileAndSetsItAside(Fault fault) throws IOException {
     var node = start(1);
     var snapshots = node.node().snapshots();
-    List<Supplier<CompletionStage<?>>> copies = List.of(
-        () -> snapshots.backups().create(List.of()),
-        () -> snapshots.create(COLLECTION),
-        () -> snapshots.create(new SnapshotScope.OfNode()),
-        () -> snapshots.createTemporary(SHARD),
-        () -> snapshots.createTemporary(SHARD, new ShardManifest(Set.of(), "")),
-        () -> node.fork("fork"));
+    List<Supplier<CompletionStage<?>>> copies =
+        List.of(
+            () -> snapshots.backups().create(List.of()),
+            () -> snapshots.create(COLLECTION),
+            () -> snapshots.create(new SnapshotScope.OfNode()),
+            () -> snapshots.createTemporary(SHARD),
+            () -> snapshots.createTemporary(SHARD, new ShardManifest(Set.of(), "")),
+            () -> node.fork("fork"));
     for (var copy : copies) {
       fill();
       var file = live(node, VECTORS);
@@ -65,7 +66,8 @@ class DamagedReplicaCopyTest extends CopyFixture {
       assertThat(get(snapshots.list(COLLECTION))).isEmpty();
       get(node.node().collections().delete("c", null));
     }
-    assertThat(FolderSnapshotStore.open(folder.resolve("peer-1/snapshots")).list("backups/files/0")).isEmpty();
+    assertThat(FolderSnapshotStore.open(folder.resolve("peer-1/snapshots")).list("backups/files/0"))
+        .isEmpty();
     assertThat(backups(node)).isEmpty();
   }
 
@@ -98,9 +100,14 @@ class DamagedReplicaCopyTest extends CopyFixture {
 
     var snapshot = get(node.node().snapshots().create(COLLECTION));
 
-    get(node.node().snapshots().recover(new SnapshotScope.OfCollection("copy"),
-        new SnapshotSource.StartupFile(folder.resolve("peer-1/snapshots/c/" + snapshot.name())),
-        new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null)));
+    get(
+        node.node()
+            .snapshots()
+            .recover(
+                new SnapshotScope.OfCollection("copy"),
+                new SnapshotSource.StartupFile(
+                    folder.resolve("peer-1/snapshots/c/" + snapshot.name())),
+                new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null)));
     assertThat(points(node, "copy")).isEqualTo(before);
   }
 
@@ -112,7 +119,13 @@ class DamagedReplicaCopyTest extends CopyFixture {
 
     get(node.fork("fork"));
 
-    Polling.await(() -> node.node().catalog().require("fork").holders(new ShardId(0), ReplicaState.ACTIVE::equals).count() == 2);
+    Polling.await(() ->
+        node.node()
+                .catalog()
+                .require("fork")
+                .holders(new ShardId(0), ReplicaState.ACTIVE::equals)
+                .count()
+            == 2);
     assertThat(points(node, "fork")).isEqualTo(before);
   }
 
@@ -122,9 +135,17 @@ class DamagedReplicaCopyTest extends CopyFixture {
     fill();
     start(2);
     Fault.FLIPPED.apply(live(source, VECTORS));
-    var route = new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, source.id(), new PeerId(2));
+    var route =
+        new ReplicaChangeRequest.TransferRoute(new ShardId(0), null, source.id(), new PeerId(2));
 
-    get(source.node().collections().changeShards("c", new ReplicaChangeRequest.Transfer(route, false, TransferMethod.SNAPSHOT), null));
+    get(
+        source
+            .node()
+            .collections()
+            .changeShards(
+                "c",
+                new ReplicaChangeRequest.Transfer(route, false, TransferMethod.SNAPSHOT),
+                null));
 
     awaitSetAside(source);
   }
@@ -134,19 +155,29 @@ class DamagedReplicaCopyTest extends CopyFixture {
   void anIndexThatACopyFindsDamagedIsRebuilt() throws IOException {
     var node = start(1);
     var before = fill();
-    var frozen = get(FrozenReplica.freeze(entry(node).replica(new ShardId(0)), replica(node).orElseThrow(), folder.resolve("frozen")));
+    var frozen =
+        get(
+            FrozenReplica.freeze(
+                entry(node).replica(new ShardId(0)),
+                replica(node).orElseThrow(),
+                folder.resolve("frozen")));
     var index = live(node, "ids");
     Fault.FLIPPED.apply(index);
 
     assertThatThrownBy(() -> frozen.files().forEach(frozen::verify))
         .hasMessageContaining(index.toString())
-        .isInstanceOfSatisfying(DamagedReplicaException.class, e -> assertThat(e.isIndex()).isTrue());
+        .isInstanceOfSatisfying(
+            DamagedReplicaException.class, e -> assertThat(e.isIndex()).isTrue());
 
     Polling.await(() -> Files.exists(index) && !ImmutableFileOperations.isLinked(index));
     assertRestores(node, backup(node), before);
   }
 
   private static void awaitSetAside(TestNode peer) {
-    Polling.await(() -> replica(peer).flatMap(ReplicaHandle::damage).filter(reason -> reason.contains(VECTORS)).isPresent());
+    Polling.await(() ->
+        replica(peer)
+            .flatMap(ReplicaHandle::damage)
+            .filter(reason -> reason.contains(VECTORS))
+            .isPresent());
   }
 }

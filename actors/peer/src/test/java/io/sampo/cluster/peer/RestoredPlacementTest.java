@@ -1,25 +1,26 @@
 package io.sampo.cluster.peer;
 
-import java.nio.file.Path;
-import io.sampo.storage.model.ShardKey;
-import org.junit.jupiter.api.Test;
-import io.sampo.cluster.control.catalog.ShardKeyPlacement;
-import org.jspecify.annotations.Nullable;
-import io.sampo.cluster.wire.FreePortAllocator;
-import io.sampo.cluster.api.backup.RestoreOptions;
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.cluster.api.backup.SnapshotSource;
-import io.sampo.cluster.control.catalog.ShardKeyFixtures;
-import io.sampo.storage.io.LocalDisk;
-import java.util.List;
-import io.sampo.storage.model.PeerId;
-import io.sampo.cluster.api.collections.NewShardKey;
-import io.sampo.cluster.api.backup.SnapshotScope;
-import io.sampo.storage.schema.ShardingMethod;
-import java.util.concurrent.CopyOnWriteArrayList;
+import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static io.sampo.cluster.peer.TestNode.get;
+
+import io.sampo.cluster.api.backup.RestoreOptions;
+import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.collections.NewShardKey;
+import io.sampo.cluster.control.catalog.ShardKeyFixtures;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
+import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.ShardingMethod;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** Tests what snapshots, backups and archives make of the placement of a shard key. */
 class RestoredPlacementTest extends ArchiveFixture {
@@ -33,7 +34,8 @@ class RestoredPlacementTest extends ArchiveFixture {
     var second = peers.getLast();
     first.create(1, 1, ShardingMethod.CUSTOM);
     createKey(ShardKeyFixtures.A, List.of(second.id()));
-    var snapshot = folder.resolve("peer-2/snapshots/c/" + get(second.node().snapshots().create(C)).name());
+    var snapshot =
+        folder.resolve("peer-2/snapshots/c/" + get(second.node().snapshots().create(C)).name());
     var backup = BackupsTest.backup(first).name();
     archive(first, 3600);
     get(first.node().collections().delete("c", null));
@@ -43,19 +45,25 @@ class RestoredPlacementTest extends ArchiveFixture {
     get(second.node().snapshots().backups().restore(backup, List.of(), warnings::add));
 
     var state = second.node().catalog();
-    assertThat(state.collections().values()).hasSize(3).allSatisfy(entry -> {
-      assertThat(ShardKeyPlacement.of(state, entry.uuid(), ShardKeyFixtures.A).peers()).containsExactly(2L);
-      assertThat(entry.isOn(1)).isFalse();
-    });
+    assertThat(state.collections().values())
+        .hasSize(3)
+        .allSatisfy(entry -> {
+          assertThat(ShardKeyPlacement.of(state, entry.uuid(), ShardKeyFixtures.A).peers())
+              .containsExactly(2L);
+          assertThat(entry.isOn(1)).isFalse();
+        });
     assertThat(warnings).isEmpty();
 
     stopPeers();
     var other = start(3);
     LocalDisk.INSTANCE.createFolder(folder.resolve("peer-3/snapshots"));
-    ImmutableFileOperations.rename(folder.resolve("peer-1/snapshots/backups"), folder.resolve("peer-3/snapshots/backups"));
+    ImmutableFileOperations.rename(
+        folder.resolve("peer-1/snapshots/backups"), folder.resolve("peer-3/snapshots/backups"));
     recover(other, snapshot);
     get(other.node().snapshots().backups().restore(backup, List.of(), warnings::add));
-    assertThat(warnings).hasSize(2).allMatch(text -> text.contains("cannot keep its placement [2]"));
+    assertThat(warnings)
+        .hasSize(2)
+        .allMatch(text -> text.contains("cannot keep its placement [2]"));
   }
 
   @Test
@@ -76,11 +84,24 @@ class RestoredPlacementTest extends ArchiveFixture {
   }
 
   private void createKey(ShardKey key, @Nullable List<PeerId> placement) {
-    get(peers.getFirst().node().collections().createShardKey("c", new NewShardKey(key, 2, 1, placement, null), TestNode.PATIENCE));
+    get(
+        peers
+            .getFirst()
+            .node()
+            .collections()
+            .createShardKey("c", new NewShardKey(key, 2, 1, placement, null), TestNode.PATIENCE));
   }
 
   private void recover(TestNode peer, Path file) {
-    var options = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null).withWarnings(warnings::add);
-    get(peer.node().snapshots().recover(new SnapshotScope.OfCollection("copy"), new SnapshotSource.StartupFile(file), options));
+    var options =
+        new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null)
+            .withWarnings(warnings::add);
+    get(
+        peer.node()
+            .snapshots()
+            .recover(
+                new SnapshotScope.OfCollection("copy"),
+                new SnapshotSource.StartupFile(file),
+                options));
   }
 }

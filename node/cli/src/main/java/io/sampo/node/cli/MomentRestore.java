@@ -86,7 +86,8 @@ record MomentRestore(Session session, LongOperationRunner operation) {
                 .follow(
                     () ->
                         restored.set(
-                            new ArchiveClient(session.client().withWarnings(session::warn)).restore(source, at, name, operation.timeout())),
+                            new ArchiveClient(session.client().withWarnings(session::warn))
+                                .restore(source, at, name, operation.timeout())),
                     restore -> restore.collection().equals(name),
                     poller);
           } catch (AdminException e) {

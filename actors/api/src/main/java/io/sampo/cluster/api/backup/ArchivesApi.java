@@ -1,11 +1,11 @@
 package io.sampo.cluster.api.backup;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,10 +50,12 @@ public interface ArchivesApi {
   record Restored(String collection, Instant at, String as) {}
 
   /** Lists the archives by collection name, including those of deleted collections. */
-  default CompletionStage<List<Archive>> list() { return list(_ -> {}); }
+  default CompletionStage<List<Archive>> list() {
+    return list(_ -> {});
+  }
 
-/** Does the same, and warns of missing peers. */
-CompletionStage<List<Archive>> list(Consumer<String> warnings);
+  /** Does the same, and warns of missing peers. */
+  CompletionStage<List<Archive>> list(Consumer<String> warnings);
 
   /** Describes every collection with {@code sampo_changes}, without a request to the store. */
   CompletionStage<List<Status>> status();
@@ -67,10 +69,13 @@ CompletionStage<List<Archive>> list(Consumer<String> warnings);
    * @param source a collection, an alias or the id of an archive; optional if there is only one
    * @param at a time as a person has typed it
    */
-  default CompletionStage<Restored> restore(@Nullable String source, String at, String name) { return restore(source, at, name, _ -> {}); }
+  default CompletionStage<Restored> restore(@Nullable String source, String at, String name) {
+    return restore(source, at, name, _ -> {});
+  }
 
-/** Does the same, and warns of each placement of a shard key that cannot be kept. */
-CompletionStage<Restored> restore(@Nullable String source, String at, String name, Consumer<String> warnings);
+  /** Does the same, and warns of each placement of a shard key that cannot be kept. */
+  CompletionStage<Restored> restore(
+      @Nullable String source, String at, String name, Consumer<String> warnings);
 
   /** Deletes an archive that is not active, with its base backups. */
   CompletionStage<Boolean> delete(String nameOrId);

@@ -1,11 +1,11 @@
 package io.sampo.cluster.api.backup;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,10 +46,14 @@ public interface BackupsApi {
   CompletionStage<Backup> create(List<String> collections);
 
   /** Lists all backups, oldest first. */
-  default CompletionStage<List<Backup>> list() { return list(_ -> {}); }
+  default CompletionStage<List<Backup>> list() {
+    return list(_ -> {});
+  }
 
-/** Does the same, and warns of missing peers, and of the damaged descriptors in this peer's store. */
-CompletionStage<List<Backup>> list(Consumer<String> warnings);
+  /**
+   * Does the same, and warns of missing peers, and of the damaged descriptors in this peer's store.
+   */
+  CompletionStage<List<Backup>> list(Consumer<String> warnings);
 
   /**
    * Restores collections from a backup, creating missing ones with their original replication
@@ -57,10 +61,13 @@ CompletionStage<List<Backup>> list(Consumer<String> warnings);
    *
    * @param collections the collections to restore; empty means all
    */
-  default CompletionStage<Boolean> restore(String backup, List<String> collections) { return restore(backup, collections, _ -> {}); }
+  default CompletionStage<Boolean> restore(String backup, List<String> collections) {
+    return restore(backup, collections, _ -> {});
+  }
 
-/** Does the same, and warns of each placement of a shard key that cannot be kept. */
-CompletionStage<Boolean> restore(String backup, List<String> collections, Consumer<String> warnings);
+  /** Does the same, and warns of each placement of a shard key that cannot be kept. */
+  CompletionStage<Boolean> restore(
+      String backup, List<String> collections, Consumer<String> warnings);
 
   /** Deletes a backup and the files that no other backup references. */
   CompletionStage<Boolean> delete(String backup);

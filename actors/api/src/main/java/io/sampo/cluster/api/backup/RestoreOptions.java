@@ -12,20 +12,29 @@ import org.jspecify.annotations.Nullable;
  * @param warnings learns of each placement of a shard key that cannot be kept
  */
 public record RestoreOptions(
-    Priority priority, @Nullable String checksum, @Nullable String apiKey, boolean overwrites, Consumer<String> warnings) {
-private static final Consumer<String> ONLY_LOGGED = _ -> {};
+    Priority priority,
+    @Nullable String checksum,
+    @Nullable String apiKey,
+    boolean overwrites,
+    Consumer<String> warnings) {
+  private static final Consumer<String> ONLY_LOGGED = _ -> {};
 
-/** Creates options for a caller that cannot pass warnings on. */
-public RestoreOptions(Priority priority, @Nullable String checksum, @Nullable String apiKey, boolean overwrites) { this(priority, checksum, apiKey, overwrites, ONLY_LOGGED); }
+  /** Creates options for a caller that cannot pass warnings on. */
+  public RestoreOptions(
+      Priority priority, @Nullable String checksum, @Nullable String apiKey, boolean overwrites) {
+    this(priority, checksum, apiKey, overwrites, ONLY_LOGGED);
+  }
 
   /** Creates options for a client request, which may always overwrite its target collection. */
   public RestoreOptions(Priority priority, @Nullable String checksum, @Nullable String apiKey) {
     this(priority, checksum, apiKey, true);
   }
 
-  public RestoreOptions withWarnings(Consumer<String> receiver) { return new RestoreOptions(priority, checksum, apiKey, overwrites, receiver); }
+  public RestoreOptions withWarnings(Consumer<String> receiver) {
+    return new RestoreOptions(priority, checksum, apiKey, overwrites, receiver);
+  }
 
-/** The source of truth when the snapshot and existing replicas differ. */
+  /** The source of truth when the snapshot and existing replicas differ. */
   public enum Priority {
     /**
      * The snapshot's data replaces the existing data. Unlike Qdrant, Sampo also updates the other

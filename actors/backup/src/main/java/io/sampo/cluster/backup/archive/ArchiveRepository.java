@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.backup.store.JsonChecksum;
-import io.sampo.storage.snapshot.BadSnapshotException;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.cluster.control.catalog.CatalogCodec;
@@ -9,6 +8,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -177,11 +177,10 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     var file = descriptor.file();
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       reserved.grow(DECODED_FACTOR * file.sizeBytes());
-var content = store.readDescriptor(file.name());
-JsonChecksum.verify(content);
+      var content = store.readDescriptor(file.name());
+      JsonChecksum.verify(content);
       var chain =
-          Optional.ofNullable(
-                  CatalogCodec.read(content, Chain.class))
+          Optional.ofNullable(CatalogCodec.read(content, Chain.class))
               .filter(found ->
                   found.format() == Chain.FORMAT
                       && found.collection().equals(descriptor.collection())
@@ -201,9 +200,11 @@ JsonChecksum.verify(content);
     }
   }
 
-  private static byte[] encode(Chain chain) { return JsonChecksum.add(CatalogCodec.write(chain, Chain.class)); }
+  private static byte[] encode(Chain chain) {
+    return JsonChecksum.add(CatalogCodec.write(chain, Chain.class));
+  }
 
-void write(Chain chain) {
+  void write(Chain chain) {
     store.write(descriptor(chain.collection(), chain.id()), encode(chain));
   }
 

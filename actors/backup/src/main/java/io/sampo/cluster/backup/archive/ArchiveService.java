@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import java.util.function.Consumer;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.VerifiedContent;
@@ -16,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +81,11 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         ArchiveCalls.DELETE_CHAIN,
         tasks,
         delete -> deleteHere(delete.collection(), delete.chain()));
-    ArchiveCalls.RESTORE_MOMENT.serve(peers, tasks, (moment, warnings) -> restores.restore(ArchiveSource.plan(context, moment, verifier), warnings));
+    ArchiveCalls.RESTORE_MOMENT.serve(
+        peers,
+        tasks,
+        (moment, warnings) ->
+            restores.restore(ArchiveSource.plan(context, moment, verifier), warnings));
     peers
         .client()
         .serve(
@@ -110,11 +114,12 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
   }
 
   @Override
-  public CompletionStage<List<Archive>> list(Consumer<String> warnings) { return context.async(() -> {
-var index = lister.index(lister.archiving(true));
-index.missing().forEach(peer -> warnings.accept(PeerTasks.describeMissing(peer, "ranges")));
-return index.archives(collection -> context.archived(collection).isPresent());
-});
+  public CompletionStage<List<Archive>> list(Consumer<String> warnings) {
+    return context.async(() -> {
+      var index = lister.index(lister.archiving(true));
+      index.missing().forEach(peer -> warnings.accept(PeerTasks.describeMissing(peer, "ranges")));
+      return index.archives(collection -> context.archived(collection).isPresent());
+    });
   }
 
   @Override
@@ -128,7 +133,8 @@ return index.archives(collection -> context.archived(collection).isPresent());
   }
 
   @Override
-  public CompletionStage<Restored> restore(@Nullable String source, String at, String name, Consumer<String> warnings) {
+  public CompletionStage<Restored> restore(
+      @Nullable String source, String at, String name, Consumer<String> warnings) {
     return FailureLog.watch(
         "restore a moment as collection " + name, restorer.restore(source, at, name, warnings));
   }

@@ -1,7 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import java.util.function.Function;
-import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.cluster.backup.incremental.BackupSource;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreSource;
@@ -11,6 +9,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.backup.snapshot.SnapshotHeaderValidator;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
@@ -41,6 +40,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -109,23 +109,26 @@ final class ArchiveSource implements RestoreSource {
     replay =
         readReportingDamage(
             onDamage, () -> ReplayPlan.read(context.repository(), chain, origin, ofBase));
-    var content = fitToPeers(replay.content().withPlacements(placements(ofBase)), context.members().known().size());
+    var content =
+        fitToPeers(
+            replay.content().withPlacements(placements(ofBase)), context.members().known().size());
     plan = new RestorePlan(origin.target(), content, 0, content.shards());
     converter = new OperationConverter(content.config().params());
     content.keys().forEach(key -> firstShards.put(key.key(), key.firstShard()));
   }
 
   /** Chunks hold no placements, so a key gets its present one, or else the one in the base. */
-private Function<ShardKey, List<Long>> placements(Content ofBase) {
-  var earlier = new HashMap<ShardKey, List<Long>>();
-  ofBase.keyProperties().forEach(key -> earlier.put(key.key(), key.placement()));
-  var state = context.catalog().state();
-  return key -> state.collection(origin.collection()).flatMap(entry -> entry.key(key)).isPresent()
-      ? ShardKeyPlacement.of(state, origin.collection(), key).peers()
-      : earlier.getOrDefault(key, List.of());
-}
+  private Function<ShardKey, List<Long>> placements(Content ofBase) {
+    var earlier = new HashMap<ShardKey, List<Long>>();
+    ofBase.keyProperties().forEach(key -> earlier.put(key.key(), key.placement()));
+    var state = context.catalog().state();
+    return key ->
+        state.collection(origin.collection()).flatMap(entry -> entry.key(key)).isPresent()
+            ? ShardKeyPlacement.of(state, origin.collection(), key).peers()
+            : earlier.getOrDefault(key, List.of());
+  }
 
-/**
+  /**
    * Runs a read from the store. If it fails with an error that is not transient, which is a sign of
    * damage, this calls {@code onDamage} before it throws.
    */

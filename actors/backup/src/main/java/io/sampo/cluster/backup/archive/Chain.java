@@ -226,9 +226,12 @@ record Chain(
     return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, latest, timeline);
   }
 
-  Chain with(End moved) { return copy(peer, retainSec, firstChunk, bases, moved, session, aliveMillis, incident, timeline); }
+  Chain with(End moved) {
+    return copy(
+        peer, retainSec, firstChunk, bases, moved, session, aliveMillis, incident, timeline);
+  }
 
-Chain with(Timeline times) {
+  Chain with(Timeline times) {
     return copy(peer, retainSec, firstChunk, bases, end, session, aliveMillis, incident, times);
   }
 

@@ -39,7 +39,8 @@ record ChainExpirer(ArchiveContext context) {
    */
   boolean wouldKeepDamagedBase(Chain stored) {
     var kept = ArchivePolicy.trim(withCurrentRetention(stored), context.clock()).usableBases();
-    return kept.size() < stored.usableBases().size() && !context.backups().isIntact(kept.getFirst().backup());
+    return kept.size() < stored.usableBases().size()
+        && !context.backups().isIntact(kept.getFirst().backup());
   }
 
   /** Returns what is to be kept of the open chain. */

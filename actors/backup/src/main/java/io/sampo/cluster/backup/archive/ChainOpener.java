@@ -190,22 +190,24 @@ final class ChainOpener {
    *
    * @return true if this cluster has ended the chain, and so keeps it
    */
-boolean leave(OpenChain chain, Chain rival) {
+  boolean leave(OpenChain chain, Chain rival) {
     long term = context.confirmClaim(collection).orElseThrow(ArchiveRepository::changedMeanwhile);
     var other = rival.session();
     if (other == null
-        || context.session(collection).filter(own -> own.continues(other)).isPresent()) { return false; }
+        || context.session(collection).filter(own -> own.continues(other)).isPresent()) {
+      return false;
+    }
     var parted = new ArchiveSession(context.ids().get(), context.ids().get(), term);
     // If the chain already has another owner, the other writer has noticed first, and has ended it
     // at its own last chunk.
     boolean isFirst = !rival.isForeignTo(chain.session());
-if (isFirst) {
+    if (isFirst) {
       chain.writer().seal();
       var ended = chain.stored().writtenBy(context.self(), parted, context.nowMillis());
       context.repository().update(rival, ended.ended(chain.endHere(FOREIGN_WRITER)));
     }
     commit(parted);
     report(FOREIGN_WRITER);
-return isFirst;
+    return isFirst;
   }
 }

@@ -199,9 +199,11 @@ final class ChainWriter {
   }
 
   /** Takes the definitions from a copy of the log from now on. */
-void follow(DefinitionLog copy) { definitionLog = copy; }
+  void follow(DefinitionLog copy) {
+    definitionLog = copy;
+  }
 
-UUID id() {
+  UUID id() {
     return chain.id();
   }
 

@@ -98,7 +98,7 @@ final class CollectionArchiver implements ClaimedJob.Worker {
 
   private volatile @Nullable OpenChain open;
   private volatile @Nullable PartedChain parted;
-private volatile boolean isClosed;
+  private volatile boolean isClosed;
   private volatile boolean hasClockEndedChain;
 
   /**
@@ -171,9 +171,10 @@ private volatile boolean isClosed;
     var after = change.after();
     if (after != null) {
       synchronized (definitionLog) {
-definitionLog.add(context.nowMillis(), after, announced);
-Optional.ofNullable(parted).ifPresent(chain -> chain.definitions().add(context.nowMillis(), after, announced));
-}
+        definitionLog.add(context.nowMillis(), after, announced);
+        Optional.ofNullable(parted)
+            .ifPresent(chain -> chain.definitions().add(context.nowMillis(), after, announced));
+      }
     }
     // Run a round soon. If this peer crashed before it, its successor would see only the result of
     // several changes, and not their order.
@@ -268,19 +269,28 @@ Optional.ofNullable(parted).ifPresent(chain -> chain.definitions().add(context.n
       permits.acquireUninterruptibly();
       try {
         if (!isClosed && !runRound(seals)) {
-          runRound(seals); }
-extendParted();
-} finally { permits.release(); } } }
-
-private void extendParted() {
-  var chain = parted;
-  if (chain == null || isClosed) { return; }
-  var entry = context.archived(collection).orElse(null);
-  var next = open;
-  if (entry == null || !chain.extend(entry, this::confirm) || (next != null && chain.reaches(next.stored()))) {
-    parted = null;
+          runRound(seals);
+        }
+        extendParted();
+      } finally {
+        permits.release();
+      }
+    }
   }
-}
+
+  private void extendParted() {
+    var chain = parted;
+    if (chain == null || isClosed) {
+      return;
+    }
+    var entry = context.archived(collection).orElse(null);
+    var next = open;
+    if (entry == null
+        || !chain.extend(entry, this::confirm)
+        || (next != null && chain.reaches(next.stored()))) {
+      parted = null;
+    }
+  }
 
   /**
    * Runs one round. Returns false if another writer had taken the chain, so that the next round has
@@ -396,7 +406,7 @@ private void extendParted() {
     long now = context.nowMillis();
     boolean isOwn = update(chain, stored -> stored.with(stored.times().setBackTo(now)).ended(end));
     parted = null; // the same reason ends a chain that has parted
-release(chain);
+    release(chain);
     return isOwn;
   }
 
@@ -408,9 +418,10 @@ release(chain);
     var incident = chain.stored().incident();
     if (!chain.tryUpdate(change)) {
       if (opener.leave(chain, chain.rival().orElseThrow(ArchiveRepository::changedMeanwhile))) {
-synchronized (definitionLog) { // so that no change falls between the two logs
-parted = new PartedChain(context, chain, definitionLog);
-} }
+        synchronized (definitionLog) { // so that no change falls between the two logs
+          parted = new PartedChain(context, chain, definitionLog);
+        }
+      }
       release(chain);
       return false;
     }

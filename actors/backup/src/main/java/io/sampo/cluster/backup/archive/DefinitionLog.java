@@ -132,9 +132,14 @@ final class DefinitionLog {
     hasOverflowed = false;
   }
 
-  synchronized DefinitionLog copy() { var copy = new DefinitionLog(); copy.versions.addAll(versions); copy.hasOverflowed = hasOverflowed; return copy; }
+  synchronized DefinitionLog copy() {
+    var copy = new DefinitionLog();
+    copy.versions.addAll(versions);
+    copy.hasOverflowed = hasOverflowed;
+    return copy;
+  }
 
-synchronized List<Version> pending() {
+  synchronized List<Version> pending() {
     return List.copyOf(versions);
   }
 

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.archive;
 
-import java.util.function.Consumer;
 import io.sampo.cluster.api.backup.ArchivesApi.Restored;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.moment.Moment;
@@ -14,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,13 +25,20 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
   /** How long a restore waits until the writes up to its moment are archived. */
   private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(30);
 
-  CompletionStage<Restored> restore(@Nullable String source, String at, String name, Consumer<String> warnings) {
+  CompletionStage<Restored> restore(
+      @Nullable String source, String at, String name, Consumer<String> warnings) {
     var moment = parseMoment(at);
     requireNew(name);
     return context
         .async(() -> select(source, moment, name))
         .thenCompose(selected ->
-            ArchiveCalls.RESTORE_MOMENT.ask(context.peers(), context.commands(), selected.range().peer(), selected.request(), warnings)
+            ArchiveCalls.RESTORE_MOMENT
+                .ask(
+                    context.peers(),
+                    context.commands(),
+                    selected.range().peer(),
+                    selected.request(),
+                    warnings)
                 .thenApply(_ ->
                     new Restored(
                         selected.range().name(),

@@ -1,12 +1,13 @@
 package io.sampo.cluster.backup.archive;
 
-import java.util.function.BooleanSupplier;
-import java.util.UUID;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+
 /**
  * A chain that this cluster has ended because a copy of it wrote there too. The next chain restores
- * nothing before its first base, so this one's end moves along until then, and the parting leaves no
- * gap. Readers ignore the copy's chunks, which do not lead to that end.
+ * nothing before its first base, so this one's end moves along until then, and the parting leaves
+ * no gap. Readers ignore the copy's chunks, which do not lead to that end.
  */
 final class PartedChain {
   private final ArchiveContext context;
@@ -14,7 +15,9 @@ final class PartedChain {
   private final DefinitionLog definitions;
   private final ChainWriter writer;
 
-  /** Takes the writer over. It gets a copy of the definitions, which the next chain consumes too. */
+  /**
+   * Takes the writer over. It gets a copy of the definitions, which the next chain consumes too.
+   */
   PartedChain(ArchiveContext context, OpenChain left, DefinitionLog pending) {
     this.context = context;
     collection = left.stored().collection();
@@ -36,13 +39,16 @@ final class PartedChain {
   /** Runs a round and moves the end. Returns false if the chain cannot go on. Blocks. */
   boolean extend(CollectionEntry entry, BooleanSupplier confirm) {
     var stored = context.repository().find(collection, writer.id()).orElse(null);
-    if (stored == null || stored.end() == null || context.isForeign(stored)
+    if (stored == null
+        || stored.end() == null
+        || context.isForeign(stored)
         || Math.abs(context.nowMillis() - writer.nowMillis()) > Timeline.MAX_STEP_MILLIS
         || writer.append(entry, confirm).isPresent()) {
       return false;
     }
     writer.seal();
-    var end = new Chain.End(writer.completeMillis(), stored.end().reason(), writer.lastChunk().file());
+    var end =
+        new Chain.End(writer.completeMillis(), stored.end().reason(), writer.lastChunk().file());
     context.repository().update(stored, stored.with(end));
     return true;
   }

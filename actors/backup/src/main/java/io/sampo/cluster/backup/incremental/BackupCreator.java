@@ -1,9 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.storage.model.PeerId;
-import io.sampo.shard.model.ReplicaId;
-import java.util.HashMap;
-import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.backup.incremental.BackupDescriptor.CollectionBackup;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
@@ -16,23 +12,23 @@ import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
-import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.handle.DamagedReplicaException;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
-import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.VectorShape;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,11 +39,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,14 +48,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates a backup in this peer's store. It pins a replica of each shard, has the {@link BackupUploader} store the files, and publishes the
- * descriptor last. If a replica turns out to be damaged, it starts over with another one. Methods block.
+ * Creates a backup in this peer's store. It pins a replica of each shard, has the {@link
+ * BackupUploader} store the files, and publishes the descriptor last. If a replica turns out to be
+ * damaged, it starts over with another one. Methods block.
  */
 record BackupCreator(
     Catalog catalog,
     ReplicaFilePinner pinner,
     BackupRepository repository,
-    BackupSweeper sweeper, BackupUploader uploader,
+    BackupSweeper sweeper,
+    BackupUploader uploader,
     PeerTasks peers,
     InstantSource clock) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCreator.class);
@@ -75,7 +70,13 @@ record BackupCreator(
 
   private record Pinned(Collection<CollectionEntry> entries, List<ListedShard> shards) {
     PeerId peerOf(ReplicaId replica) {
-      return shards.stream().map(ListedShard::pinned).filter(shard -> shard.entry().replica(shard.shard()).equals(replica)).findAny().orElseThrow().files().peer();
+      return shards.stream()
+          .map(ListedShard::pinned)
+          .filter(shard -> shard.entry().replica(shard.shard()).equals(replica))
+          .findAny()
+          .orElseThrow()
+          .files()
+          .peer();
     }
   }
 
@@ -98,7 +99,11 @@ record BackupCreator(
    * @param check may reject the pinned shards
    * @param room may reject the size of the new files
    */
-  private record Purpose(Optional<ScheduledRun> run, @Nullable UUID archive, Consumer<BackupDescriptor> check, LongConsumer room) {}
+  private record Purpose(
+      Optional<ScheduledRun> run,
+      @Nullable UUID archive,
+      Consumer<BackupDescriptor> check,
+      LongConsumer room) {}
 
   /** Backs up the named collections, or all if none is named. */
   StoredBackup create(List<String> named, Optional<ScheduledRun> run) {
@@ -108,13 +113,15 @@ record BackupCreator(
   /** Backs up one collection for its archive; the checks can reject it before a file is stored. */
   StoredBackup createBase(
       CollectionEntry entry, Consumer<Map<Integer, VersionVector>> check, LongConsumer room) {
-    Consumer<BackupDescriptor> checkAll = descriptor -> {
-      if (catalog.state().collection(entry.uuid()).isEmpty()) {
-        throw new RejectedException(Rejection.NotFound.collection(entry.name()));
-      }
-      check.accept(descriptor.collections().getFirst().versionVectors());
-    };
-    return create(List.of(entry.name()), new Purpose(Optional.empty(), entry.uuid(), checkAll, room));
+    Consumer<BackupDescriptor> checkAll =
+        descriptor -> {
+          if (catalog.state().collection(entry.uuid()).isEmpty()) {
+            throw new RejectedException(Rejection.NotFound.collection(entry.name()));
+          }
+          check.accept(descriptor.collections().getFirst().versionVectors());
+        };
+    return create(
+        List.of(entry.name()), new Purpose(Optional.empty(), entry.uuid(), checkAll, room));
   }
 
   private static Set<String> keys(List<ListedShard> shards) {
@@ -128,7 +135,11 @@ record BackupCreator(
     var creation = new Creation(named, purpose);
     try {
       var backup = creation.run();
-      LOG.info("Created backup {} of {} bytes, {} of them new", backup.name(), backup.sizeBytes(), backup.addedBytes());
+      LOG.info(
+          "Created backup {} of {} bytes, {} of them new",
+          backup.name(),
+          backup.sizeBytes(),
+          backup.addedBytes());
       return backup;
     } finally {
       creation.discardUnused();
@@ -142,7 +153,10 @@ record BackupCreator(
     private final long startedMillis = clock.millis();
     private final Map<ReplicaId, List<PeerId>> suspects = new HashMap<>();
 
-    /** The sizes, by key, of the files that an attempt has set out to store, and no descriptor lists. */
+    /**
+     * The sizes, by key, of the files that an attempt has set out to store, and no descriptor
+     * lists.
+     */
     private final Map<String, Long> added = new HashMap<>();
 
     Creation(List<String> named, Purpose purpose) {
@@ -180,10 +194,13 @@ record BackupCreator(
         var descriptor = describe(pinned, origin());
         purpose.check().accept(descriptor);
         var keys = keys(pinned.shards());
-        return sweeper.protecting(descriptor, keys, pending -> {
-          upload(pinned, keys, pending);
-          return publish(descriptor, keys, pending);
-        });
+        return sweeper.protecting(
+            descriptor,
+            keys,
+            pending -> {
+              upload(pinned, keys, pending);
+              return publish(descriptor, keys, pending);
+            });
       } finally {
         pinned.shards().forEach(shard -> shard.pinned().close());
       }
@@ -191,15 +208,21 @@ record BackupCreator(
 
     private StoredBackup.Origin origin() {
       var schedule = purpose.run().map(ScheduledRun::schedule);
-      return new StoredBackup.Origin(startedMillis, clock.millis(),
+      return new StoredBackup.Origin(
+          startedMillis,
+          clock.millis(),
           schedule.map(StoredBackupSchedule::name).orElse(null),
           schedule.map(stored -> stored.definition().id()).orElse(null),
           purpose.archive(),
-          purpose.run().map(ScheduledRun::sequence).orElse(null), purpose.run().map(ScheduledRun::session).orElse(null));
+          purpose.run().map(ScheduledRun::sequence).orElse(null),
+          purpose.run().map(ScheduledRun::session).orElse(null));
     }
 
     private void upload(Pinned pinned, Set<String> keys, UUID pending) {
-      var all = pinned.shards().stream().map(shard -> new BackupUploader.ShardFiles(shard.pinned().files(), shard.files())).toList();
+      var all =
+          pinned.shards().stream()
+              .map(shard -> new BackupUploader.ShardFiles(shard.pinned().files(), shard.files()))
+              .toList();
       var lacking = uploader.findNew(all, stored(keys));
       var files = lacking.stream().flatMap(shard -> shard.files().stream()).toList();
       purpose.room().accept(bytes(files.stream()));
@@ -211,23 +234,31 @@ record BackupCreator(
       var stored = stored(keys);
       // Guards against deletions that ignore pending backups, such as those of an earlier release.
       if (stored.size() < keys.size()) {
-        throw new RejectedException(new Rejection.Internal("files of the backup have disappeared from the store; try again"));
+        throw new RejectedException(
+            new Rejection.Internal(
+                "files of the backup have disappeared from the store; try again"));
       }
       long addedBytes = keys.stream().mapToLong(key -> added.getOrDefault(key, 0L)).sum();
       added.keySet().removeAll(keys);
-      return repository.publish(descriptor.completed(addedBytes, PoolVerifier.tagsOf(stored)), peers.self(), clock.instant(), pending);
+      return repository.publish(
+          descriptor.completed(addedBytes, PoolVerifier.tagsOf(stored)),
+          peers.self(),
+          clock.instant(),
+          pending);
     }
 
     private List<StoredFile> stored(Set<String> keys) {
       // A base has one of possibly thousands of collections, whose files are all in the pool.
       return purpose.archive() != null
           ? repository.dataFiles(BackupDescriptor.SHARED_POOL, keys)
-          : repository.dataFiles(BackupDescriptor.SHARED_POOL).stream().filter(file -> keys.contains(file.shortName())).toList();
+          : repository.dataFiles(BackupDescriptor.SHARED_POOL).stream()
+              .filter(file -> keys.contains(file.shortName()))
+              .toList();
     }
 
     /**
-     * Keeps a failing schedule from filling the disk. In a bucket the files stay until the next sweep,
-     * so that a repeated backup need not upload them again.
+     * Keeps a failing schedule from filling the disk. In a bucket the files stay until the next
+     * sweep, so that a repeated backup need not upload them again.
      */
     void discardUnused() {
       if (!added.isEmpty() && repository.isLocal()) {
@@ -255,7 +286,8 @@ record BackupCreator(
     }
   }
 
-  private Pinned pinOnce(Collection<CollectionEntry> entries, Map<ReplicaId, List<PeerId>> suspects) {
+  private Pinned pinOnce(
+      Collection<CollectionEntry> entries, Map<ReplicaId, List<PeerId>> suspects) {
     entries.forEach(BackupCreator::requireComplete);
     var shards = pinner.hold(entries, suspects);
     try {
@@ -365,7 +397,9 @@ record BackupCreator(
       }
       collections.add(
           new CollectionBackup(
-              SnapshotHeader.Content.of(entry, List.copyOf(manifests.keySet())).withPlacements(catalog.state(), entry.uuid()), manifests));
+              SnapshotHeader.Content.of(entry, List.copyOf(manifests.keySet()))
+                  .withPlacements(catalog.state(), entry.uuid()),
+              manifests));
     }
     var descriptor =
         new BackupDescriptor(
@@ -375,11 +409,10 @@ record BackupCreator(
             0,
             collections,
             catalog.state().aliases(),
-            origin, List.of());
+            origin,
+            List.of());
     return descriptor.only(descriptor.collectionNames());
   }
-
-  
 
   private static Stream<ShardSnapshotFileEntry> files(ListedShard shard) {
     return shard.files().stream();

@@ -1,10 +1,10 @@
 package io.sampo.cluster.backup.incremental;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.sampo.cluster.backup.store.JsonChecksum;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.store.JsonChecksum;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.codec.ReplicaStateCodec;
@@ -44,7 +44,8 @@ record BackupDescriptor(
     long addedBytes,
     List<CollectionBackup> collections,
     Map<String, String> aliases,
-    StoredBackup.@Nullable Origin origin, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> verifiedTags) {
+    StoredBackup.@Nullable Origin origin,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> verifiedTags) {
   static final long SHARED_POOL = 0;
 
   /**
@@ -55,9 +56,11 @@ record BackupDescriptor(
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
-  BackupDescriptor { verifiedTags = verifiedTags == null ? List.of() : List.copyOf(verifiedTags); }
+  BackupDescriptor {
+    verifiedTags = verifiedTags == null ? List.of() : List.copyOf(verifiedTags);
+  }
 
-/** One collection in the backup, with each shard's manifest of files. */
+  /** One collection in the backup, with each shard's manifest of files. */
   record CollectionBackup(SnapshotHeader.Content content, Map<Integer, String> manifests) {
     private boolean isComplete() {
       return content != null
@@ -121,11 +124,12 @@ record BackupDescriptor(
     var theirAliases = new TreeMap<>(aliases);
     theirAliases.values().retainAll(new HashSet<>(names));
     var parts = collections.stream().filter(part -> names.contains(part.content().name())).toList();
-    return new BackupDescriptor(format, pool, sizeBytes, addedBytes, parts, theirAliases, origin, verifiedTags);
+    return new BackupDescriptor(
+        format, pool, sizeBytes, addedBytes, parts, theirAliases, origin, verifiedTags);
   }
 
   /** Returns the descriptor with what is known once the files are stored. */
-BackupDescriptor completed(long bytes, List<Long> tags) {
+  BackupDescriptor completed(long bytes, List<Long> tags) {
     return new BackupDescriptor(format, pool, sizeBytes, bytes, collections, aliases, origin, tags);
   }
 
@@ -141,7 +145,7 @@ BackupDescriptor completed(long bytes, List<Long> tags) {
   }
 
   static BackupDescriptor read(byte[] bytes) throws BadSnapshotException {
-JsonChecksum.verify(bytes);
+    JsonChecksum.verify(bytes);
     try {
       var json = JSON.readTree(bytes);
       SnapshotHeader.requireReadable(json.path("format").asInt(), FILE_IDS_FORMAT);

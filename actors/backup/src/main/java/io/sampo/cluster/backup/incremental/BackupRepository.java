@@ -11,7 +11,6 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, MemoryBudget memory) {
   static final String ROOT = "backups";
   static final String POOLS = ROOT + "/files";
-static final String SUFFIX = ".json";
+  static final String SUFFIX = ".json";
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupRepository.class);
   private static final String DAMAGED = ROOT + "/damaged";
@@ -47,10 +46,15 @@ static final String SUFFIX = ".json";
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd-HH-mm-ss-SSS", Locale.ROOT);
 
-  /** Describes the valid backups, except for those named in {@code known}, and warns of the others. */
-List<StoredBackup> list(Set<String> known, Consumer<String> warnings) {
-  return descriptors(ROOT).stream().filter(file -> !known.contains(nameOf(file)))
-      .flatMap(file -> readIfValid(file, warnings).map(descriptor -> describe(file, descriptor)).stream()).toList();
+  /**
+   * Describes the valid backups, except for those named in {@code known}, and warns of the others.
+   */
+  List<StoredBackup> list(Set<String> known, Consumer<String> warnings) {
+    return descriptors(ROOT).stream()
+        .filter(file -> !known.contains(nameOf(file)))
+        .flatMap(file ->
+            readIfValid(file, warnings).map(descriptor -> describe(file, descriptor)).stream())
+        .toList();
   }
 
   List<StoredFile> descriptors(String folder) {
@@ -68,8 +72,9 @@ List<StoredBackup> list(Set<String> known, Consumer<String> warnings) {
     try (var reserved = memory.open(MemoryBudget.Use.REQUEST)) {
       reserved.grow(2 * file.sizeBytes());
       return Optional.of(
-          BackupDescriptor.read(JsonMemoryEstimator.reserved(store.readDescriptor(file.name()), reserved)));
-    
+          BackupDescriptor.read(
+              JsonMemoryEstimator.reserved(store.readDescriptor(file.name()), reserved)));
+
     } catch (StorageException | RejectedException e) {
       if (store.find(file.name()).isEmpty()) {
         return Optional.empty();
@@ -83,14 +88,16 @@ List<StoredBackup> list(Set<String> known, Consumer<String> warnings) {
   }
 
   /** Reads a descriptor. An invalid one yields empty, so it cannot block listing or deleting. */
-  Optional<BackupDescriptor> readIfValid(StoredFile file) { return readIfValid(file, _ -> {}); }
+  Optional<BackupDescriptor> readIfValid(StoredFile file) {
+    return readIfValid(file, _ -> {});
+  }
 
-private Optional<BackupDescriptor> readIfValid(StoredFile file, Consumer<String> warnings) {
+  private Optional<BackupDescriptor> readIfValid(StoredFile file, Consumer<String> warnings) {
     try {
       return read(file);
     } catch (BadSnapshotException e) {
       LOG.warn("Backup {} cannot be used: {}", nameOf(file), e.getMessage());
-warnings.accept(unusable(nameOf(file)) + e.getMessage());
+      warnings.accept(unusable(nameOf(file)) + e.getMessage());
       return Optional.empty();
     }
   }
@@ -129,7 +136,9 @@ warnings.accept(unusable(nameOf(file)) + e.getMessage());
     return store.list(folder(pool));
   }
 
-  /** Returns true if the store is a folder, which takes over the very files that are added to it. */
+  /**
+   * Returns true if the store is a folder, which takes over the very files that are added to it.
+   */
   boolean isLocal() {
     return store.localPath(ROOT).isPresent();
   }

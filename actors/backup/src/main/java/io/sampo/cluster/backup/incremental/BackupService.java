@@ -1,19 +1,17 @@
 package io.sampo.cluster.backup.incremental;
 
-import java.util.function.Consumer;
-import io.sampo.cluster.backup.schedule.ScheduleSessions;
-import io.sampo.runtime.Futures;
-import java.util.stream.Collectors;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.schedule.BackupSchedules;
+import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.runtime.ClusterClock;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.Comparator;
@@ -24,7 +22,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Routes each operation on a whole backup to a peer whose store has it, and runs it there. */
 public final class BackupService implements BackupsApi {
@@ -54,8 +54,8 @@ public final class BackupService implements BackupsApi {
   private final Archives archives;
   private final RestoreService restores;
 
-/** Stands for this process in {@link ScheduleSessions}. */
-private final UUID session;
+  /** Stands for this process in {@link ScheduleSessions}. */
+  private final UUID session;
 
   public BackupService(
       LocalBackups.Dependencies dependencies,
@@ -68,7 +68,7 @@ private final UUID session;
     this.restores = restores;
     repository = dependencies.repository();
     peers = dependencies.peers();
-session = dependencies.ids().get();
+    session = dependencies.ids().get();
   }
 
   /** Starts serving the operations that are routed to this peer. */
@@ -90,38 +90,55 @@ session = dependencies.ids().get();
   }
 
   CompletionStage<StoredBackup> create(StoredBackupSchedule stored) {
-    return listStored(_ -> {}).thenCompose(all -> {
-  var state = dependencies.catalog().state();
-  long sequence = ScheduledBackups.nextSequence(all, stored.definition().id(), state.index());
-  var listed = all.stream().flatMap(backup -> Optional.ofNullable(backup.origin()).map(StoredBackup.Origin::session).stream()).collect(Collectors.toSet());
-  var sessions = ScheduleSessions.of(state, stored.name()).with(session, sequence, listed);
-  var run = new BackupCreator.ScheduledRun(stored, sequence, session);
-  return dependencies.commands().execute(sessions.toCommand(stored.name()), null)
-      .thenCompose(_ -> local.create(stored.schedule().collections(), Optional.of(run)));
-});
-}
+    return listStored(_ -> {})
+        .thenCompose(all -> {
+          var state = dependencies.catalog().state();
+          long sequence =
+              ScheduledBackups.nextSequence(all, stored.definition().id(), state.index());
+          var listed =
+              all.stream()
+                  .flatMap(backup ->
+                      Optional.ofNullable(backup.origin())
+                          .map(StoredBackup.Origin::session)
+                          .stream())
+                  .collect(Collectors.toSet());
+          var sessions = ScheduleSessions.of(state, stored.name()).with(session, sequence, listed);
+          var run = new BackupCreator.ScheduledRun(stored, sequence, session);
+          return dependencies
+              .commands()
+              .execute(sessions.toCommand(stored.name()), null)
+              .thenCompose(_ -> local.create(stored.schedule().collections(), Optional.of(run)));
+        });
+  }
 
-/** Lists the backups, without those that the same schedule has taken in a copy of this cluster. */
-CompletionStage<List<StoredBackup>> listOwn(StoredBackupSchedule schedule) {
-  var own = ScheduleSessions.of(dependencies.catalog().state(), schedule.name());
-  return listStored(_ -> {}).thenApply(all -> all.stream().filter(backup -> !backup.isForeignTo(own)).toList());
-}
+  /**
+   * Lists the backups, without those that the same schedule has taken in a copy of this cluster.
+   */
+  CompletionStage<List<StoredBackup>> listOwn(StoredBackupSchedule schedule) {
+    var own = ScheduleSessions.of(dependencies.catalog().state(), schedule.name());
+    return listStored(_ -> {})
+        .thenApply(all -> all.stream().filter(backup -> !backup.isForeignTo(own)).toList());
+  }
 
   ClusterClock clock() {
     return dependencies.clock();
   }
 
   @Override
-  public CompletionStage<List<Backup>> list(Consumer<String> warnings) { return listStored(warnings).thenApply(all -> all.stream().map(StoredBackup::describe).toList());
+  public CompletionStage<List<Backup>> list(Consumer<String> warnings) {
+    return listStored(warnings).thenApply(all -> all.stream().map(StoredBackup::describe).toList());
   }
 
   private CompletionStage<List<StoredBackup>> listStored(Consumer<String> warnings) {
     return shortTask(() -> {
       var byName = new TreeMap<String, StoredBackup>();
       repository.list(Set.of(), warnings).forEach(backup -> byName.put(backup.name(), backup));
-      var responses = peers.askOthers(BackupCalls.LIST, new BackupCalls.ListBackups(byName.keySet()));
-responses.missing().forEach(peer -> warnings.accept(PeerTasks.describeMissing(peer, "backups")));
-for (var listing : responses.byPeer().values()) {
+      var responses =
+          peers.askOthers(BackupCalls.LIST, new BackupCalls.ListBackups(byName.keySet()));
+      responses
+          .missing()
+          .forEach(peer -> warnings.accept(PeerTasks.describeMissing(peer, "backups")));
+      for (var listing : responses.byPeer().values()) {
         listing.backups().forEach(backup -> byName.put(backup.name(), backup));
       }
       return byName.values().stream()
@@ -136,10 +153,18 @@ for (var listing : responses.byPeer().values()) {
   }
 
   @Override
-  public CompletionStage<Boolean> restore(String backup, List<String> collections, Consumer<String> warnings) {
+  public CompletionStage<Boolean> restore(
+      String backup, List<String> collections, Consumer<String> warnings) {
     return FailureLog.watch(
         "restore backup " + backup,
-        shortTask(() -> local.locate(backup)).thenCompose(peer -> BackupCalls.RESTORE.ask(peers, dependencies.commands(), peer, new BackupCalls.Restore(backup, collections), warnings)));
+        shortTask(() -> local.locate(backup))
+            .thenCompose(peer ->
+                BackupCalls.RESTORE.ask(
+                    peers,
+                    dependencies.commands(),
+                    peer,
+                    new BackupCalls.Restore(backup, collections),
+                    warnings)));
   }
 
   @Override
@@ -193,16 +218,25 @@ for (var listing : responses.byPeer().values()) {
   }
 
   /**
-   * Returns those of the backups that cannot be restored. During an upgrade from 0.5.0, those in the
-   * stores of other peers are not checked.
+   * Returns those of the backups that cannot be restored. During an upgrade from 0.5.0, those in
+   * the stores of other peers are not checked.
    */
   CompletionStage<Set<String>> findDamaged(List<String> backups, String fresh) {
     return shortTask(() -> backups.stream().collect(Collectors.groupingBy(local::locate)))
-        .thenCompose(byPeer -> Futures.results(byPeer.entrySet().stream()
-            .filter(store -> store.getKey().equals(peers.self()) || local.allPeersVerify())
-            .map(store -> peers.ask(store.getKey(), BackupCalls.FIND_DAMAGED, new BackupCalls.FindDamaged(store.getValue(), fresh)))
-            .toList()))
-        .thenApply(found -> found.stream().flatMap(damaged -> damaged.names().stream()).collect(Collectors.toSet()));
+        .thenCompose(byPeer ->
+            Futures.results(
+                byPeer.entrySet().stream()
+                    .filter(store -> store.getKey().equals(peers.self()) || local.allPeersVerify())
+                    .map(store ->
+                        peers.ask(
+                            store.getKey(),
+                            BackupCalls.FIND_DAMAGED,
+                            new BackupCalls.FindDamaged(store.getValue(), fresh)))
+                    .toList()))
+        .thenApply(found ->
+            found.stream()
+                .flatMap(damaged -> damaged.names().stream())
+                .collect(Collectors.toSet()));
   }
 
   CompletionStage<Boolean> expire(String backup) {

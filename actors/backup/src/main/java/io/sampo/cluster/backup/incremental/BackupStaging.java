@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.cluster.backup.incremental.BackupCalls.DamagedFiles;
 import io.sampo.cluster.backup.incremental.BackupCalls.StoredShard;
 import io.sampo.cluster.backup.restore.ExtractedShardsDirectory;
@@ -15,6 +14,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -104,7 +104,9 @@ record BackupStaging(
           return open(name, rest.offsetBytes(), rest.lengthBytes());
         }
         // This stream reports a bad sector as damage, so that the file gets marked.
-        return repository.store().localPath(name)
+        return repository
+            .store()
+            .localPath(name)
             .<InputStream>map(path -> VerifyingInputStream.open(path, rest.file().extent()))
             .orElseGet(() -> repository.store().read(name));
       }

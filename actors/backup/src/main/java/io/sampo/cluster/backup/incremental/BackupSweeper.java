@@ -1,10 +1,10 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.storage.io.StorageException;
 import io.sampo.cluster.backup.store.SnapshotStore.Removal;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;

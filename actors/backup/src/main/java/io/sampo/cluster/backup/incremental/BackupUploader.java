@@ -1,27 +1,26 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.storage.io.LocalDisk;
-import java.nio.file.Path;
-import io.sampo.storage.io.StorageException;
-import java.util.UUID;
-import io.sampo.storage.io.DiskBudget;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.model.RejectedException;
-import java.util.List;
-import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
+import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
+import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.util.function.BooleanSupplier;
-import java.util.HashSet;
+import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
-import io.sampo.storage.io.StorageFailure;
-import java.util.concurrent.CompletableFuture;
-import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
-
-import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 
 /**
  * Puts a verified copy of each file of a pending backup into the store, unless it is there intact.
@@ -29,9 +28,16 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
  * backup is always complete in one place. Methods block.
  *
  * @param frozen the folder of this peer's pinned files
- * @param peersVerify false while a peer may run 0.5.0, whose uploads are unverified, and may be links
+ * @param peersVerify false while a peer may run 0.5.0, whose uploads are unverified, and may be
+ *     links
  */
-record BackupUploader(BackupRepository repository, PoolVerifier verifier, LinkReplacer links, PeerTasks peers, Path frozen, BooleanSupplier peersVerify) {
+record BackupUploader(
+    BackupRepository repository,
+    PoolVerifier verifier,
+    LinkReplacer links,
+    PeerTasks peers,
+    Path frozen,
+    BooleanSupplier peersVerify) {
   private static final long POOL = BackupDescriptor.SHARED_POOL;
 
   /** Files of one pinned replica. */
@@ -41,17 +47,26 @@ record BackupUploader(BackupRepository repository, PoolVerifier verifier, LinkRe
   List<ShardFiles> findNew(List<ShardFiles> shards, List<StoredFile> stored) {
     var all = shards.stream().flatMap(shard -> shard.files().stream()).toList();
     var covered = verifier.intactKeys(all, stored);
-    all.stream().filter(file -> covered.contains(file.key())).forEach(file -> links.replace(POOL, file));
+    all.stream()
+        .filter(file -> covered.contains(file.key()))
+        .forEach(file -> links.replace(POOL, file));
     return shards.stream()
-        .map(shard -> new ShardFiles(shard.from(), shard.files().stream().filter(file -> covered.add(file.key())).toList()))
+        .map(shard ->
+            new ShardFiles(
+                shard.from(),
+                shard.files().stream().filter(file -> covered.add(file.key())).toList()))
         .toList();
   }
 
   /** Rejects a backup that would take a local store below the disk budget's floor. */
   void requireRoom(long bytes) {
-    if (bytes > 0 && repository.isLocal() && !DiskBudget.of(repository.temporary().folder()).hasRoom(DiskBudget.Use.BULK, bytes)) {
-      throw new RejectedException(new Rejection.InsufficientStorage(
-          "the backup's %d new bytes do not fit in storage.snapshots_path of peer %s".formatted(bytes, peers.self())));
+    if (bytes > 0
+        && repository.isLocal()
+        && !DiskBudget.of(repository.temporary().folder()).hasRoom(DiskBudget.Use.BULK, bytes)) {
+      throw new RejectedException(
+          new Rejection.InsufficientStorage(
+              "the backup's %d new bytes do not fit in storage.snapshots_path of peer %s"
+                  .formatted(bytes, peers.self())));
     }
   }
 
@@ -59,17 +74,20 @@ record BackupUploader(BackupRepository repository, PoolVerifier verifier, LinkRe
   void store(List<ShardFiles> shards, UUID pending) {
     record Upload(ShardFiles shard, CompletableFuture<Boolean> byOwner) {}
     var damaged = repository.damagedKeys();
-    var uploads = shards.stream()
-        // This peer's own work goes first, so that it overlaps with that of the others.
-        .sorted(Comparator.comparing(shard -> shard.from() instanceof PinnedReplicaFiles.Remote))
-        .map(shard -> new Upload(shard, askOwner(shard, pending)))
-        .toList();
+    var uploads =
+        shards.stream()
+            // This peer's own work goes first, so that it overlaps with that of the others.
+            .sorted(
+                Comparator.comparing(shard -> shard.from() instanceof PinnedReplicaFiles.Remote))
+            .map(shard -> new Upload(shard, askOwner(shard, pending)))
+            .toList();
     for (var upload : uploads) {
       var shard = upload.shard();
       for (var file : shard.files()) {
         if (!upload.byOwner().join()) {
           // A bucket copies what it is given, so a link spares the local disk.
-          repository.add(POOL, file.key(), to -> shard.from().fetch(file, to, !repository.isLocal()));
+          repository.add(
+              POOL, file.key(), to -> shard.from().fetch(file, to, !repository.isLocal()));
         }
         if (damaged.contains(file.key())) {
           repository.unmarkDamaged(file.key());
@@ -80,14 +98,19 @@ record BackupUploader(BackupRepository repository, PoolVerifier verifier, LinkRe
 
   private CompletableFuture<Boolean> askOwner(ShardFiles shard, UUID pending) {
     var keys = shard.files().stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toSet());
-    return shard.from() instanceof PinnedReplicaFiles.Remote owner && !keys.isEmpty() && peers.canAsk(owner.peer()) && peersVerify.getAsBoolean()
-        ? peers.ask(owner.peer(), BackupCalls.UPLOAD, new BackupCalls.Upload(pending, owner.hold(), keys))
+    return shard.from() instanceof PinnedReplicaFiles.Remote owner
+            && !keys.isEmpty()
+            && peers.canAsk(owner.peer())
+            && peersVerify.getAsBoolean()
+        ? peers.ask(
+            owner.peer(), BackupCalls.UPLOAD, new BackupCalls.Upload(pending, owner.hold(), keys))
         : CompletableFuture.completedFuture(false);
   }
 
   /**
-   * Stores this peer's files for a backup that another peer creates in the same store. Returns false
-   * if one is damaged. That peer then downloads them, which reports the damage to the replica.
+   * Stores this peer's files for a backup that another peer creates in the same store. Returns
+   * false if one is damaged. That peer then downloads them, which reports the damage to the
+   * replica.
    */
   boolean upload(BackupCalls.Upload request) {
     var folder = ReplicaFileSnapshotStore.place(frozen, request.hold());

@@ -1,13 +1,13 @@
 package io.sampo.cluster.backup.incremental;
 
-import java.util.Collection;
-import java.util.HashSet;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,9 +17,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the backups that archives have taken, and those among them that are damaged. It also knows which objects the backups have verified. Descriptors do
- * not change, so it reads each one once. All collections share one listing of the data files.
- * Thread-safe; methods block.
+ * Finds the backups that archives have taken, and those among them that are damaged. It also knows
+ * which objects the backups have verified. Descriptors do not change, so it reads each one once.
+ * All collections share one listing of the data files. Thread-safe; methods block.
  */
 final class BaseIndex {
   private final BackupRepository repository;
@@ -34,12 +34,12 @@ final class BaseIndex {
     final @Nullable UUID archive;
     final long[] files;
     final long[] verifiedTags;
-final boolean isReadable;
+    final boolean isReadable;
 
     Entry(@Nullable UUID archive, long[] files, long[] verifiedTags, boolean isReadable) {
       this.archive = archive;
       this.files = files;
-this.verifiedTags = verifiedTags;
+      this.verifiedTags = verifiedTags;
       this.isReadable = isReadable;
     }
   }
@@ -73,7 +73,9 @@ this.verifiedTags = verifiedTags;
                 : damage(base, "is missing", false));
   }
 
-  /** Returns those of the tags that are in no descriptor's {@link BackupDescriptor#verifiedTags}. */
+  /**
+   * Returns those of the tags that are in no descriptor's {@link BackupDescriptor#verifiedTags}.
+   */
   synchronized Set<Long> unverified(Collection<Long> tags) {
     var unknown = new HashSet<>(tags);
     removeVerified(unknown);
@@ -154,7 +156,12 @@ this.verifiedTags = verifiedTags;
               : descriptor.files().stream()
                   .mapToLong(one -> fingerprint(one.key(), one.extent().lengthBytes()))
                   .toArray();
-      return Optional.of(new Entry(archive, files, descriptor.verifiedTags().stream().mapToLong(Long::longValue).toArray(), true));
+      return Optional.of(
+          new Entry(
+              archive,
+              files,
+              descriptor.verifiedTags().stream().mapToLong(Long::longValue).toArray(),
+              true));
     } catch (BadSnapshotException _) {
       return Optional.of(new Entry(null, new long[0], new long[0], false));
     }

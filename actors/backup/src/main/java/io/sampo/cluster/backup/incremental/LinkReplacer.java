@@ -1,23 +1,24 @@
 package io.sampo.cluster.backup.incremental;
 
-import java.nio.file.Path;
-import io.sampo.storage.io.StorageException;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.snapshot.BadSnapshotException;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import org.slf4j.Logger;
-import java.util.Map;
-import org.slf4j.LoggerFactory;
-import java.util.ArrayList;
-import io.sampo.storage.io.StorageFailure;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
- * Gives the backups of releases up to 0.5.0 files of their own. Those releases put hard links to the
- * live files into a local store. A verified copy replaces each link by a rename, so a crash leaves one
- * or the other, and the next start continues. Thread-safe; methods block.
+ * Gives the backups of releases up to 0.5.0 files of their own. Those releases put hard links to
+ * the live files into a local store. A verified copy replaces each link by a rename, so a crash
+ * leaves one or the other, and the next start continues. Thread-safe; methods block.
  */
 final class LinkReplacer {
   private static final Logger LOG = LoggerFactory.getLogger(LinkReplacer.class);
@@ -40,12 +41,15 @@ final class LinkReplacer {
     if (hasLinks()) {
       var damaged = repository.damagedKeys();
       for (var file : repository.descriptors(BackupRepository.ROOT)) {
-        repository.readIfValid(file).flatMap(backup -> replaceIn(backup, damaged))
+        repository
+            .readIfValid(file)
+            .flatMap(backup -> replaceIn(backup, damaged))
             .ifPresent(reason -> found.put(BackupRepository.nameOf(file), reason));
       }
     }
     if (!found.keySet().equals(failures.keySet())) {
-      found.forEach((backup, reason) -> LOG.warn("Backup {} shares files with live data: {}", backup, reason));
+      found.forEach((backup, reason) ->
+          LOG.warn("Backup {} shares files with live data: {}", backup, reason));
     }
     failures = found;
   }
@@ -53,16 +57,19 @@ final class LinkReplacer {
   /** Spares a store without links the reading of all descriptors. */
   private boolean hasLinks() {
     var store = repository.store();
-    return repository.isLocal() && store.listFolders(BackupRepository.POOLS).stream()
-        .flatMap(pool -> store.list(BackupRepository.POOLS + "/" + pool).stream())
-        .anyMatch(file -> findLink(file.name()).isPresent());
+    return repository.isLocal()
+        && store.listFolders(BackupRepository.POOLS).stream()
+            .flatMap(pool -> store.list(BackupRepository.POOLS + "/" + pool).stream())
+            .anyMatch(file -> findLink(file.name()).isPresent());
   }
 
   /** Returns why a link remains, if one does. */
   private Optional<String> replaceIn(BackupDescriptor backup, Set<String> damaged) {
     try {
       var reasons = new ArrayList<String>();
-      backup.files().forEach(file -> tryReplace(backup.pool(), file, damaged).ifPresent(reasons::add));
+      backup
+          .files()
+          .forEach(file -> tryReplace(backup.pool(), file, damaged).ifPresent(reasons::add));
       return reasons.stream().findFirst();
     } catch (BadSnapshotException e) {
       return Optional.ofNullable(e.getMessage());
@@ -71,7 +78,8 @@ final class LinkReplacer {
 
   private Optional<String> tryReplace(long pool, ShardSnapshotFileEntry file, Set<String> damaged) {
     if (damaged.contains(file.key())) {
-      return findLink(BackupRepository.dataFile(pool, file.key())).map(link -> link + " is damaged");
+      return findLink(BackupRepository.dataFile(pool, file.key()))
+          .map(link -> link + " is damaged");
     }
     try {
       replace(pool, file);
@@ -87,11 +95,12 @@ final class LinkReplacer {
 
   /** Replaces a data file if it is a link. */
   void replace(long pool, ShardSnapshotFileEntry file) {
-    findLink(BackupRepository.dataFile(pool, file.key())).ifPresent(link -> {
-      // Fail before the copy has taken the free space from the other writers.
-      DiskBudget.meterBulk(link).accept(file.extent().lengthBytes());
-      repository.add(pool, file.key(), to -> file.copy(link, to));
-    });
+    findLink(BackupRepository.dataFile(pool, file.key()))
+        .ifPresent(link -> {
+          // Fail before the copy has taken the free space from the other writers.
+          DiskBudget.meterBulk(link).accept(file.extent().lengthBytes());
+          repository.add(pool, file.key(), to -> file.copy(link, to));
+        });
   }
 
   private Optional<Path> findLink(String name) {

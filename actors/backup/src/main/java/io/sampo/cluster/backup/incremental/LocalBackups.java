@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
@@ -9,6 +8,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
 public final class LocalBackups {
   private static final Logger LOG = LoggerFactory.getLogger(LocalBackups.class);
   private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(30);
-private static final Duration LINK_RETRY_PAUSE = Duration.ofMinutes(1);
+  private static final Duration LINK_RETRY_PAUSE = Duration.ofMinutes(1);
 
   /**
    * The services of this peer.
@@ -72,9 +72,9 @@ private static final Duration LINK_RETRY_PAUSE = Duration.ofMinutes(1);
   private final BackupStaging staging;
   private final BackupCreator creator;
   private final BaseIndex bases;
-private final PoolVerifier verifier;
-private final LinkReplacer links;
-private final BackupUploader uploader;
+  private final PoolVerifier verifier;
+  private final LinkReplacer links;
+  private final BackupUploader uploader;
 
   /** Creating, verifying and deleting backups take turns on this peer. */
   private final PerKeyTaskQueue<LocalBackups> turns = new PerKeyTaskQueue<>();
@@ -94,8 +94,18 @@ private final BackupUploader uploader;
     bases = new BaseIndex(repository);
     verifier = new PoolVerifier(repository, bases);
     links = new LinkReplacer(repository);
-    uploader = new BackupUploader(repository, verifier, links, peers, pinner.frozen(), this::allPeersVerify);
-    creator = new BackupCreator(dependencies.catalog(), pinner, repository, sweeper, uploader, peers, dependencies.clock());
+    uploader =
+        new BackupUploader(
+            repository, verifier, links, peers, pinner.frozen(), this::allPeersVerify);
+    creator =
+        new BackupCreator(
+            dependencies.catalog(),
+            pinner,
+            repository,
+            sweeper,
+            uploader,
+            peers,
+            dependencies.clock());
   }
 
   /** Returns false while a peer may run 0.5.0, which verifies files only for a restore. */
@@ -105,15 +115,18 @@ private final BackupUploader uploader;
 
   /** Starts replacing the hard links of earlier releases, and repeats that while any remain. */
   public void replaceLinks() {
-    var _ = CompletableFuture.runAsync(links::replaceAll, dependencies.fileTasks())
-        .whenComplete((_, failure) -> {
-          if (failure != null) {
-            LOG.warn("Cannot check the backups for hard links: {}", Futures.cause(failure).getMessage());
-          }
-          if (failure != null || !links.failures().isEmpty()) {
-            peers.scheduler().later(LINK_RETRY_PAUSE, this::replaceLinks);
-          }
-        });
+    var _ =
+        CompletableFuture.runAsync(links::replaceAll, dependencies.fileTasks())
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                LOG.warn(
+                    "Cannot check the backups for hard links: {}",
+                    Futures.cause(failure).getMessage());
+              }
+              if (failure != null || !links.failures().isEmpty()) {
+                peers.scheduler().later(LINK_RETRY_PAUSE, this::replaceLinks);
+              }
+            });
   }
 
   /** Returns, by backup, why it still shares files with live data. */
@@ -130,8 +143,18 @@ private final BackupUploader uploader;
         list -> new BackupCalls.Listing(repository.list(list.known(), _ -> {})));
     peers.serve(BackupCalls.HAS, shortTasks, has -> repository.find(has.backup()).isPresent());
     peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> dependencies.catalog().state().index());
-    peers.serve(BackupCalls.UPLOAD, dependencies.fileTasks(), upload -> sweeper.isPending(upload.pending()) && uploader.upload(upload));
-    peers.client().serve(BackupCalls.FIND_DAMAGED, find -> exclusively(() -> new BackupCalls.DamagedBackups(verifier.findDamaged(find.backups(), find.fresh()))));
+    peers.serve(
+        BackupCalls.UPLOAD,
+        dependencies.fileTasks(),
+        upload -> sweeper.isPending(upload.pending()) && uploader.upload(upload));
+    peers
+        .client()
+        .serve(
+            BackupCalls.FIND_DAMAGED,
+            find ->
+                exclusively(() ->
+                    new BackupCalls.DamagedBackups(
+                        verifier.findDamaged(find.backups(), find.fresh()))));
     peers.serve(BackupCalls.READ_CHUNK, shortTasks, staging::read);
     peers.serveAction(
         BackupCalls.DISCARD, shortTasks, discard -> staging.discard(discard.operation()));

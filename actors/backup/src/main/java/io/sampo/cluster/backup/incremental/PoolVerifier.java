@@ -1,38 +1,37 @@
 package io.sampo.cluster.backup.incremental;
 
+import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.LocalDisk;
-import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Set;
+import io.sampo.storage.io.SealedFileVerifier;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.util.HashSet;
-import java.util.Objects;
-import java.nio.charset.StandardCharsets;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Predicate;
-import io.sampo.storage.io.StorageException;
-import java.util.UUID;
-import java.util.Optional;
 import io.sampo.storage.snapshot.BadSnapshotException;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import io.sampo.storage.io.StorageFailure;
-import io.sampo.storage.io.SealedFileVerifier;
-import io.sampo.storage.io.FileLengthAndChecksums;
-import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
-
 
 /**
- * Checks the data files of the store before anything comes to depend on them: a new backup that shares
- * them, or a retention that deletes the other backups. Methods block.
+ * Checks the data files of the store before anything comes to depend on them: a new backup that
+ * shares them, or a retention that deletes the other backups. Methods block.
  *
  * <p>A file in a folder is read from the device each time. A bucket keeps checksums of its own, and
  * bills downloads, so an object is read only if no backup has verified it under its present tag.
@@ -54,7 +53,10 @@ record PoolVerifier(BackupRepository repository, BaseIndex index) {
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits();
   }
 
-  /** Returns the keys of the wanted files that are stored intact, and marks those with wrong content. */
+  /**
+   * Returns the keys of the wanted files that are stored intact, and marks those with wrong
+   * content.
+   */
   Set<String> intactKeys(Collection<ShardSnapshotFileEntry> wanted, List<StoredFile> stored) {
     var extents = new HashMap<String, FileLengthAndChecksums>();
     wanted.forEach(file -> extents.put(file.key(), file.extent()));
@@ -67,10 +69,14 @@ record PoolVerifier(BackupRepository repository, BaseIndex index) {
       }
     }
     var unverified = index.unverified(tagsOf(candidates.keySet()));
-    Predicate<StoredFile> isIntact = file ->
-        (file.tag() != null && !unverified.contains(hash(file))) || matches(file, Objects.requireNonNull(candidates.get(file)));
+    Predicate<StoredFile> isIntact =
+        file ->
+            (file.tag() != null && !unverified.contains(hash(file)))
+                || matches(file, Objects.requireNonNull(candidates.get(file)));
     return candidates.keySet().stream()
-        .gather(Gatherers.mapConcurrent(MAX_CONCURRENT_READS, (StoredFile file) -> Optional.of(file).filter(isIntact)))
+        .gather(
+            Gatherers.mapConcurrent(
+                MAX_CONCURRENT_READS, (StoredFile file) -> Optional.of(file).filter(isIntact)))
         .flatMap(Optional::stream)
         .map(StoredFile::shortName)
         .collect(Collectors.toCollection(HashSet::new));
@@ -101,7 +107,8 @@ record PoolVerifier(BackupRepository repository, BaseIndex index) {
       var verifier = new SealedFileVerifier(LocalDisk.INSTANCE, path.get(), extent);
       IntStream.range(0, verifier.blocks()).forEach(verifier::verifyUncached);
     } else {
-      try (var in = VerifyingInputStream.ofDownload(repository.store().read(name), Path.of(name), extent)) {
+      try (var in =
+          VerifyingInputStream.ofDownload(repository.store().read(name), Path.of(name), extent)) {
         in.drain();
       }
     }
@@ -119,14 +126,21 @@ record PoolVerifier(BackupRepository repository, BaseIndex index) {
       filesOf(fresh).ifPresent(content -> intact.put(content.pool(), content.keys()));
     }
     return backups.stream()
-        .filter(backup -> marked.contains(backup)
-            || filesOf(backup).filter(content -> isIntact(content, intact.computeIfAbsent(content.pool(), _ -> new HashSet<>()))).isEmpty())
+        .filter(backup ->
+            marked.contains(backup)
+                || filesOf(backup)
+                    .filter(content ->
+                        isIntact(
+                            content, intact.computeIfAbsent(content.pool(), _ -> new HashSet<>())))
+                    .isEmpty())
         .toList();
   }
 
   private record PoolFiles(long pool, List<ShardSnapshotFileEntry> files) {
     Set<String> keys() {
-      return files.stream().map(ShardSnapshotFileEntry::key).collect(Collectors.toCollection(HashSet::new));
+      return files.stream()
+          .map(ShardSnapshotFileEntry::key)
+          .collect(Collectors.toCollection(HashSet::new));
     }
   }
 
@@ -134,14 +148,18 @@ record PoolVerifier(BackupRepository repository, BaseIndex index) {
     var file = repository.find(backup).orElse(null);
     try {
       var descriptor = file == null ? null : repository.read(file).orElse(null);
-      return descriptor == null ? Optional.empty() : Optional.of(new PoolFiles(descriptor.pool(), descriptor.files()));
+      return descriptor == null
+          ? Optional.empty()
+          : Optional.of(new PoolFiles(descriptor.pool(), descriptor.files()));
     } catch (BadSnapshotException _) {
-repository.markDamaged(backup);
+      repository.markDamaged(backup);
       return Optional.empty();
     }
   }
 
-  /** Adds to the known {@code intact} keys. An archived object counts, since it can be brought back. */
+  /**
+   * Adds to the known {@code intact} keys. An archived object counts, since it can be brought back.
+   */
   private boolean isIntact(PoolFiles content, Set<String> intact) {
     var unknown = content.keys();
     unknown.removeAll(intact);

@@ -1,24 +1,24 @@
 package io.sampo.cluster.backup.incremental;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.ArrayList;
-import java.util.Set;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.runtime.ClusterClock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The steps of a scheduled run: create, verify, and apply the retention. */
 public record ScheduledBackups(BackupService backups) implements BackupScheduler.Steps {
-private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class);
 
   @Override
   public CompletionStage<String> backUp(StoredBackupSchedule stored) {
@@ -53,13 +53,16 @@ private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class
   }
 
   /** Checks the schedule's backups first, unless none would expire even if all are good. */
-  private CompletionStage<List<String>> findExpired(List<StoredBackup> all, StoredBackupSchedule.Definition definition, String newest) {
+  private CompletionStage<List<String>> findExpired(
+      List<StoredBackup> all, StoredBackupSchedule.Definition definition, String newest) {
     if (expired(all, definition, newest, Set.of(), backups.clock()).isEmpty()) {
       return CompletableFuture.completedStage(List.of());
     }
-    return backups.findDamaged(own(all, definition.id()).map(StoredBackup::name).toList(), newest)
+    return backups
+        .findDamaged(own(all, definition.id()).map(StoredBackup::name).toList(), newest)
         .thenApply(damaged -> {
-          damaged.forEach(name -> LOG.warn("Backup {} is damaged, and does not count for keep_last", name));
+          damaged.forEach(
+              name -> LOG.warn("Backup {} is damaged, and does not count for keep_last", name));
           return expired(all, definition, newest, damaged, backups.clock());
         });
   }
@@ -90,7 +93,9 @@ private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class
   static List<String> expired(
       List<StoredBackup> byDate,
       StoredBackupSchedule.Definition definition,
-      String newest, Set<String> damaged, ClusterClock clock) {
+      String newest,
+      Set<String> damaged,
+      ClusterClock clock) {
     long keepLast = definition.schedule().keepLast();
     var interval = Duration.ofSeconds(definition.schedule().intervalSec());
     var surplus = expired(byDate, definition.id(), keepLast, newest, damaged);
@@ -109,7 +114,8 @@ private static final Logger LOG = LoggerFactory.getLogger(ScheduledBackups.class
   /**
    * Selects by succession, and among the backups of earlier releases by date. {@code newest} stays
    * wherever it is sorted. The last one stays too, so that two overlapping runs do not delete each
-   * other's backups. A damaged backup does not count. It may have intact collections, so it stays until {@code keepLast} good ones have followed it.
+   * other's backups. A damaged backup does not count. It may have intact collections, so it stays
+   * until {@code keepLast} good ones have followed it.
    */
   static List<String> expired(
       List<StoredBackup> byDate, UUID schedule, long keepLast, String newest, Set<String> damaged) {

@@ -1,8 +1,8 @@
 package io.sampo.cluster.backup.incremental;
 
-import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -33,7 +33,8 @@ public record StoredBackup(
    *
    * @param archive the id of the collection whose archive has this backup as a base
    * @param sequence orders a schedule's backups whatever the clocks show; absent up to 0.4.0
-   * @param session the process that ran the schedule, as in {@code ScheduleSessions}; absent up to 0.5.0
+   * @param session the process that ran the schedule, as in {@code ScheduleSessions}; absent up to
+   *     0.5.0
    */
   public record Origin(
       long startedMillis,
@@ -41,14 +42,21 @@ public record StoredBackup(
       @Nullable String schedule,
       @Nullable UUID scheduleId,
       @Nullable UUID archive,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long sequence, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UUID session) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long sequence,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UUID session) {}
 
-  /** Returns true if the schedule of a copy of the cluster has taken it, given this cluster's sessions. */
-boolean isForeignTo(ScheduleSessions own) {
-  return origin != null && origin.session() != null && origin.sequence() != null && !own.contains(origin.session(), origin.sequence());
-}
+  /**
+   * Returns true if the schedule of a copy of the cluster has taken it, given this cluster's
+   * sessions.
+   */
+  boolean isForeignTo(ScheduleSessions own) {
+    return origin != null
+        && origin.session() != null
+        && origin.sequence() != null
+        && !own.contains(origin.session(), origin.sequence());
+  }
 
-/** Describes the backup for clients. */
+  /** Describes the backup for clients. */
   BackupsApi.Backup describe() {
     return new BackupsApi.Backup(
         name,

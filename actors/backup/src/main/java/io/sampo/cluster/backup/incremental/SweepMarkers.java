@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import java.util.zip.CRC32C;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.Scheduler;
 import io.sampo.storage.io.StorageException;
@@ -15,11 +14,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.zip.CRC32C;
 
 /**
  * The files in {@code sweeps/}. Each lists the keys of the data files that a sweep may be deleting,
- * one per line, after a line with their checksum. A marker without a valid checksum, as from a release
- * up to 0.5.0, stands for all keys. Methods block.
+ * one per line, after a line with their checksum. A marker without a valid checksum, as from a
+ * release up to 0.5.0, stands for all keys. Methods block.
  */
 record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
   /** How long a sweep may start deletions before it needs a new marker. */
@@ -34,7 +34,9 @@ record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
   /** Writes or replaces a marker, and returns its name. */
   String write(UUID id, Collection<String> keys) {
     var name = FOLDER + "/" + id;
-    repository.store().write(name, withChecksum(String.join("\n", keys)).getBytes(StandardCharsets.UTF_8));
+    repository
+        .store()
+        .write(name, withChecksum(String.join("\n", keys)).getBytes(StandardCharsets.UTF_8));
     return name;
   }
 

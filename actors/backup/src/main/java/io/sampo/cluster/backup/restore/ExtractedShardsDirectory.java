@@ -61,7 +61,8 @@ public record ExtractedShardsDirectory(Path folder, Reservation memory) {
         var image = read(() -> ShardImage.open(copy, manifest))) {
       image.fetchFrom(here.files().folder());
       if (!image.missing().isEmpty()) {
-        // The other server has omitted what this replica lists, so one of those files may be damaged.
+        // The other server has omitted what this replica lists, so one of those files may be
+        // damaged.
         here.files().files().forEach(here.files()::verify);
         throw new BadSnapshotException(
             "it lacks files that this shard does not have, or not any more; have one made for"

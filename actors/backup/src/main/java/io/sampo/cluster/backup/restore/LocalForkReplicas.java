@@ -1,14 +1,13 @@
 package io.sampo.cluster.backup.restore;
 
-import java.nio.file.Path;
-import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
-import io.sampo.shard.handle.ReplicaHandle;
-import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.handle.DamagedReplicaException;
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
@@ -23,6 +22,7 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -15,15 +15,12 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,12 +58,14 @@ record RestorePreparer(RestoreService.Dependencies dependencies, RestoreRun run)
     alignIndexes(run.entry(), plan.content().indexes(), retained);
   }
 
-  private List<ShardKeyProperties> keys() { return new RestoredKeys(run.plan(), dependencies.members().known()).all(); }
+  private List<ShardKeyProperties> keys() {
+    return new RestoredKeys(run.plan(), dependencies.members().known()).all();
+  }
 
-private void createKeys() {
-for (var key : keys()) {
-var entry = run.entry();
-if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
+  private void createKeys() {
+    for (var key : keys()) {
+      var entry = run.entry();
+      if (!key.unfilled() && entry.key(key.key()).isEmpty()) {
         Futures.join(
             dependencies.points().createShardKey(entry.name(), key.toRequest(entry.config())));
       }

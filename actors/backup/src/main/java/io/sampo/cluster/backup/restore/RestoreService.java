@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.restore;
 
-import java.util.function.Consumer;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -36,6 +35,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -134,9 +134,11 @@ public final class RestoreService {
         return;
       }
       for (var plan : source.plans()) {
-  new RestoredKeys(plan, dependencies.members().known()).warnings(dependencies.catalog().state()).forEach(warnings.andThen(LOG::warn));
-}
-var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
+        new RestoredKeys(plan, dependencies.members().known())
+            .warnings(dependencies.catalog().state())
+            .forEach(warnings.andThen(LOG::warn));
+      }
+      var job = new RestoreEntry.Job(id, source.origin(), 0, source.plans().size());
       startAndAwait(job, source);
       // A slow peer fails nothing.
       Futures.join(

@@ -1,10 +1,11 @@
 package io.sampo.cluster.backup.restore;
 
-import java.util.List;
-import java.util.ArrayList;
-import io.sampo.storage.model.PeerId;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
+import io.sampo.storage.model.PeerId;
+import java.util.ArrayList;
+import java.util.List;
+
 /**
  * The shard keys that a restore creates. A key keeps the peers of its placement that are members of
  * this cluster. If too few are to take its writes, as in another cluster, it may go to any peer.
@@ -25,13 +26,17 @@ record RestoredKeys(RestorePlan plan, List<PeerId> members) {
   /** Describes the placements that change. A key that exists keeps its own. */
   List<String> warnings(CatalogState state) {
     var existing = state.resolve(plan.collection());
-    var changed = plan.content().allKeys().stream()
-        .filter(key -> existing.flatMap(entry -> entry.key(key.key())).isEmpty())
-        .filter(key -> !keptPeers(key).equals(key.placement()))
-        .toList();
-    var warnings = new ArrayList<>(changed.stream().limit(MAX_WARNINGS).map(this::describe).toList());
+    var changed =
+        plan.content().allKeys().stream()
+            .filter(key -> existing.flatMap(entry -> entry.key(key.key())).isEmpty())
+            .filter(key -> !keptPeers(key).equals(key.placement()))
+            .toList();
+    var warnings =
+        new ArrayList<>(changed.stream().limit(MAX_WARNINGS).map(this::describe).toList());
     if (changed.size() > MAX_WARNINGS) {
-      warnings.add("%d more shard keys of `%s` cannot keep their placement".formatted(changed.size() - MAX_WARNINGS, plan.collection()));
+      warnings.add(
+          "%d more shard keys of `%s` cannot keep their placement"
+              .formatted(changed.size() - MAX_WARNINGS, plan.collection()));
     }
     return warnings;
   }
@@ -39,6 +44,10 @@ record RestoredKeys(RestorePlan plan, List<PeerId> members) {
   private String describe(ShardKeyProperties key) {
     var kept = keptPeers(key);
     return "Shard key %s of `%s` cannot keep its placement %s in this cluster, and is placed on %s"
-        .formatted(key.key().shown(), plan.collection(), key.placement(), kept.isEmpty() ? "any peers" : kept.toString());
+        .formatted(
+            key.key().shown(),
+            plan.collection(),
+            key.placement(),
+            kept.isEmpty() ? "any peers" : kept.toString());
   }
 }

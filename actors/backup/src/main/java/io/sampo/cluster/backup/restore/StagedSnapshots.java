@@ -1,10 +1,10 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.backup.store.JsonChecksum;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.store.JsonChecksum;
 import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCodec;
@@ -152,7 +152,8 @@ public final class StagedSnapshots {
             existing.map(entry -> keptShards(entry, plans.getFirst())).orElse(Set.of()));
     var contents = new Contents(plans, header.aliases(), retention, qdrantArchive);
     DISK.createFolder(files.of(id)); // a snapshot without shards extracts nothing
-    DISK.replace(files.of(id).resolve(PLAN), JsonChecksum.add(CatalogCodec.write(contents, Contents.class)));
+    DISK.replace(
+        files.of(id).resolve(PLAN), JsonChecksum.add(CatalogCodec.write(contents, Contents.class)));
     return contents;
   }
 

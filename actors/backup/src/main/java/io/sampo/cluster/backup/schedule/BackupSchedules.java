@@ -83,6 +83,8 @@ public record BackupSchedules(
     }
     return propose
         .apply(StoredBackupSchedule.setDefinition(name, null))
-        .thenCompose(_ -> propose.apply(StoredBackupSchedule.setLastRun(name, null))).thenCompose(_ -> propose.apply(StoredBackupSchedule.set(StoredBackupSchedule.sessionsKey(name), null)));
+        .thenCompose(_ -> propose.apply(StoredBackupSchedule.setLastRun(name, null)))
+        .thenCompose(_ ->
+            propose.apply(StoredBackupSchedule.set(StoredBackupSchedule.sessionsKey(name), null)));
   }
 }

@@ -1,16 +1,17 @@
 package io.sampo.cluster.backup.schedule;
 
-import java.util.UUID;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import java.util.TreeMap;
 import io.sampo.cluster.control.catalog.CatalogState;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
 /**
- * Tells a schedule's own backups from those of a copy of the cluster, which has the same schedule and
- * may share the store. A <em>session</em> is the random id of a server process. Before each run, the
- * process commits the run's sequence under its session, and the backup stores both. What a cluster
- * commits after it was copied is in no other's metadata.
+ * Tells a schedule's own backups from those of a copy of the cluster, which has the same schedule
+ * and may share the store. A <em>session</em> is the random id of a server process. Before each
+ * run, the process commits the run's sequence under its session, and the backup stores both. What a
+ * cluster commits after it was copied is in no other's metadata.
  *
  * @param lastSequences by session, the sequence of its last run
  */
@@ -19,7 +20,9 @@ public record ScheduleSessions(Map<UUID, Long> lastSequences) {
   private static final int RECENT_SESSIONS = 32;
 
   public static ScheduleSessions of(CatalogState state, String schedule) {
-    return state.value(StoredBackupSchedule.sessionsKey(schedule), ScheduleSessions.class).orElse(new ScheduleSessions(Map.of()));
+    return state
+        .value(StoredBackupSchedule.sessionsKey(schedule), ScheduleSessions.class)
+        .orElse(new ScheduleSessions(Map.of()));
   }
 
   /** Returns true if this cluster has begun that run. */

@@ -92,9 +92,11 @@ public record StoredBackupSchedule(String name, Definition definition, Optional<
     return set(RUNS + name, run);
   }
 
-  static String sessionsKey(String name) { return RUNS + name + "/sessions"; }
+  static String sessionsKey(String name) {
+    return RUNS + name + "/sessions";
+  }
 
-static CatalogCommand set(String key, @Nullable Record value) {
+  static CatalogCommand set(String key, @Nullable Record value) {
     return new CatalogCommand.SetKey(
         key,
         value == null

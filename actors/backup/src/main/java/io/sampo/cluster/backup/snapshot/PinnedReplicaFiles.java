@@ -1,14 +1,13 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.storage.io.StorageException;
-import io.sampo.shard.handle.FrozenReplica;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.shard.handle.DamagedReplicaException;
+import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.nio.file.Path;
 
@@ -42,7 +41,12 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
     }
 
     @Override
-    public void fetch(ShardSnapshotFileEntry file, Path to, boolean mayLink) { if (mayLink) { files.link(file, to); } else { files.copy(file, to); }
+    public void fetch(ShardSnapshotFileEntry file, Path to, boolean mayLink) {
+      if (mayLink) {
+        files.link(file, to);
+      } else {
+        files.copy(file, to);
+      }
     }
 
     @Override
@@ -61,9 +65,11 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
         files.fetch(peer, hold, file, to);
       } catch (RuntimeException e) {
         var damage =
-            e instanceof StorageException received && received.failure() instanceof StorageFailure.Corrupt
+            e instanceof StorageException received
+                    && received.failure() instanceof StorageFailure.Corrupt
                 // A peer of 0.5.0 sends its files unverified.
-                ? "%s of shard %s does not match its checksums".formatted(file.path(), replica.shard())
+                ? "%s of shard %s does not match its checksums"
+                    .formatted(file.path(), replica.shard())
                 : DamagedReplicaException.descriptionIn(e).orElseThrow(() -> e);
         throw new DamagedReplicaException(replica, "on peer " + peer + ", " + damage, false);
       }

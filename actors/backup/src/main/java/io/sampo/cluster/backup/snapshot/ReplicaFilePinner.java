@@ -1,21 +1,18 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.storage.io.LocalDisk;
-import java.util.Map;
-import io.sampo.shard.handle.FrozenReplica;
-import io.sampo.storage.io.DiskBudget;
-import java.util.Comparator;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Futures;
-import io.sampo.shard.handle.ReplicaFiles;
+import io.sampo.shard.handle.DamagedReplicaException;
+import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -26,8 +23,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -67,15 +66,17 @@ public record ReplicaFilePinner(
    * Takes a point-in-time copy of every shard of the collections. The copies are taken
    * concurrently, so that they are close together in time. Blocks.
    *
-   * @param suspects per shard, the peers on which earlier attempts have met damage, in that order. They
-   *     are tried last, and succeed if they have only lost an index.
+   * @param suspects per shard, the peers on which earlier attempts have met damage, in that order.
+   *     They are tried last, and succeed if they have only lost an index.
    */
-  public List<PinnedShard> hold(Collection<CollectionEntry> entries, Map<ReplicaId, List<PeerId>> suspects) {
+  public List<PinnedShard> hold(
+      Collection<CollectionEntry> entries, Map<ReplicaId, List<PeerId>> suspects) {
     var holding = new ArrayList<CompletableFuture<PinnedShard>>();
     for (var entry : entries) {
       for (var shard : ReadableShards.of(entry)) {
         holding.add(
-            hold(entry, shard, suspects.getOrDefault(entry.replica(shard), List.of())).thenApply(files -> new PinnedShard(entry, shard, files))
+            hold(entry, shard, suspects.getOrDefault(entry.replica(shard), List.of()))
+                .thenApply(files -> new PinnedShard(entry, shard, files))
                 .toCompletableFuture());
       }
     }
@@ -117,11 +118,13 @@ public record ReplicaFilePinner(
       DiskBudget.meterBulk(to).accept(file.extent().lengthBytes());
       pinned.fetch(file, to, true);
     }
-    LocalDisk.INSTANCE.replaceWithoutSync(folder.resolve(ShardSnapshotFileEntry.MANIFEST), manifest);
+    LocalDisk.INSTANCE.replaceWithoutSync(
+        folder.resolve(ShardSnapshotFileEntry.MANIFEST), manifest);
   }
 
   /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
-  private CompletionStage<PinnedReplicaFiles> hold(CollectionEntry entry, ShardId shard, List<PeerId> suspects) {
+  private CompletionStage<PinnedReplicaFiles> hold(
+      CollectionEntry entry, ShardId shard, List<PeerId> suspects) {
     var peers =
         entry
             .holders(shard, ReplicaState::isActive)
@@ -143,7 +146,9 @@ public record ReplicaFilePinner(
   /** Makes a point-in-time copy of this peer's replica, which must be whole. Blocks. */
   public PinnedReplicaFiles own(CollectionEntry entry, ShardId shard) {
     return Futures.join(
-        hold(entry.replica(shard), here(entry, shard)
+        hold(
+            entry.replica(shard),
+            here(entry, shard)
                 .orElseThrow(() ->
                     new RejectedException(
                         new Rejection.BadInput(
@@ -151,20 +156,19 @@ public record ReplicaFilePinner(
   }
 
   private Optional<ReplicaHandle> here(CollectionEntry entry, ShardId shard) {
-    return replicas
-        .find(entry.replica(shard))
-        .filter(found -> found.state().holdsData())
-        ;
+    return replicas.find(entry.replica(shard)).filter(found -> found.state().holdsData());
   }
 
   private CompletionStage<PinnedReplicaFiles> hold(ReplicaId id, ReplicaHandle here) {
     var folder = frozen.resolve(ids.get().toString());
     return FrozenReplica.freeze(id, here, folder)
         .<PinnedReplicaFiles>thenApply(files -> new PinnedReplicaFiles.Local(self, files))
-        .exceptionallyComposeAsync(failure -> {
-          LocalDisk.INSTANCE.delete(folder);
-          return CompletableFuture.failedStage(failure);
-        }, Thread::startVirtualThread);
+        .exceptionallyComposeAsync(
+            failure -> {
+              LocalDisk.INSTANCE.delete(folder);
+              return CompletableFuture.failedStage(failure);
+            },
+            Thread::startVirtualThread);
   }
 
   /** Tries the peers in order until one makes a point-in-time copy of its replica. */

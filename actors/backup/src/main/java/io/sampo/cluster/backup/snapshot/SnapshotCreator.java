@@ -1,10 +1,5 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.handle.FrozenReplica;
-import java.util.HashMap;
-import java.util.function.Function;
-import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.cluster.api.backup.SnapshotEntry.OmittedShard;
 import io.sampo.cluster.api.backup.SnapshotScope;
@@ -13,17 +8,19 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
+import io.sampo.shard.handle.DamagedReplicaException;
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.snapshot.SnapshotWriter;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -32,16 +29,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Creates snapshots of local replicas. It first hard-links the files of all replicas, which is
- * fast, and then copies them into an archive or links them into a folder. Every file is verified on the way. If one is damaged, the snapshot takes that shard from another
- * peer, and writes its output again. Methods block.
+ * fast, and then copies them into an archive or links them into a folder. Every file is verified on
+ * the way. If one is damaged, the snapshot takes that shard from another peer, and writes its
+ * output again. Methods block.
  */
-public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listener, ReplicaFilePinner pinner) {
+public record SnapshotCreator(
+    SnapshotSelector selector, ListenerCatchUp listener, ReplicaFilePinner pinner) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCreator.class);
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -65,7 +65,8 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
 
   /** Writes a snapshot archive to a new file. */
   public Created<SnapshotWriter.WrittenSnapshot> write(SnapshotScope scope, Path file) {
-    return create(scope, file, capture -> write(capture.header(), capture.shards(), Set.of(), file));
+    return create(
+        scope, file, capture -> write(capture.header(), capture.shards(), Set.of(), file));
   }
 
   /** Creates a snapshot as a folder instead of an archive, hard-linking immutable segment files. */
@@ -75,16 +76,20 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
 
   private static UnpackedSnapshot link(Capture capture, Path into) {
     var names = new ArrayList<String>();
-    Function<String, Path> add = name -> {
-      names.add(name);
-      DISK.createFolder(into.resolve(name).resolveSibling(""));
-      return into.resolve(name);
-    };
+    Function<String, Path> add =
+        name -> {
+          names.add(name);
+          DISK.createFolder(into.resolve(name).resolveSibling(""));
+          return into.resolve(name);
+        };
     DISK.replaceWithoutSync(add.apply(SnapshotHeader.NAME), capture.header().toBytes());
     for (var shard : capture.shards()) {
       var replica = shard.replica();
-      DISK.replaceWithoutSync(add.apply(shard.name() + "/" + ShardSnapshotFileEntry.MANIFEST), replica.manifest());
-      replica.files().forEach(file -> replica.link(file, add.apply(shard.name() + "/" + file.path())));
+      DISK.replaceWithoutSync(
+          add.apply(shard.name() + "/" + ShardSnapshotFileEntry.MANIFEST), replica.manifest());
+      replica
+          .files()
+          .forEach(file -> replica.link(file, add.apply(shard.name() + "/" + file.path())));
     }
     var snapshot = new UnpackedSnapshot(into);
     snapshot.seal(names);
@@ -100,22 +105,23 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
     return create(scope, file, capture -> writePartial(capture, known, file)).snapshot();
   }
 
-  private static Optional<SnapshotWriter.WrittenSnapshot> writePartial(Capture capture, ShardManifest known, Path file) {
+  private static Optional<SnapshotWriter.WrittenSnapshot> writePartial(
+      Capture capture, ShardManifest known, Path file) {
     var shard = capture.shards().getFirst();
     var manifest = shard.replica().manifest();
-      var left = new HashSet<String>();
-      // A server of 0.3.0 knows its files by their checksums.
-      for (var keys : Keys.values()) {
-        var files = ShardSnapshotFileEntry.of(manifest, keys);
-        if (known.isUpToDateWith(manifest(files, capture.parts().getFirst().entry()))) {
-          return Optional.empty();
-        }
-        files.stream()
-            .filter(one -> known.files().contains(one.key()))
-            .forEach(one -> left.add(one.path()));
+    var left = new HashSet<String>();
+    // A server of 0.3.0 knows its files by their checksums.
+    for (var keys : Keys.values()) {
+      var files = ShardSnapshotFileEntry.of(manifest, keys);
+      if (known.isUpToDateWith(manifest(files, capture.parts().getFirst().entry()))) {
+        return Optional.empty();
       }
-      var header = header(SnapshotHeader.Kind.PARTIAL, capture.header().collections());
-      return Optional.of(write(header, List.of(shard), left, file));
+      files.stream()
+          .filter(one -> known.files().contains(one.key()))
+          .forEach(one -> left.add(one.path()));
+    }
+    var header = header(SnapshotHeader.Kind.PARTIAL, capture.header().collections());
+    return Optional.of(write(header, List.of(shard), left, file));
   }
 
   /** Captures the shards and has {@code writer} create {@code output}, until it meets no damage. */
@@ -128,7 +134,8 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
         try {
           return new Created<>(writer.apply(capture), capture.omitted());
         } catch (DamagedReplicaException damage) {
-          if (failures.merge(damage.replica(), 1, Integer::sum) == ReplicaFilePinner.MAX_DAMAGED_ATTEMPTS) {
+          if (failures.merge(damage.replica(), 1, Integer::sum)
+              == ReplicaFilePinner.MAX_DAMAGED_ATTEMPTS) {
             throw damage;
           }
           LOG.warn("A snapshot starts over: {}", damage.getMessage());
@@ -143,9 +150,11 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
 
   /** Returns the capture with other files for the damaged shard. */
   private Capture replace(Capture capture, DamagedReplicaException damage) {
-    var shards = capture.shards().stream()
-        .map(shard -> shard.replica().id().equals(damage.replica()) ? replace(shard, damage) : shard)
-        .toList();
+    var shards =
+        capture.shards().stream()
+            .map(shard ->
+                shard.replica().id().equals(damage.replica()) ? replace(shard, damage) : shard)
+            .toList();
     if (!isUsable(capture.parts(), shards)) {
       throw ReadableShards.changed();
     }
@@ -159,17 +168,27 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
       Futures.join(own.source().get().freeze(own.folder()));
       return shard;
     }
-    return new Frozen(shard.entry(), shard.name(), pinner.substitute(shard.entry(), damage, own.folder()));
+    return new Frozen(
+        shard.entry(), shard.name(), pinner.substitute(shard.entry(), damage, own.folder()));
   }
 
-  /** Returns false if the shards have changed since they were selected. Throws if one cannot be restored. */
+  /**
+   * Returns false if the shards have changed since they were selected. Throws if one cannot be
+   * restored.
+   */
   private boolean isUsable(List<Part> parts, List<Frozen> shards) {
-    var substituted = shards.stream().map(Frozen::replica).filter(replica -> replica.source().isEmpty()).map(FrozenReplica::id).collect(Collectors.toSet());
+    var substituted =
+        shards.stream()
+            .map(Frozen::replica)
+            .filter(replica -> replica.source().isEmpty())
+            .map(FrozenReplica::id)
+            .collect(Collectors.toSet());
     if (!parts.stream().allMatch(part -> selector.isUnchanged(part, substituted))) {
       return false;
     }
     for (var shard : shards) {
-      ReadableShards.requireRestorable(shard.entry(), shard.replica().id().shard(), shard.replica().manifest());
+      ReadableShards.requireRestorable(
+          shard.entry(), shard.replica().id().shard(), shard.replica().manifest());
     }
     return true;
   }
@@ -213,7 +232,9 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
         writer.add(shard.name() + "/" + ShardSnapshotFileEntry.MANIFEST, replica.manifest());
         for (var one : replica.files()) {
           if (!left.contains(one.path())) {
-            replica.read(one, in -> writer.add(shard.name() + "/" + one.path(), in, one.extent().lengthBytes()));
+            replica.read(
+                one,
+                in -> writer.add(shard.name() + "/" + one.path(), in, one.extent().lengthBytes()));
           }
         }
       }
@@ -226,8 +247,9 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
         parts.stream()
             .map(part ->
                 SnapshotHeader.Content.of(
-                    part.entry(),
-                    part.replicas().keySet().stream().map(ShardId::value).sorted().toList()).withPlacements(state, part.entry().uuid()))
+                        part.entry(),
+                        part.replicas().keySet().stream().map(ShardId::value).sorted().toList())
+                    .withPlacements(state, part.entry().uuid()))
             .toList();
     return switch (scope) {
       case SnapshotScope.OfCollection _ -> header(SnapshotHeader.Kind.COLLECTION, contents);
@@ -257,10 +279,15 @@ public record SnapshotCreator(SnapshotSelector selector, ListenerCatchUp listene
         var entry = parts.get(i).entry();
         var name = SnapshotHeader.folder(i, replica.getKey().value());
         all.add(
-            FrozenReplica.freeze(entry.replica(replica.getKey()), replica.getValue(), folder.resolve(name))
-                .exceptionallyComposeAsync(failure -> Futures.cause(failure) instanceof DamagedReplicaException damage
-                    ? CompletableFuture.completedStage(pinner.substitute(entry, damage, folder.resolve(name)))
-                    : CompletableFuture.failedStage(failure), Thread::startVirtualThread)
+            FrozenReplica.freeze(
+                    entry.replica(replica.getKey()), replica.getValue(), folder.resolve(name))
+                .exceptionallyComposeAsync(
+                    failure ->
+                        Futures.cause(failure) instanceof DamagedReplicaException damage
+                            ? CompletableFuture.completedStage(
+                                pinner.substitute(entry, damage, folder.resolve(name)))
+                            : CompletableFuture.failedStage(failure),
+                    Thread::startVirtualThread)
                 .thenApply(files -> new Frozen(entry, name, files))
                 .toCompletableFuture());
       }

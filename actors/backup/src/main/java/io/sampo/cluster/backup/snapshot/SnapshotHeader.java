@@ -1,31 +1,31 @@
 package io.sampo.cluster.backup.snapshot;
 
-import java.util.UUID;
-import io.sampo.storage.model.ShardKey;
-import java.util.stream.Stream;
-import java.util.HashMap;
-import io.sampo.cluster.control.catalog.ShardKeyPlacement;
-import java.util.function.Function;
-import io.sampo.cluster.control.catalog.CatalogState;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.control.ring.HashRing;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The metadata of a snapshot, stored as the first file of the archive.
@@ -102,28 +102,40 @@ public record SnapshotHeader(
     }
 
     /** Returns the properties of all keys: those in {@code keys}, and then the unfilled ones. */
-public List<ShardKeyProperties> allKeys() {
-  var stored = new HashMap<ShardKey, ShardKeyProperties>();
-  keyProperties.forEach(key -> stored.put(key.key(), key));
-  var filled = keys.stream().map(key -> {
-    var own = stored.get(key.key());
-    return new ShardKeyProperties(key.key(), key.shards().size(), false, own == null ? null : own.replicas(), own == null ? List.of() : own.placement());
-  });
-  return Stream.concat(filled, keyProperties.stream().filter(ShardKeyProperties::unfilled)).toList();
-}
+    public List<ShardKeyProperties> allKeys() {
+      var stored = new HashMap<ShardKey, ShardKeyProperties>();
+      keyProperties.forEach(key -> stored.put(key.key(), key));
+      var filled =
+          keys.stream()
+              .map(key -> {
+                var own = stored.get(key.key());
+                return new ShardKeyProperties(
+                    key.key(),
+                    key.shards().size(),
+                    false,
+                    own == null ? null : own.replicas(),
+                    own == null ? List.of() : own.placement());
+              });
+      return Stream.concat(filled, keyProperties.stream().filter(ShardKeyProperties::unfilled))
+          .toList();
+    }
 
-/** Adds the placements that the keys of a collection have now. */
-public Content withPlacements(CatalogState state, UUID collection) {
-  return withPlacements(key -> ShardKeyPlacement.of(state, collection, key).peers());
-}
+    /** Adds the placements that the keys of a collection have now. */
+    public Content withPlacements(CatalogState state, UUID collection) {
+      return withPlacements(key -> ShardKeyPlacement.of(state, collection, key).peers());
+    }
 
-public Content withPlacements(Function<ShardKey, List<Long>> peersOf) {
-  var properties = allKeys().stream().map(key -> key.withPlacement(peersOf.apply(key.key())))
-      .filter(key -> key.replicas() != null || !key.placement().isEmpty()).toList();
-  return new Content(name, config, indexes, keys, shardCount, shards, foreignPoints, properties);
-}
+    public Content withPlacements(Function<ShardKey, List<Long>> peersOf) {
+      var properties =
+          allKeys().stream()
+              .map(key -> key.withPlacement(peersOf.apply(key.key())))
+              .filter(key -> key.replicas() != null || !key.placement().isEmpty())
+              .toList();
+      return new Content(
+          name, config, indexes, keys, shardCount, shards, foreignPoints, properties);
+    }
 
-/** Returns a test for the stored points of a shard that are to be restored. */
+    /** Returns a test for the stored points of a shard that are to be restored. */
     public Predicate<PointId> ownedBy(int shard) {
       if (!foreignPoints) {
         return _ -> true;

@@ -1,16 +1,15 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.cluster.control.catalog.ShardKeyPlacement;
-import io.sampo.shard.model.ReplicaId;
-import java.util.Set;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -23,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Selects the local replicas for a snapshot: those with a whole copy of their shard. Any other
@@ -105,24 +105,33 @@ public record SnapshotSelector(
           part -> part.omitted().forEach(shard -> requireUnassigned(part.entry(), shard)));
     }
     if (isListener) {
-  parts.forEach(part -> requireCopies(part, state, isEmpty));
-}
-return parts;
-}
-
-/** A listener may lack only the shards that a placement keeps from it, and must have some other. */
-private void requireCopies(Part part, CatalogState state, boolean isEmpty) {
-  var lacking = part.omitted().stream().filter(shard -> isEmpty || ShardKeyPlacement.of(state, part.entry(), shard).allows(self)).findFirst();
-  if (lacking.isPresent()) {
-    throw new RejectedException(new Rejection.ShardUnavailable(
-        "the snapshot would lack shard %s of %s, of which this listener has no replica; add one with replicate_shard".formatted(lacking.get(), part.entry().name())));
+      parts.forEach(part -> requireCopies(part, state, isEmpty));
+    }
+    return parts;
   }
-}
+
+  /**
+   * A listener may lack only the shards that a placement keeps from it, and must have some other.
+   */
+  private void requireCopies(Part part, CatalogState state, boolean isEmpty) {
+    var lacking =
+        part.omitted().stream()
+            .filter(
+                shard -> isEmpty || ShardKeyPlacement.of(state, part.entry(), shard).allows(self))
+            .findFirst();
+    if (lacking.isPresent()) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "the snapshot would lack shard %s of %s, of which this listener has no replica; add one with replicate_shard"
+                  .formatted(lacking.get(), part.entry().name())));
+    }
+  }
 
   /**
    * Returns true if the replicas have stayed whole, in the same incarnations and hash rings.
    *
-   * @param substituted the shards that are taken from other peers, whose local replicas do not matter
+   * @param substituted the shards that are taken from other peers, whose local replicas do not
+   *     matter
    */
   boolean isUnchanged(Part part, Set<ReplicaId> substituted) {
     var state = catalog.state();

@@ -125,8 +125,7 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
             new StoredFile(
                 name, ImmutableFileOperations.size(file), ImmutableFileOperations.modified(file)))
         : UnpackedSnapshot.at(file)
-            .map(one ->
-                new StoredFile(name, sizeOf(one), ImmutableFileOperations.modified(file)));
+            .map(one -> new StoredFile(name, sizeOf(one), ImmutableFileOperations.modified(file)));
   }
 
   /** A damaged snapshot counts as empty, so that it can be listed and deleted. Reading it fails. */
@@ -144,10 +143,12 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
   }
 
   @Override
-  public Optional<Path> localPath(String name) { return Optional.of(locate(name)); }
+  public Optional<Path> localPath(String name) {
+    return Optional.of(locate(name));
+  }
 
-@Override
-public void add(Path file, String name) {
+  @Override
+  public void add(Path file, String name) {
     ImmutableFileOperations.publish(file, place(name));
   }
 

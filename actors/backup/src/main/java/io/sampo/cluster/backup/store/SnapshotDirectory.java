@@ -1,16 +1,12 @@
 package io.sampo.cluster.backup.store;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.sampo.storage.io.StorageException;
-import org.jspecify.annotations.Nullable;
 import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
@@ -19,6 +15,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The snapshots in one folder of the store, each with a checksum sidecar file. Methods block. */
 public record SnapshotDirectory(SnapshotStore store, String folder) {
@@ -47,7 +46,9 @@ public record SnapshotDirectory(SnapshotStore store, String folder) {
         hasChecksum ? readChecksum(file.name() + CHECKSUM) : null);
   }
 
-  /** Returns null for a damaged sidecar. The snapshot has checksums of its own, and stays usable. */
+  /**
+   * Returns null for a damaged sidecar. The snapshot has checksums of its own, and stays usable.
+   */
   private @Nullable String readChecksum(String name) {
     try (var in = store.read(name)) {
       var checksum = new String(in.readAllBytes(), StandardCharsets.US_ASCII).strip();

@@ -1,12 +1,12 @@
 package io.sampo.cluster.backup.store;
 
-import java.nio.channels.ClosedChannelException;
-import java.io.IOException;
-import io.sampo.storage.snapshot.BadSnapshotException;
-import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.snapshot.BadSnapshotException;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

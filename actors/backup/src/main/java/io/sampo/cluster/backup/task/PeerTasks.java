@@ -118,8 +118,9 @@ public record PeerTasks(PeerClient client, ClusterMembershipView members, Schedu
     return Futures.join(client.askOthers(call, request, LOOKUP_TIMEOUT));
   }
 
-/** Returns the warning of a list to which a peer has not contributed its {@code items}. */
-public static String describeMissing(PeerId peer, String items) {
-  return "Peer %s does not respond. Unless it shares its store, the list lacks its %s".formatted(peer, items);
-}
+  /** Returns the warning of a list to which a peer has not contributed its {@code items}. */
+  public static String describeMissing(PeerId peer, String items) {
+    return "Peer %s does not respond. Unless it shares its store, the list lacks its %s"
+        .formatted(peer, items);
+  }
 }

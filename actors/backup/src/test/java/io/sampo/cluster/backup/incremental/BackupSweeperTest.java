@@ -157,19 +157,21 @@ class BackupSweeperTest {
 
   @Test
   void aDamagedMarkerStandsForAllFiles() {
-  var name = new SweepMarkers(repository, new VirtualScheduler()).write(newId(), List.of("x"));
-  var content = Objects.requireNonNull(store.files.get(name)).content();
-  store.write(name, content.replace('x', 'y').getBytes(StandardCharsets.UTF_8));
+    var name = new SweepMarkers(repository, new VirtualScheduler()).write(newId(), List.of("x"));
+    var content = Objects.requireNonNull(store.files.get(name)).content();
+    store.write(name, content.replace('x', 'y').getBytes(StandardCharsets.UTF_8));
 
-  assertThatThrownBy(() -> backUp("x")).hasMessageContaining("unconfirmed deletion");
-}
+    assertThatThrownBy(() -> backUp("x")).hasMessageContaining("unconfirmed deletion");
+  }
 
-@Test
-void readsEachDescriptorOnceForTheBasesOfAllCollections() {
+  @Test
+  void readsEachDescriptorOnceForTheBasesOfAllCollections() {
     var collections = Stream.generate(this::newId).limit(10).toList();
     for (var collection : collections) {
       var origin = new StoredBackup.Origin(0, 0, null, null, collection, null, null);
-      var base = new BackupDescriptor(SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin, List.of());
+      var base =
+          new BackupDescriptor(
+              SnapshotHeader.FORMAT, 0, 0, 0, List.of(), Map.of(), origin, List.of());
       store.write("backups/" + collection + ".json", base.toBytes());
     }
     var index = new BaseIndex(repository);

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.incremental;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.backup.BackupSchedule;
@@ -9,6 +8,7 @@ import io.sampo.runtime.ClockHistory;
 import io.sampo.runtime.ClusterClock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -107,6 +107,8 @@ class ScheduledBackupsTest {
         List.of(),
         0,
         0,
-        schedule == null ? null : new StoredBackup.Origin(0, 0, "nightly", schedule, null, null, null));
+        schedule == null
+            ? null
+            : new StoredBackup.Origin(0, 0, "nightly", schedule, null, null, null));
   }
 }

@@ -1,19 +1,20 @@
 package io.sampo.cluster.backup.store;
 
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.sampo.cluster.control.catalog.CatalogCodec;
-import java.util.Optional;
 import io.sampo.cluster.control.catalog.ShardKeyPlacement;
-import java.nio.charset.StandardCharsets;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.UncheckedIOException;
-import java.util.List;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 
 class JsonChecksumTest {
-  private static final byte[] PLAIN = "{\"peers\":[17],\"replicas\":2}".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] PLAIN =
+      "{\"peers\":[17],\"replicas\":2}".getBytes(StandardCharsets.UTF_8);
   private static final ShardKeyPlacement VALUE = new ShardKeyPlacement(List.of(17L), 2);
 
   private static Optional<ShardKeyPlacement> read(byte[] content) {

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.store;
 
-import org.jclouds.blobstore.options.GetOptions;
 import io.sampo.runtime.http.HttpConnector;
 import java.net.URI;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.jclouds.blobstore.BlobStoreContext;
 import org.jclouds.blobstore.domain.Blob;
 import org.jclouds.blobstore.domain.PageSet;
 import org.jclouds.blobstore.domain.StorageMetadata;
+import org.jclouds.blobstore.options.GetOptions;
 import org.jclouds.blobstore.options.ListContainerOptions;
 import org.jclouds.blobstore.options.PutOptions;
 import org.jclouds.blobstore.util.ForwardingBlobStore;
@@ -28,8 +28,8 @@ public final class TestBucket implements AutoCloseable {
   private final BlobStoreContext files;
   private final S3Proxy server;
   private volatile boolean isLocked;
-private volatile boolean servesZeros;
-private final AtomicInteger downloads = new AtomicInteger();
+  private volatile boolean servesZeros;
+  private final AtomicInteger downloads = new AtomicInteger();
   private final AtomicInteger rejections = new AtomicInteger();
   private final AtomicInteger requests = new AtomicInteger();
   private final List<String> listed = new CopyOnWriteArrayList<>();
@@ -48,18 +48,18 @@ private final AtomicInteger downloads = new AtomicInteger();
 
           @Override
           public Blob getBlob(String container, String name, GetOptions options) {
-  var blob = super.getBlob(container, name, options);
-  if (blob != null && name.startsWith("backups/files/")) {
-    downloads.incrementAndGet();
-    if (servesZeros) {
-      blob.setPayload(new byte[blob.getMetadata().getSize().intValue()]);
-    }
-  }
-  return blob;
-}
+            var blob = super.getBlob(container, name, options);
+            if (blob != null && name.startsWith("backups/files/")) {
+              downloads.incrementAndGet();
+              if (servesZeros) {
+                blob.setPayload(new byte[blob.getMetadata().getSize().intValue()]);
+              }
+            }
+            return blob;
+          }
 
-@Override
-public String putBlob(String container, Blob blob, PutOptions options) {
+          @Override
+          public String putBlob(String container, Blob blob, PutOptions options) {
             if (isLocked && blobExists(container, blob.getMetadata().getName())) {
               rejections.incrementAndGet();
               throw new AuthorizationException("the object is locked");
@@ -109,12 +109,16 @@ public String putBlob(String container, Blob blob, PutOptions options) {
   }
 
   /** Makes the data files of backups read as zeros, although their sizes and tags stay. */
-public void serveZeros() { servesZeros = true; }
+  public void serveZeros() {
+    servesZeros = true;
+  }
 
-/** Returns how often a data file of a backup has been read. */
-public int downloads() { return downloads.get(); }
+  /** Returns how often a data file of a backup has been read. */
+  public int downloads() {
+    return downloads.get();
+  }
 
-/** Returns the prefix of each listing so far. */
+  /** Returns the prefix of each listing so far. */
   public List<String> listed() {
     return List.copyOf(listed);
   }

@@ -1,14 +1,14 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.storage.model.PeerId;
-import java.util.List;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +20,14 @@ import org.jspecify.annotations.Nullable;
  * @param placement the peers of its {@link ShardKeyPlacement}; empty for any, and for a standby
  */
 public record ShardKeyProperties(
-    ShardKey key, int shards, boolean unfilled, @Nullable Integer replicas, @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> placement) {
-public ShardKeyProperties {
-  placement = placement == null ? List.of() : List.copyOf(placement); // absent up to 0.5.0
-}
-
+    ShardKey key,
+    int shards,
+    boolean unfilled,
+    @Nullable Integer replicas,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> placement) {
+  public ShardKeyProperties {
+    placement = placement == null ? List.of() : List.copyOf(placement); // absent up to 0.5.0
+  }
 
   /** A key's replication factor is not stored, so this counts the replicas of its shards. */
   public static ShardKeyProperties of(CollectionEntry entry, ShardKeyEntry key) {
@@ -36,21 +39,26 @@ public ShardKeyProperties {
         key.key(),
         key.shards().size(),
         unfilled,
-        unfilled || replicas != entry.config().params().replicationFactor() ? replicas : null, List.of()); }
+        unfilled || replicas != entry.config().params().replicationFactor() ? replicas : null,
+        List.of());
+  }
 
-public ShardKeyProperties withPlacement(List<Long> peers) { return new ShardKeyProperties(key, shards, unfilled, replicas, peers); }
+  public ShardKeyProperties withPlacement(List<Long> peers) {
+    return new ShardKeyProperties(key, shards, unfilled, replicas, peers);
+  }
 
   /** Returns the request that creates the key in a collection with this configuration. */
   public NewShardKey toRequest(CollectionConfig config) {
     var peers = placement.isEmpty() ? null : placement.stream().map(PeerId::new).toList();
-if (unfilled) {
+    if (unfilled) {
       return new NewShardKey(key, shards, replicas, peers, ReplicaState.PARTIAL);
     }
     // With fewer replicas, the key would reject its own points.
     return new NewShardKey(
         key,
         shards,
-        replicas == null ? null : Math.max(replicas, config.settings().minInSync()), peers,
+        replicas == null ? null : Math.max(replicas, config.settings().minInSync()),
+        peers,
         null);
   }
 

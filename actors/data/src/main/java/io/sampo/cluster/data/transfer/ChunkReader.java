@@ -1,23 +1,24 @@
 package io.sampo.cluster.data.transfer;
 
+import io.sampo.shard.handle.FrozenReplica;
+import io.sampo.storage.engine.ImageSource.Chunk;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.Set;
-import java.lang.foreign.MemorySegment;
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import io.sampo.shard.handle.FrozenReplica;
 import java.util.HashSet;
-import java.nio.ByteBuffer;
-import io.sampo.storage.io.FileLengthAndChecksums;
-import io.sampo.storage.engine.ImageSource.Chunk;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Reads the chunks of a frozen replica for another peer. It verifies each block before its first chunk
- * leaves: the receiver compares the checksums too, but cannot have the replica repaired. Thread-safe.
+ * Reads the chunks of a frozen replica for another peer. It verifies each block before its first
+ * chunk leaves: the receiver compares the checksums too, but cannot have the replica repaired.
+ * Thread-safe.
  */
 final class ChunkReader {
   /**
@@ -58,7 +59,10 @@ final class ChunkReader {
       }
       return content;
     }
-    var content = mapped.computeIfAbsent(file.path(), _ -> map(file, path)).asSlice(chunk.offsetBytes(), chunk.lengthBytes());
+    var content =
+        mapped
+            .computeIfAbsent(file.path(), _ -> map(file, path))
+            .asSlice(chunk.offsetBytes(), chunk.lengthBytes());
     if (!content.isLoaded()) {
       content.load(); // otherwise a network thread would block on the disk
     }

@@ -1,22 +1,18 @@
 package io.sampo.cluster.data.transfer;
 
-import io.sampo.shard.handle.FrozenReplica;
-import io.sampo.shard.handle.DamagedReplicaException;
-import org.jspecify.annotations.Nullable;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.shard.handle.DamagedReplicaException;
+import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.shard.ShardSnapshotFiles;
-import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +24,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Point-in-time copies of local replicas, which other peers download. The copies are hard links, so
@@ -47,8 +44,6 @@ public final class ReplicaFileSnapshotStore {
    * requester is then assumed to have failed.
    */
   private static final long HOLD_TIMEOUT_NANOS = Duration.ofDays(1).toNanos();
-
-  
 
   private static final Disk DISK = LocalDisk.INSTANCE;
 
@@ -100,7 +95,9 @@ public final class ReplicaFileSnapshotStore {
     return replicas
         .find(id)
         .filter(replica ->
-            transfer < FIRST_NON_TRANSFER_ID ? replica.state().mayBeSource() : isCurrentOrDamaged(replica))
+            transfer < FIRST_NON_TRANSFER_ID
+                ? replica.state().mayBeSource()
+                : isCurrentOrDamaged(replica))
         .map(replica -> FrozenReplica.freeze(id, replica, place(transfer)))
         .orElseThrow(() ->
             new RejectedException(
@@ -147,7 +144,8 @@ public final class ReplicaFileSnapshotStore {
       if (transfer >= FIRST_NON_TRANSFER_ID) {
         throw e;
       }
-      // The target of a transfer asks for the same chunk again after an error, but for a new manifest
+      // The target of a transfer asks for the same chunk again after an error, but for a new
+      // manifest
       // after a release. That one lacks a damaged index.
       frozen.replace(transfer, kept, new Frozen(null, kept.sinceNanos()));
       return ByteBuffer.allocate(0);

@@ -1,6 +1,5 @@
 package io.sampo.node.cli.admin;
 
-import java.util.function.Consumer;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -60,7 +60,7 @@ public final class RestClient implements AutoCloseable {
   private final Optional<HttpProxy> proxy;
   private final Duration requestTimeout;
   private final HttpClient http;
-private final Consumer<String> warnings;
+  private final Consumer<String> warnings;
 
   /**
    * Creates a client without connecting.
@@ -85,13 +85,13 @@ private final Consumer<String> warnings;
     tls.ifPresent(builder::sslContext);
     proxy.map(HttpProxy::address).map(ProxySelector::of).ifPresent(builder::proxy);
     this.http = builder.build();
-this.warnings = _ -> {};
+    this.warnings = _ -> {};
   }
 
   private RestClient(RestClient other, Optional<String> apiKey, Consumer<String> warnings) {
     this.base = other.base;
     this.apiKey = apiKey;
-this.warnings = warnings;
+    this.warnings = warnings;
     this.proxy = other.proxy;
     this.requestTimeout = other.requestTimeout;
     this.http = other.http;
@@ -99,10 +99,13 @@ this.warnings = warnings;
 
   /** Returns a client with another key or token. Closing either client closes both. */
   public RestClient withApiKey(String key) {
-    return new RestClient(this, Optional.of(key), warnings); }
+    return new RestClient(this, Optional.of(key), warnings);
+  }
 
-/** Returns a client on the same connections that passes on the {@code warnings} of responses. */
-public RestClient withWarnings(Consumer<String> receiver) { return new RestClient(this, apiKey, receiver); }
+  /** Returns a client on the same connections that passes on the {@code warnings} of responses. */
+  public RestClient withWarnings(Consumer<String> receiver) {
+    return new RestClient(this, apiKey, receiver);
+  }
 
   public Optional<String> apiKey() {
     return apiKey;
@@ -217,7 +220,7 @@ public RestClient withWarnings(Consumer<String> receiver) { return new RestClien
       throw failure(response);
     }
     body.path("warnings").forEach(warning -> warnings.accept(warning.asText()));
-return body.path("result");
+    return body.path("result");
   }
 
   /** Reads a result into its record or an array of them. */
