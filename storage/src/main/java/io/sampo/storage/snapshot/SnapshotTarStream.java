@@ -1,14 +1,13 @@
 package io.sampo.storage.snapshot;
 
-import io.sampo.storage.io.VerifyingInputStream;
-import io.sampo.storage.io.FileLengthAndChecksums;
-import java.util.HashMap;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.hash.Sha256;
+import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.VerifyingInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +16,7 @@ import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,11 +32,11 @@ final class SnapshotTarStream extends InputStream {
 
   private final Queue<Supplier<InputStream>> parts = new ArrayDeque<>();
   private final Map<String, MessageDigest> digests = new LinkedHashMap<>();
-  
-/** The checksums in the manifests read so far. Each precedes the files of its shard. */
-private final Map<Path, FileLengthAndChecksums> extents = new HashMap<>();
 
-private InputStream part = nullInputStream();
+  /** The checksums in the manifests read so far. Each precedes the files of its shard. */
+  private final Map<Path, FileLengthAndChecksums> extents = new HashMap<>();
+
+  private InputStream part = nullInputStream();
   private long sizeBytes;
 
   SnapshotTarStream(Path folder, List<Tar.Entry> files) {
@@ -54,17 +54,20 @@ private InputStream part = nullInputStream();
   }
 
   /** Verifies the files of shards, or the trailing checksums would vouch for damaged content. */
-private InputStream read(Path file, long lengthBytes) {
+  private InputStream read(Path file, long lengthBytes) {
     if (ImmutableFileOperations.size(file) != lengthBytes) {
       throw new StorageException(
           new StorageFailure.Corrupt(
               file, 0, "it had " + lengthBytes + " bytes when the snapshot was made"));
     }
     if (file.endsWith(ShardSnapshotFileEntry.MANIFEST)) {
-  ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(file)).forEach(listed -> extents.put(file.resolveSibling(listed.path()), listed.extent()));
-}
-var extent = extents.remove(file);
-return extent == null ? ImmutableFileOperations.read(file) : VerifyingInputStream.open(file, extent);
+      ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(file))
+          .forEach(listed -> extents.put(file.resolveSibling(listed.path()), listed.extent()));
+    }
+    var extent = extents.remove(file);
+    return extent == null
+        ? ImmutableFileOperations.read(file)
+        : VerifyingInputStream.open(file, extent);
   }
 
   private void add(Tar.Entry entry, Supplier<InputStream> content) {

@@ -1,13 +1,7 @@
 package io.sampo.storage.engine;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import java.nio.file.Files;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.io.IOException;
-import io.sampo.storage.snapshot.UnpackedSnapshot;
-import java.util.ArrayList;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.io.ImmutableFileOperations;
@@ -25,11 +19,17 @@ import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.snapshot.SnapshotReader;
 import io.sampo.storage.snapshot.SnapshotWriter;
+import io.sampo.storage.snapshot.UnpackedSnapshot;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HardLinkSnapshotTest {
   @TempDir Path folder;
@@ -133,33 +133,41 @@ class HardLinkSnapshotTest {
   }
 
   @ParameterizedTest
-@ValueSource(strings = {"header", "CONTENTS", "manifest.json", "rows"})
-void aSnapshotOfLinksServesNoDamagedFile(String damaged) throws Exception {
-  var snapshot = new UnpackedSnapshot(folder.resolve("frozen"));
-  var names = new ArrayList<>(List.of("header"));
-  try (var rig = rig("shard")) {
-    rig.apply(upsert(1, 1));
-    freeze(rig).lengths().forEach((name, length) -> {
-      LocalDisk.INSTANCE.unshare(snapshot.folder().resolve(name), length);
-      names.add(name);
-    });
+  @ValueSource(strings = {"header", "CONTENTS", "manifest.json", "rows"})
+  void aSnapshotOfLinksServesNoDamagedFile(String damaged) throws Exception {
+    var snapshot = new UnpackedSnapshot(folder.resolve("frozen"));
+    var names = new ArrayList<>(List.of("header"));
+    try (var rig = rig("shard")) {
+      rig.apply(upsert(1, 1));
+      freeze(rig)
+          .lengths()
+          .forEach((name, length) -> {
+            LocalDisk.INSTANCE.unshare(snapshot.folder().resolve(name), length);
+            names.add(name);
+          });
+    }
+    Files.writeString(snapshot.folder().resolve("header"), "settings");
+    snapshot.seal(names);
+    assertThat(download(snapshot)).isNotEmpty();
+    var file =
+        snapshot
+            .folder()
+            .resolve(
+                names.stream().filter(name -> name.endsWith(damaged)).findFirst().orElse(damaged));
+    var content = Files.readAllBytes(file);
+    content[0] ^= 1;
+    Files.write(file, content);
+
+    assertThatThrownBy(() -> download(snapshot)).hasMessageContainingAll(damaged, "is damaged");
   }
-  Files.writeString(snapshot.folder().resolve("header"), "settings");
-  snapshot.seal(names);
-  assertThat(download(snapshot)).isNotEmpty();
-  var file = snapshot.folder().resolve(names.stream().filter(name -> name.endsWith(damaged)).findFirst().orElse(damaged));
-  var content = Files.readAllBytes(file);
-  content[0] ^= 1;
-  Files.write(file, content);
 
-  assertThatThrownBy(() -> download(snapshot)).hasMessageContainingAll(damaged, "is damaged");
-}
+  private static byte[] download(UnpackedSnapshot snapshot) throws IOException {
+    try (var in = UnpackedSnapshot.open(snapshot.folder())) {
+      return in.readAllBytes();
+    }
+  }
 
-private static byte[] download(UnpackedSnapshot snapshot) throws IOException {
-  try (var in = UnpackedSnapshot.open(snapshot.folder())) { return in.readAllBytes(); }
-}
-
-private Path copyOf(ShardSnapshotFileEntry file) {
+  private Path copyOf(ShardSnapshotFileEntry file) {
     return folder.resolve(file.path().replace('/', '-'));
   }
 }

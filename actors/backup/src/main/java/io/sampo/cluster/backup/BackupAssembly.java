@@ -25,6 +25,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotSelector;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.data.feed.OperationFeed;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.PeerUse;
@@ -235,12 +236,12 @@ public final class BackupAssembly {
     return snapshots;
   }
 
-  /** Starts running steps of restores, and archiving. */
-  public void start() {
+  /** Starts running steps of restores, archiving, and the check for linked backups. */
+  public void start(IssueRegistry issues) {
     restores.start();
     if (services.opensShards()) {
       archives.start();
-      local.replaceLinks();
+      local.replaceLinks(issues);
     }
   }
 

@@ -531,7 +531,7 @@ public final class LocalNode {
     data.openShards(loaded, incarnations);
     loaded.whenComplete((_, _) -> {
       standby.start();
-      backups.start();
+      backups.start(upkeep.issues());
       serving.complete(null);
     });
   }

@@ -1,5 +1,10 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.storage.io.LocalDisk;
+import java.util.stream.Stream;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import org.junit.jupiter.api.Timeout;
+import java.util.Comparator;
 import static com.google.common.io.Files.fileTraverser;
 import static io.sampo.cluster.peer.BackupsTest.backup;
 import static io.sampo.cluster.peer.BackupsTest.entry;
@@ -31,6 +36,7 @@ import java.util.Optional;
  * Gives the peers of an {@link ArchiveFixture} a collection with a sealed segment, and damages
  * files.
  */
+@Timeout(45)
 abstract class CopyFixture extends ArchiveFixture {
   enum Fault {
     FLIPPED,
@@ -67,12 +73,11 @@ abstract class CopyFixture extends ArchiveFixture {
         peers.size(),
         null,
         VectorParams.of(2, Distance.EUCLID),
-        new OptimizersConfig(null, null, null, null, null, 1L, null, null, null));
+        new OptimizersConfig(null, null, null, null, null, 1L, 1L, null, null));
     write(first, "c", 0, 500, 1);
     for (var peer : peers) {
       Polling.await(() ->
-          findLive(peer, "graph").isPresent()
-              && findLive(peer, "ids").isPresent()
+          isFlushedWithIndexes(peer)
               && replica(peer)
                   .filter(ReplicaFileSnapshotStore::isCurrent)
                   .filter(found -> found.stats().summary().status() == CollectionInfo.Status.GREEN)
@@ -85,18 +90,22 @@ abstract class CopyFixture extends ArchiveFixture {
     return peer.node().dataPlane().registry().find(entry(peer).replica(new ShardId(0)));
   }
 
-  /** Returns a file of the indexed segment. */
-  Path live(TestNode peer, String name) {
-    return findLive(peer, "graph").orElseThrow().resolveSibling(name);
-  }
+  /** Before that flush, a replica would undo any damage by replaying its WAL. */
+private boolean isFlushedWithIndexes(TestNode peer) {
+  return findListed(peer, "graph").isPresent() && findListed(peer, "ids").isPresent();
+}
 
-  private Optional<Path> findLive(TestNode peer, String prefix) {
-    var shard = folder.resolve("peer-" + peer.id() + "/collections/c/0").toFile();
-    return Streams.stream(fileTraverser().breadthFirst(shard))
-        .filter(file -> file.getName().startsWith(prefix))
-        .map(File::toPath)
-        .findAny();
-  }
+/** Returns a file of the indexed segment. */
+Path live(TestNode peer, String name) {
+  return findListed(peer, "graph").orElseThrow().resolveSibling(name);
+}
+
+private Optional<Path> findListed(TestNode peer, String prefix) {
+  var manifest = folder.resolve("peer-" + peer.id() + "/collections/c/0/manifest.json");
+  return Stream.of(manifest).filter(Files::exists)
+      .flatMap(file -> ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(file)).stream())
+      .map(ShardSnapshotFileEntry::path).filter(path -> path.contains("/" + prefix)).map(manifest::resolveSibling).findAny();
+}
 
   static void assertRestores(TestNode peer, BackupsApi.Backup backup, List<String> expected) {
     get(peer.node().collections().delete("c", null));

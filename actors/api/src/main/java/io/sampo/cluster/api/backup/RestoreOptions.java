@@ -17,12 +17,11 @@ public record RestoreOptions(
     @Nullable String apiKey,
     boolean overwrites,
     Consumer<String> warnings) {
-  private static final Consumer<String> ONLY_LOGGED = _ -> {};
 
   /** Creates options for a caller that cannot pass warnings on. */
   public RestoreOptions(
       Priority priority, @Nullable String checksum, @Nullable String apiKey, boolean overwrites) {
-    this(priority, checksum, apiKey, overwrites, ONLY_LOGGED);
+    this(priority, checksum, apiKey, overwrites, _ -> {});
   }
 
   /** Creates options for a client request, which may always overwrite its target collection. */

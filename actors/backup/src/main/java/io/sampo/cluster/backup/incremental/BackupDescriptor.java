@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -56,8 +57,9 @@ record BackupDescriptor(
 
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
-  BackupDescriptor {
-    verifiedTags = verifiedTags == null ? List.of() : List.copyOf(verifiedTags);
+  @Override
+  public List<Long> verifiedTags() {
+    return Objects.requireNonNullElse(verifiedTags, List.of());
   }
 
   /** One collection in the backup, with each shard's manifest of files. */

@@ -12,31 +12,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gives the backups of releases up to 0.5.0 files of their own. Those releases put hard links to
  * the live files into a local store. A verified copy replaces each link by a rename, so a crash
  * leaves one or the other, and the next start continues. Thread-safe; methods block.
  */
-final class LinkReplacer {
-  private static final Logger LOG = LoggerFactory.getLogger(LinkReplacer.class);
-
-  private final BackupRepository repository;
-  private volatile Map<String, String> failures = Map.of();
-
-  LinkReplacer(BackupRepository repository) {
-    this.repository = repository;
-  }
-
-  /** Returns, by backup, why the last pass has left it with a link. Does not block. */
-  Map<String, String> failures() {
-    return failures;
-  }
-
-  /** Replaces the links of all backups. A backup or a deletion may run meanwhile. */
-  synchronized void replaceAll() {
+record LinkReplacer(BackupRepository repository) {
+  /**
+   * Replaces the links of all backups, and returns by backup why one remains. A backup or a
+   * deletion may run meanwhile.
+   */
+  Map<String, String> replaceAll() {
     var found = new TreeMap<String, String>();
     if (hasLinks()) {
       var damaged = repository.damagedKeys();
@@ -47,11 +34,7 @@ final class LinkReplacer {
             .ifPresent(reason -> found.put(BackupRepository.nameOf(file), reason));
       }
     }
-    if (!found.keySet().equals(failures.keySet())) {
-      found.forEach((backup, reason) ->
-          LOG.warn("Backup {} shares files with live data: {}", backup, reason));
-    }
-    failures = found;
+    return found;
   }
 
   /** Spares a store without links the reading of all descriptors. */

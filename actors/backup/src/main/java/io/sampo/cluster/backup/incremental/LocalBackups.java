@@ -8,6 +8,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
@@ -114,24 +115,21 @@ public final class LocalBackups {
   }
 
   /** Starts replacing the hard links of earlier releases, and repeats that while any remain. */
-  public void replaceLinks() {
+  public void replaceLinks(IssueRegistry issues) {
     var _ =
-        CompletableFuture.runAsync(links::replaceAll, dependencies.fileTasks())
-            .whenComplete((_, failure) -> {
-              if (failure != null) {
+        CompletableFuture.supplyAsync(links::replaceAll, dependencies.fileTasks())
+            .whenComplete((remaining, failure) -> {
+              if (failure == null) {
+                issues.setLinkedBackups(remaining);
+              } else {
                 LOG.warn(
                     "Cannot check the backups for hard links: {}",
                     Futures.cause(failure).getMessage());
               }
-              if (failure != null || !links.failures().isEmpty()) {
-                peers.scheduler().later(LINK_RETRY_PAUSE, this::replaceLinks);
+              if (failure != null || !remaining.isEmpty()) {
+                peers.scheduler().later(LINK_RETRY_PAUSE, () -> replaceLinks(issues));
               }
             });
-  }
-
-  /** Returns, by backup, why it still shares files with live data. */
-  public Map<String, String> linkedBackups() {
-    return links.failures();
   }
 
   /** Starts serving the calls that concern only this peer's store and replicas. */
