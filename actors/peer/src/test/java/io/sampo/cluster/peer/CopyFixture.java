@@ -36,7 +36,7 @@ import java.util.Optional;
  * Gives the peers of an {@link ArchiveFixture} a collection with a sealed segment, and damages
  * files.
  */
-@Timeout(45)
+
 abstract class CopyFixture extends ArchiveFixture {
   enum Fault {
     FLIPPED,

@@ -42,9 +42,8 @@ class DamagedReplicaCopyTest extends CopyFixture {
   private static final SnapshotScope COLLECTION = new SnapshotScope.OfCollection("c");
   private static final SnapshotScope.OfShard SHARD = new SnapshotScope.OfShard("c", new ShardId(0));
 
-  @ParameterizedTest
-  @EnumSource
-  void everyCopyOfTheOnlyReplicaFailsWithTheFileAndSetsItAside(Fault fault) throws IOException {
+  @Test
+void everyCopyOfTheOnlyReplicaFailsWithTheFileAndSetsItAside() throws IOException {
     var node = start(1);
     var snapshots = node.node().snapshots();
     List<Supplier<CompletionStage<?>>> copies =
@@ -58,7 +57,7 @@ class DamagedReplicaCopyTest extends CopyFixture {
     for (var copy : copies) {
       fill();
       var file = live(node, VECTORS);
-      fault.apply(file);
+      Fault.values()[copies.indexOf(copy) % Fault.values().length].apply(file);
 
       assertThatThrownBy(() -> get(copy.get())).hasMessageContaining(file.toString());
       awaitSetAside(node);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
+import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -64,14 +65,21 @@ record ForkStepRunner(
     wanted.forEach((shard, peers) -> {
       var failed = errors.getOrDefault(shard, Map.of());
       if (failed.size() == peers.size()) {
-        throw new RejectedException(failed.values().iterator().next());
+throw linkError(failed.values());
       }
       linked.put(shard, without(peers, failed.keySet()));
     });
     return linked;
   }
 
-  /** Returns the peers whose replicas are equal: those that have all writes, or else any one. */
+  /** Returns an error that a repeated step may overcome, unless every replica is damaged. */
+private RejectedException linkError(Collection<Rejection> errors) {
+  var all = errors.stream().map(RejectedException::new).toList();
+  return all.stream().filter(error -> DamagedReplicaException.descriptionIn(error).isEmpty()).findFirst()
+      .orElseGet(() -> failure(DamagedReplicaException.descriptionIn(all.getFirst()).orElseThrow()));
+}
+
+/** Returns the peers whose replicas are equal: those that have all writes, or else any one. */
   private Map<ShardId, List<PeerId>> align(Map<ShardId, List<PeerId>> linked) {
     var replicated = new LinkedHashMap<>(linked);
     replicated.values().removeIf(peers -> peers.size() == 1);
