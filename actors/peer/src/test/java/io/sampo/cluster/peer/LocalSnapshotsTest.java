@@ -672,7 +672,7 @@ class LocalSnapshotsTest {
       var file = files.max(Comparator.comparingLong(one -> one.toFile().length())).orElseThrow();
       var content = Files.readAllBytes(file);
       content[0]++;
-      Files.delete(file); // it may be a hard link to live data
+      
       Files.write(file, content);
     }
 
@@ -692,7 +692,7 @@ class LocalSnapshotsTest {
     var record = root.resolve(name + ".json");
     Files.writeString(
         record,
-        Files.readString(record)
+        readWithoutChecksum(record)
             .replace("\"peer\":0", "\"peer\":77")
             .replace("\"origin\"", "\"unknown\""));
     Files.move(root.resolve("files/0"), root.resolve("files/77"));
@@ -727,7 +727,7 @@ class LocalSnapshotsTest {
     var backups = node().snapshots().backups();
     var backup = await(backups.create(List.of()));
     var record = folder.resolve("snapshots/backups/" + backup.name() + ".json");
-    var intact = Files.readString(record);
+    var intact = readWithoutChecksum(record);
     await(node().collections().delete("c", null));
     var faults =
         new String[][] {
@@ -848,4 +848,8 @@ class LocalSnapshotsTest {
   private static <T> T await(CompletionStage<T> stage) {
     return stage.toCompletableFuture().orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
   }
+
+/** Reads a backup's descriptor as releases up to 0.5.0 wrote it. */
+private static String readWithoutChecksum(Path descriptor) throws IOException {
+return Files.readString(descriptor).replaceFirst("\"crc32c\":\"\\w+\",", ""); }
 }
