@@ -72,7 +72,8 @@ class RestoredPlacementTest extends ArchiveFixture {
     first.create(1, 1, ShardingMethod.CUSTOM);
     createKey(ShardKeyFixtures.A, null);
     peers.add(TestNode.startListener(folder, 2, FreePortAllocator.next(), first.uri()));
-    var snapshots = peers.getLast().node().snapshots();
+    Polling.await(() -> !first.node().catalog().listeners().isEmpty());
+var snapshots = peers.getLast().node().snapshots();
     assertThatThrownBy(() -> get(snapshots.create(C))).hasMessageContaining("has no replica");
 
     createKey(ShardKeyFixtures.SEVEN, List.of(first.id(), new PeerId(2)));
