@@ -54,6 +54,7 @@ class StoredNamesTest {
           "Deletion",
           "StoredBackupSchedule.Definition",
           "StoredBackupSchedule.LastRun",
+          "ScheduleSessions",
           "ArchiveSession",
           "ArchiveClaims.Vacuum",
           "ArchiveClaims.Announcements",

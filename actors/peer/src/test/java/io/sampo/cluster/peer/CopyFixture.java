@@ -1,11 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.storage.io.LocalDisk;
-import java.util.stream.Stream;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import org.junit.jupiter.api.Timeout;
-import java.util.Comparator;
-import static com.google.common.io.Files.fileTraverser;
 import static io.sampo.cluster.peer.BackupsTest.backup;
 import static io.sampo.cluster.peer.BackupsTest.entry;
 import static io.sampo.cluster.peer.BackupsTest.points;
@@ -14,29 +8,29 @@ import static io.sampo.cluster.peer.BackupsTest.write;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Streams;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.VectorParams;
-import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Gives the peers of an {@link ArchiveFixture} a collection with a sealed segment, and damages
  * files.
  */
-
 abstract class CopyFixture extends ArchiveFixture {
   enum Fault {
     FLIPPED,
@@ -91,21 +85,25 @@ abstract class CopyFixture extends ArchiveFixture {
   }
 
   /** Before that flush, a replica would undo any damage by replaying its WAL. */
-private boolean isFlushedWithIndexes(TestNode peer) {
-  return findListed(peer, "graph").isPresent() && findListed(peer, "ids").isPresent();
-}
+  private boolean isFlushedWithIndexes(TestNode peer) {
+    return findListed(peer, "graph").isPresent() && findListed(peer, "ids").isPresent();
+  }
 
-/** Returns a file of the indexed segment. */
-Path live(TestNode peer, String name) {
-  return findListed(peer, "graph").orElseThrow().resolveSibling(name);
-}
+  /** Returns a file of the indexed segment. */
+  Path live(TestNode peer, String name) {
+    return findListed(peer, "graph").orElseThrow().resolveSibling(name);
+  }
 
-private Optional<Path> findListed(TestNode peer, String prefix) {
-  var manifest = folder.resolve("peer-" + peer.id() + "/collections/c/0/manifest.json");
-  return Stream.of(manifest).filter(Files::exists)
-      .flatMap(file -> ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(file)).stream())
-      .map(ShardSnapshotFileEntry::path).filter(path -> path.contains("/" + prefix)).map(manifest::resolveSibling).findAny();
-}
+  private Optional<Path> findListed(TestNode peer, String prefix) {
+    var manifest = folder.resolve("peer-" + peer.id() + "/collections/c/0/manifest.json");
+    return Stream.of(manifest)
+        .filter(Files::exists)
+        .flatMap(file -> ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(file)).stream())
+        .map(ShardSnapshotFileEntry::path)
+        .filter(path -> path.contains("/" + prefix))
+        .map(manifest::resolveSibling)
+        .findAny();
+  }
 
   static void assertRestores(TestNode peer, BackupsApi.Backup backup, List<String> expected) {
     get(peer.node().collections().delete("c", null));

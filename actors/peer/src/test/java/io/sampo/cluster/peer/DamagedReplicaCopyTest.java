@@ -43,7 +43,7 @@ class DamagedReplicaCopyTest extends CopyFixture {
   private static final SnapshotScope.OfShard SHARD = new SnapshotScope.OfShard("c", new ShardId(0));
 
   @Test
-void everyCopyOfTheOnlyReplicaFailsWithTheFileAndSetsItAside() throws IOException {
+  void everyCopyOfTheOnlyReplicaFailsWithTheFileAndSetsItAside() throws IOException {
     var node = start(1);
     var snapshots = node.node().snapshots();
     List<Supplier<CompletionStage<?>>> copies =
@@ -54,10 +54,11 @@ void everyCopyOfTheOnlyReplicaFailsWithTheFileAndSetsItAside() throws IOExceptio
             () -> snapshots.createTemporary(SHARD),
             () -> snapshots.createTemporary(SHARD, new ShardManifest(Set.of(), "")),
             () -> node.fork("fork"));
+    var faults = List.of(Fault.values());
     for (var copy : copies) {
       fill();
       var file = live(node, VECTORS);
-      Fault.values()[copies.indexOf(copy) % Fault.values().length].apply(file);
+      faults.get(copies.indexOf(copy) % faults.size()).apply(file);
 
       assertThatThrownBy(() -> get(copy.get())).hasMessageContaining(file.toString());
       awaitSetAside(node);

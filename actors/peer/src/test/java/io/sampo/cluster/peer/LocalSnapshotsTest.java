@@ -672,7 +672,7 @@ class LocalSnapshotsTest {
       var file = files.max(Comparator.comparingLong(one -> one.toFile().length())).orElseThrow();
       var content = Files.readAllBytes(file);
       content[0]++;
-      
+
       Files.write(file, content);
     }
 
@@ -849,7 +849,8 @@ class LocalSnapshotsTest {
     return stage.toCompletableFuture().orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
-/** Reads a backup's descriptor as releases up to 0.5.0 wrote it. */
-private static String readWithoutChecksum(Path descriptor) throws IOException {
-return Files.readString(descriptor).replaceFirst("\"crc32c\":\"\\w+\",", ""); }
+  /** Reads a backup's descriptor as releases up to 0.5.0 wrote it. */
+  private static String readWithoutChecksum(Path descriptor) throws IOException {
+    return Files.readString(descriptor).replaceFirst("\"crc32c\":\"\\w+\",", "");
+  }
 }

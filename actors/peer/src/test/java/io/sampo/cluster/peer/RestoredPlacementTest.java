@@ -73,7 +73,7 @@ class RestoredPlacementTest extends ArchiveFixture {
     createKey(ShardKeyFixtures.A, null);
     peers.add(TestNode.startListener(folder, 2, FreePortAllocator.next(), first.uri()));
     Polling.await(() -> !first.node().catalog().listeners().isEmpty());
-var snapshots = peers.getLast().node().snapshots();
+    var snapshots = peers.getLast().node().snapshots();
     assertThatThrownBy(() -> get(snapshots.create(C))).hasMessageContaining("has no replica");
 
     createKey(ShardKeyFixtures.SEVEN, List.of(first.id(), new PeerId(2)));

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -8,6 +7,7 @@ import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
+import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -65,7 +65,7 @@ record ForkStepRunner(
     wanted.forEach((shard, peers) -> {
       var failed = errors.getOrDefault(shard, Map.of());
       if (failed.size() == peers.size()) {
-throw linkError(failed.values());
+        throw linkError(failed.values());
       }
       linked.put(shard, without(peers, failed.keySet()));
     });
@@ -73,13 +73,16 @@ throw linkError(failed.values());
   }
 
   /** Returns an error that a repeated step may overcome, unless every replica is damaged. */
-private RejectedException linkError(Collection<Rejection> errors) {
-  var all = errors.stream().map(RejectedException::new).toList();
-  return all.stream().filter(error -> DamagedReplicaException.descriptionIn(error).isEmpty()).findFirst()
-      .orElseGet(() -> failure(DamagedReplicaException.descriptionIn(all.getFirst()).orElseThrow()));
-}
+  private RejectedException linkError(Collection<Rejection> errors) {
+    var all = errors.stream().map(RejectedException::new).toList();
+    return all.stream()
+        .filter(error -> DamagedReplicaException.descriptionIn(error).isEmpty())
+        .findFirst()
+        .orElseGet(
+            () -> failure(DamagedReplicaException.descriptionIn(all.getFirst()).orElseThrow()));
+  }
 
-/** Returns the peers whose replicas are equal: those that have all writes, or else any one. */
+  /** Returns the peers whose replicas are equal: those that have all writes, or else any one. */
   private Map<ShardId, List<PeerId>> align(Map<ShardId, List<PeerId>> linked) {
     var replicated = new LinkedHashMap<>(linked);
     replicated.values().removeIf(peers -> peers.size() == 1);
