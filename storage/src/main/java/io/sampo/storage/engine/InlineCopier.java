@@ -6,6 +6,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.memory.CacheLevel;
 import io.sampo.storage.memory.MappedPart.Mode;
 import io.sampo.storage.segment.DenseFieldStorage;
+import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,6 +58,14 @@ final class InlineCopier {
   static void dropUnwanted(SegmentView view) {
     var segment = view.segment();
     var wanted = segment.cache().level() == CacheLevel.INLINE ? eligible(view) : List.of();
+    dropExcept(segment, wanted);
+  }
+
+  static void dropAll(Segment segment) {
+    dropExcept(segment, List.of());
+  }
+
+  private static void dropExcept(Segment segment, List<?> wanted) {
     for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
       var graph = segment.vectors(slot).graph();
       if (graph != null && !wanted.contains(graph.inlineCopy())) {

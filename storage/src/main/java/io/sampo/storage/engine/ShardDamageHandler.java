@@ -62,7 +62,21 @@ final class ShardDamageHandler implements ReadRecovery {
   void report(StorageException failure) {
     damagedIndexes
         .causeOf(failure.failure())
-        .ifPresentOrElse(file -> discardIndex(file, failure), () -> failIfCorrupt(failure));
+        .ifPresentOrElse(
+            file -> discardIndex(file, failure), () -> failIfCorrupt(missingAsDamage(failure)));
+  }
+
+  /** A file that has vanished stays readable through its mapping, but only until a restart. */
+  private StorageException missingAsDamage(StorageException failure) {
+    return failure.failure() instanceof StorageFailure.Lost(var path, _)
+            && damagedIndexes.isMissing(path)
+            && files().anyMatch(file -> file.path().equals(path))
+        ? new StorageException(new StorageFailure.Corrupt(path, 0, "the file is missing"), failure)
+        : failure;
+  }
+
+  private Stream<AppendFile> files() {
+    return state.segments().flatMap(segment -> segment.files().values().stream());
   }
 
   /** Returns true if damage has made the shard fail. */
@@ -77,6 +91,9 @@ final class ShardDamageHandler implements ReadRecovery {
     if (fatal != null) {
       throw fatal;
     }
+    if (damage.isEmpty()) {
+      state.segments().forEach(InlineCopier::dropAll); // they are not among the verified files
+    }
     return damage.isPresent();
   }
 
@@ -88,9 +105,7 @@ final class ShardDamageHandler implements ReadRecovery {
   private Optional<StorageException> reportCauseOf(
       Throwable error, Function<Stream<AppendFile>, Optional<StorageException>> search) {
     var cause =
-        error instanceof StorageException named
-            ? Optional.of(blame(named))
-            : search.apply(state.segments().flatMap(segment -> segment.files().values().stream()));
+        error instanceof StorageException named ? Optional.of(blame(named)) : search.apply(files());
     cause.ifPresent(this::report);
     return cause;
   }

@@ -301,6 +301,34 @@ class VerifiedRequestsTest {
     check(ids, FileDamage.ZEROED_SECTOR, 0.4, _ -> {}, VerifiedRequestsTest::assertWrites);
   }
 
+  @Test
+  void aSearchThatCrashesOnItsIndexIsAnsweredWithoutIt() throws IOException {
+    try (var rig = openCopy()) {
+      var indexes =
+          files().stream()
+              .filter(file -> DamagedIndexFiles.name(file).startsWith("postings"))
+              .map(rig.folder()::resolve)
+              .toList();
+      var query = Objects.requireNonNull(point(1).vectors().get("sparse"));
+      var expected = rig.search("sparse", query, Filter.ALL, 5);
+      indexes.forEach(file -> FileDamage.SHORTENED.apply(file, 0));
+
+      assertThat(rig.search("sparse", query, Filter.ALL, 5)).isEqualTo(expected);
+      assertThat(indexes).isNotEmpty().noneMatch(Files::exists);
+    }
+  }
+
+  @Test
+  void aMergeReportsAFileThatHasVanished() throws IOException {
+    try (var rig = openCopy()) {
+      Files.delete(rig.engine().view().segments().getFirst().segment().rows().file().path());
+
+      writeAll(rig);
+
+      assertThat(rig.engine().isDamaged()).isTrue();
+    }
+  }
+
   private static void assertWrites(EngineHarness rig) {
     assertThat(writeAll(rig).equals(written)).as("the points are right").isTrue();
   }

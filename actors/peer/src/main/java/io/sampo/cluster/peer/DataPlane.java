@@ -32,6 +32,7 @@ import io.sampo.cluster.data.salvage.ReplacedReplicas;
 import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.cluster.data.salvage.SalvageContext;
 import io.sampo.cluster.data.salvage.SalvageService;
+import io.sampo.cluster.data.upkeep.DamagedFiles;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.ClusterClock;
@@ -101,6 +102,7 @@ final class DataPlane {
   private final SalvageContext salvage;
   private final ReplacedReplicas replaced;
   private final RepairedVectors repairs;
+  private final DamagedFiles damagedFiles;
   private final ExpiredPointDeleter expiredPoints;
   private final RecallSampler recall;
   private final Executor moves;
@@ -181,6 +183,7 @@ final class DataPlane {
                 settings.config()));
     catalog.listenToCollections(recall::follow);
     repairs = new RepairedVectors(settings.clock());
+    damagedFiles = new DamagedFiles(settings.clock());
     scrubber =
         Scrubber.start(
             disk,
@@ -300,6 +303,10 @@ final class DataPlane {
     return scrubber;
   }
 
+  DamagedFiles damagedFiles() {
+    return damagedFiles;
+  }
+
   RepairedVectors repairs() {
     return repairs;
   }
@@ -309,19 +316,22 @@ final class DataPlane {
     var budget = settings.diskBudget();
     return new LocalShardEngineFactory(
         EngineSettings.of(
-            idle.watching(executors.reads()),
-            settings.get(StorageKeys.SEARCH_THREADS),
-            executors.flushes(),
-            executors.background(),
-            settings.buildThreads() > settings.backgroundThreads() ? idle : executors.background(),
-            settings.buildThreads(),
-            settings.clock(),
-            moving::pausesMerges,
-            settings.memory(),
-            PageCache.of(
-                settings::pageCacheBytes,
-                (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
-            settings.uuids()),
+                idle.watching(executors.reads()),
+                settings.get(StorageKeys.SEARCH_THREADS),
+                executors.flushes(),
+                executors.background(),
+                settings.buildThreads() > settings.backgroundThreads()
+                    ? idle
+                    : executors.background(),
+                settings.buildThreads(),
+                settings.clock(),
+                moving::pausesMerges,
+                settings.memory(),
+                PageCache.of(
+                    settings::pageCacheBytes,
+                    (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
+                settings.uuids())
+            .reportingTo(damagedFiles::add),
         copies,
         volume,
         scrubber,

@@ -361,6 +361,7 @@ public final class LocalNode {
             findings::findings,
             data.recall()::reports,
             data.repairs(),
+            data.damagedFiles(),
             settings.clock(),
             settings.get(ServiceKeys.SLOW_QUERY_TIME)));
   }

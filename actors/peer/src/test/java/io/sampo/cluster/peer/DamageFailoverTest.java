@@ -10,6 +10,7 @@ import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.points.VectorInput;
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.digest.ContentHash;
 import io.sampo.storage.io.LocalDisk;
@@ -106,8 +107,15 @@ class DamageFailoverTest {
   }
 
   @AfterEach
-  void deleteCollection() {
+  void deleteCollectionAndCheckTheIssue() {
     get(PEERS.getFirst().node().collections().delete("c", TestNode.PATIENCE));
+    var issues = PEERS.getLast().node().upkeep().issues();
+    assertThat(issues.list())
+        .filteredOn(Issue.DamagedFile.class::isInstance)
+        .singleElement()
+        .asString()
+        .contains(damaged.toString());
+    issues.clear();
   }
 
   private static PointsApi points(int peer) {

@@ -142,6 +142,16 @@ public final class QuotaAndIssueJsonCodec {
                           "A shard with a healthy replica on another peer is recovered"
                               + " automatically. Otherwise remove the cause and restart the node,"
                               + " restore a snapshot, or delete the collection"));
+      case Issue.DamagedFile(var file, var reason, _) ->
+          members
+              .field("id", "DAMAGED_FILE/" + file)
+              .field("description", "This peer has found damage: " + reason)
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "Check the disk. The repair is automatic, unless a shard stays set aside"));
       case Issue.FailedIndex(var collection, var field, var reason, _) ->
           members
               .field("id", "FAILED_INDEX/" + collection + "/" + field)

@@ -33,6 +33,9 @@ public sealed interface Issue {
   record UnopenableShard(String collection, int shard, String reason, Instant seen)
       implements Issue {}
 
+  /** This peer has found a file damaged, and may have repaired it since. */
+  record DamagedFile(String file, String reason, Instant seen) implements Issue {}
+
   /** A payload index could not be loaded or built on this peer. */
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
@@ -87,7 +90,7 @@ public sealed interface Issue {
       case IncompleteListener listener -> listener.collection();
       case SmallShards shards -> shards.collection();
       case LowRecall low -> low.report().collection();
-      case PeerFault _, TooManyCollections _, LinkedBackup _ -> null;
+      case PeerFault _, DamagedFile _, TooManyCollections _, LinkedBackup _ -> null;
     };
   }
 }

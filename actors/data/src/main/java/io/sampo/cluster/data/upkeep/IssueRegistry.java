@@ -60,6 +60,7 @@ public final class IssueRegistry {
   private final Supplier<List<Issue.PeerFault>> faults;
   private final Supplier<List<RecallReport>> recall;
   private final RepairedVectors repairs;
+  private final DamagedFiles damagedFiles;
   private final InstantSource clock;
   private final Duration slow;
 
@@ -91,6 +92,7 @@ public final class IssueRegistry {
       Supplier<List<Issue.PeerFault>> faults,
       Supplier<List<RecallReport>> recall,
       RepairedVectors repairs,
+      DamagedFiles damagedFiles,
       InstantSource clock,
       Duration slow) {
     this.replicas = replicas;
@@ -98,6 +100,7 @@ public final class IssueRegistry {
     this.faults = faults;
     this.recall = recall;
     this.repairs = repairs;
+    this.damagedFiles = damagedFiles;
     this.clock = clock;
     this.slow = slow;
   }
@@ -162,6 +165,7 @@ public final class IssueRegistry {
     linkedBackups.forEach(
         (backup, reason) -> all.add(new Issue.LinkedBackup(backup, reason, clock.instant())));
     all.addAll(repairs.list(state));
+    all.addAll(damagedFiles.list());
     recall.get().stream()
         .filter(RecallReport::low)
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
@@ -249,6 +253,7 @@ public final class IssueRegistry {
     fields.clear();
     differing.clear();
     repairs.clear();
+    damagedFiles.clear();
     acceptedLayouts =
         catalog.get().collections().values().stream()
             .filter(entry -> findSmallShards(entry).isPresent())

@@ -10,6 +10,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaStats;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
@@ -26,6 +27,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,6 +55,8 @@ class IssueRegistryTest {
 
   private long pointsPerReplica;
   private CatalogState state = CatalogState.EMPTY;
+  private Instant now = Instant.EPOCH;
+  private final DamagedFiles damagedFiles = new DamagedFiles(() -> now);
   private final IssueRegistry issues =
       new IssueRegistry(
           () -> state,
@@ -60,8 +64,25 @@ class IssueRegistryTest {
           List::of,
           List::of,
           new RepairedVectors(() -> Instant.EPOCH),
+          damagedFiles,
           () -> Instant.EPOCH,
           Duration.ofMillis(100));
+
+  @Test
+  void theLatestDamagedFilesAreListedForAnHour() {
+    for (int i = 0; i <= DamagedFiles.MAX_FILES; i++) {
+      damagedFiles.add(new StorageFailure.Corrupt(Path.of("file-" + i), 0, "a bit"));
+    }
+    now = now.plus(DamagedFiles.RETENTION);
+    assertThat(issues.list())
+        .hasSize(DamagedFiles.MAX_FILES)
+        .first()
+        .asString()
+        .contains("file-1 is damaged");
+
+    now = now.plusSeconds(1);
+    assertThat(issues.list()).isEmpty();
+  }
 
   private ReplicaHandle replica() {
     return (ReplicaHandle)

@@ -32,6 +32,7 @@ public record LocalFirstReader(ShardReader local, ShardReader fallback) implemen
   /** Returns true for the errors of a replica that finds damage, or is set aside. */
   public static boolean mayBeDamage(Throwable cause) {
     return cause instanceof StorageException
+        || cause instanceof InternalError
         || (cause instanceof RejectedException rejected
             && rejected.rejection() instanceof Rejection.Internal);
   }
