@@ -40,12 +40,19 @@ final class DamagedFile implements AutoCloseable {
   private long pageOffsetBytes = -1;
   private boolean isVerified;
 
-  /** Fails if the file exists but cannot be opened, which is no damage to its content. */
   DamagedFile(Disk disk, Path path) {
     this.disk = disk;
     this.path = path;
-    file = disk.exists(path) ? disk.open(path) : null;
+    file = open(disk, path);
     sizeBytes = file == null ? 0 : file.size();
+  }
+
+  private static @Nullable DiskFile open(Disk disk, Path path) {
+    try {
+      return disk.open(path);
+    } catch (StorageException _) {
+      return null;
+    }
   }
 
   long sizeBytes() {

@@ -141,7 +141,8 @@ public final class QuotaAndIssueJsonCodec {
                           "refactor",
                           "A shard with a healthy replica on another peer is recovered"
                               + " automatically. Otherwise remove the cause and restart the node,"
-                              + " restore a snapshot, or delete the collection"));
+                              + " restore a snapshot, or run 'sampo salvage %s %s'"
+                                  .formatted(collection, shard)));
       case Issue.DamagedFile(var file, var reason, _) ->
           members
               .field("id", "DAMAGED_FILE/" + file)

@@ -52,7 +52,8 @@ final class SalvageCommand extends ClientCommand {
     var survey = request(session, "Reading the damaged files", true);
     var preview = describe("A salvage of shard %s of '%s' keeps %s from its files.", survey);
     if (dryRun) {
-      return session.succeed(survey, String.join("\n", preview));
+      session.result(survey, preview);
+      return CommandExitCode.OK;
     }
     confirmation.require(session, preview);
     var report = request(session, "Rebuilding the shard", false);
@@ -60,7 +61,8 @@ final class SalvageCommand extends ClientCommand {
     lines.add(
         "Peer %s keeps the damaged files in %s, and all these ids in its losses.txt."
             .formatted(report.peerId(), report.keptIn()));
-    return session.succeed(report, String.join("\n", lines));
+    session.result(report, lines);
+    return CommandExitCode.OK;
   }
 
   private SalvageReport request(Session session, String title, boolean isDry)

@@ -34,7 +34,7 @@ class SalvageCommandTest {
                 "Lost with their ids: at most 7 points",
                 "Lost from the WAL: unknown",
                 "left out without --keep-uncertain: 1 point (9)");
-    assertThat(run.out()).contains("serves again, with 1,200 points", "damaged files in /s/x");
+    assertThat(run.out()).contains("serves again, with 1,200 points.\n", "damaged files in /s/x");
     assertThat(server.writes()).hasSize(2);
   }
 
