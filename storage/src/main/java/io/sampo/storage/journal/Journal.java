@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -35,8 +36,8 @@ final class Journal implements AutoCloseable {
   private final WalOwner owner;
   private final ChainedExecutor steps = new ChainedExecutor("replica-log-commit", 1);
 
-  /** The first damage that was found in each segment. */
-  private final Map<Integer, WalHole> holes = new ConcurrentHashMap<>();
+  /** The segments whose damage has been reported. */
+  private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
 
   /** True while a step is due or running, and for good after the last one. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -201,30 +202,22 @@ final class Journal implements AutoCloseable {
     new WalScrub(files, log, this::report, cursor).run();
   }
 
-  /** Returns the damage that has been found in the segments that are still kept. */
-  List<StorageFailure.Corrupt> damage() {
-    return log.committedEnds().stream()
-        .flatMap(end -> Optional.ofNullable(holes.get(end.segment())).stream())
-        .map(hole -> hole.failure(files))
-        .toList();
-  }
-
   private WalEventReader eventsOf(String persistenceId) {
     return new WalEventReader(indexes, files, this::report, persistenceId);
   }
 
   /** Acts once on the damage of a segment. It never blocks, so the commit loop may call it too. */
   private void report(WalHole hole) {
-    if (holes.putIfAbsent(hole.segment(), hole) != null) {
+    if (!damaged.add(hole.segment())) {
       return;
     }
     LOG.error(
         "{}. Check the disk. Only a replica that must replay an acknowledged write from there is set aside",
         hole.failure(files).describe());
-    owner.flushAll();
+    owner.onDamage(hole.failure(files));
     var retired = new CompletableFuture<Void>();
     retired.exceptionally(_ -> {
-      holes.remove(hole.segment()); // the next finding tries again
+      damaged.remove(hole.segment()); // the next finding tries again
       return null;
     });
     if (!queue.offer(new CommitRequest.Retire(hole.segment(), retired))) {

@@ -175,11 +175,6 @@ public final class JournalExtension implements Extension {
     }
   }
 
-  /** Returns the damage that has been found in the segments that the WAL still keeps. */
-  public List<StorageFailure.Corrupt> damage() {
-    return started.isDone() && !started.isCompletedExceptionally() ? journal().damage() : List.of();
-  }
-
   private static Object deserialized(
       Serialization serialization,
       String pid,

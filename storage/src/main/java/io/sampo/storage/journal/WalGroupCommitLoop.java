@@ -368,7 +368,15 @@ final class WalGroupCommitLoop {
       lastForceNanos = nanoTime.getAsLong();
     }
     boolean sync = reclaimer.isDropping() || rolled;
-    changingIndex(() -> indexes.current().apply(group.changes, log.checkpoint(), sync));
+    try {
+      changingIndex(() -> indexes.current().apply(group.changes, log.checkpoint(), sync));
+    } catch (StorageException e) {
+      if (sync) {
+        // The index may have the whole batch, and a start would take its rollback for damage.
+        indexes.discard();
+      }
+      throw e;
+    }
     if (sync) {
       syncedSegment = log.activeSegment();
     }

@@ -62,6 +62,16 @@ final class WalIndexHolder implements AutoCloseable {
     return recovered.holes();
   }
 
+  /** Deletes the index as far as the disk allows, so that it is rebuilt. */
+  void discard() {
+    close();
+    try {
+      LogIndex.destroy(settings.folder().resolve(WalRecovery.INDEX_FOLDER));
+    } catch (StorageException _) {
+      // A disk that cannot delete a file cannot roll back the log either.
+    }
+  }
+
   @Override
   public void close() {
     current.release();

@@ -1,5 +1,6 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.io.StorageFailure;
 import java.util.Set;
 
 /** The replicas that use the WAL, which it needs only when it finds damage. Thread-safe. */
@@ -8,7 +9,8 @@ public interface WalOwner {
   Set<String> persistenceIds();
 
   /**
-   * Has the open replicas flushed, while their memory holds what the WAL has lost. Never blocks.
+   * Receives the first damage of a segment, and must not block. Open replicas should flush, while
+   * their memory holds what the WAL has lost.
    */
-  default void flushAll() {}
+  default void onDamage(StorageFailure.Corrupt damage) {}
 }

@@ -13,7 +13,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.keyvalue.LevelDb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -452,9 +451,6 @@ class HistoryTest {
       assertThat(history(journal, "a", 1, 5, delivered))
           .isEqualTo(new WalHistoryReadResult.NotRetained(2));
       assertThat(delivered).isEmpty();
-      assertThat(journal.damage())
-          .extracting(StorageFailure.Corrupt::file)
-          .containsExactly(segment);
     }
   }
 

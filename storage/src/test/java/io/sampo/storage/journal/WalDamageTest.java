@@ -23,8 +23,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +72,7 @@ class WalDamageTest {
   @TempDir Path temp;
   private Path home;
   private final AtomicLong nanos = new AtomicLong();
-  private final AtomicInteger flushes = new AtomicInteger();
+  private final List<StorageFailure.Corrupt> reported = new CopyOnWriteArrayList<>();
   private @Nullable LogPosition unreadable;
   private long historyBytes;
 
@@ -92,8 +92,8 @@ class WalDamageTest {
           }
 
           @Override
-          public void flushAll() {
-            flushes.incrementAndGet();
+          public void onDamage(StorageFailure.Corrupt damage) {
+            reported.add(damage);
           }
         };
     return Journal.open(
@@ -328,30 +328,28 @@ class WalDamageTest {
 
     try (var journal = open()) {
       assertThat(numbers(journal, IDLE)).isEqualTo(range(1, 3));
-      assertThat(journal.damage()).isEmpty();
+      assertThat(reported).isEmpty();
     }
   }
 
   @ParameterizedTest
   @EnumSource(names = "UNREADABLE", mode = EnumSource.Mode.EXCLUDE)
-  void theScrubFindsDamageWhileTheWalRunsAndHasTheReplicasFlushed(Fault fault) throws Exception {
+  void theScrubFindsDamageWhileTheWalRuns(Fault fault) throws Exception {
     try (var journal = open()) {
       fill(journal);
       journal.scrub(ScrubCursor.unpaced());
-      assertThat(journal.damage()).isEmpty();
+      assertThat(reported).isEmpty();
       damage(fault, 1, 30_000);
       damage(fault, 2, 30_000);
 
       journal.scrub(ScrubCursor.unpaced());
 
-      assertThat(journal.damage())
+      assertThat(reported)
           .extracting(StorageFailure.Corrupt::file)
           .containsExactly(segment(1), segment(2));
-      assertThat(flushes).hasPositiveValue();
       write(journal, "new", 1, 2);
       BUSY.forEach(pid -> get(journal.deleteTo(pid, EVENTS)));
       JournalFixture.letReclaim(journal);
-      assertThat(journal.damage()).isEmpty();
       assertThat(JournalFixture.segments(home)).containsExactly(segment(3));
       assertThat(numbers(journal, "new")).containsExactly(1L, 2L);
     }
@@ -367,7 +365,7 @@ class WalDamageTest {
 
       write(journal, "new", 1, 2);
 
-      assertThat(flushes).hasValue(1);
+      assertThat(reported).hasSize(1);
       assertThat(numbers(journal, "new")).containsExactly(1L, 2L);
     }
   }
@@ -387,6 +385,7 @@ class WalDamageTest {
       assertThat(end).isEqualTo(new WalHistoryReadResult.NotRetained(6));
       assertThat(JournalFixture.assertKept(journal, BUSY.get(0))).isEqualTo(6);
       assertThat(JournalFixture.assertKept(journal, BUSY.get(1))).isOne();
+      assertThat(reported).extracting(StorageFailure.Corrupt::file).containsExactly(segment(1));
     }
   }
 
@@ -398,7 +397,7 @@ class WalDamageTest {
       writePadded(journal, "b", 1, 60, 4000);
       get(journal.deleteTo("b", 60));
       JournalFixture.letReclaim(journal);
-      assertThat(journal.damage()).hasSize(1);
+      assertThat(reported).hasSize(1);
       assertThat(replay(journal, "a")).isEqualTo(new Replay(List.of(1L, 3L), Set.of(segment(1))));
 
       get(journal.deleteTo("a", 2));

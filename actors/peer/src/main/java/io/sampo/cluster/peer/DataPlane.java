@@ -135,11 +135,12 @@ final class DataPlane {
     settings.metrics().watch(registry);
     folders = new ShardFolders(settings.storagePath());
     CollectionFolderMigration.run(folders, catalog.state());
+    damagedFiles = new DamagedFiles(settings.clock());
     JournalExtension.install(
         system,
         retention::sinceMillis,
         services.health().watching(settings.metrics().journal()),
-        new LocalWalOwner(disk, folders, registry));
+        new LocalWalOwner(disk, folders, registry, damagedFiles::add));
     copies =
         new CollectionInfoFileWriter(
             disk,
@@ -183,7 +184,6 @@ final class DataPlane {
                 settings.config()));
     catalog.listenToCollections(recall::follow);
     repairs = new RepairedVectors(settings.clock());
-    damagedFiles = new DamagedFiles(settings.clock());
     scrubber =
         Scrubber.start(
             disk,

@@ -313,6 +313,23 @@ class ChangesTest {
   }
 
   @Test
+  void aDamagedChangeComesFromAnotherCopy() throws IOException {
+    TestNode.startAll(folder, 2, peers);
+    create(1, 2, null);
+    drain();
+    limit = 1000; // the first page, which peer 1 serves, reaches the damage
+    churn(0);
+
+    var file = WalFaults.flipBit(folder.resolve("peer-1"), "edit");
+    drain();
+
+    assertCopyIsEqual();
+    assertThat(peers.getFirst().node().upkeep().issues().list())
+        .asString()
+        .contains(file.getFileName().toString());
+  }
+
+  @Test
   void aScanMissesNothingThatChangesMeanwhile() {
     var peer = startAlone(3, null);
     upsert(0, 500, null);

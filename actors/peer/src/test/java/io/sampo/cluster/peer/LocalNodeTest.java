@@ -18,6 +18,7 @@ import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.raft.TestInstruments;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
@@ -28,6 +29,7 @@ import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.SearchParams;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
@@ -93,6 +95,7 @@ class LocalNodeTest {
                 new TestSettings(storage)
                     .with(StorageKeys.SEARCH_THREADS, 2)
                     .instruments(instruments)
+                    .flushInterval(Duration.ofHours(1))
                     .build(4711)));
     await(node().loaded());
   }
@@ -161,6 +164,46 @@ class LocalNodeTest {
     assertThat(instruments.times("sampo_raft_commit_seconds")).isGreaterThan(committed);
     assertThat(instruments.times("sampo_raft_append_seconds")).isPositive();
     assertThat(instruments.counted("sampo_raft_leader_changes_total")).isEqualTo(1);
+  }
+
+  @Test
+  void aDamagedWalRecordThatIsFlushedCostsNothing() {
+    onePointThenRemove();
+    WalFaults.flipBit(storage, "odd");
+
+    startNode();
+
+    assertThat(count(null)).isEqualTo(1);
+  }
+
+  @Test
+  void aDamagedWalRecordThatIsNotFlushedSetsOnlyItsShardAside() {
+    create("other", 1);
+    onePointThenRemove("collections/c", "replicas");
+    var file = WalFaults.flipBit(storage, "odd");
+    startNode();
+    stop();
+
+    startNode();
+
+    assertThatThrownBy(() -> count(null))
+        .hasMessageContainingAll("set aside", file + " is damaged");
+    var all = new PointRead.Count(null, true, null);
+    assertThat(await(node().points().read("other", all, ReadOptions.DEFAULT))).isZero();
+  }
+
+  @Test
+  void aReplicaIsFlushedWhenTheScrubFindsItsWalDamaged() {
+    onePointThenRemove("collections", "replicas");
+    startNode();
+    var file = WalFaults.flipBit(storage, "odd");
+
+    node().scrubNow();
+
+    var id = node().catalog().require("c").replica(new ShardId(0)).persistenceId();
+    var wal = JournalExtension.get(kit.system());
+    Polling.await(() -> wal.firstLive(id) > wal.lastLogged(id));
+    assertThat(node().upkeep().issues().list()).asString().contains(file.getFileName().toString());
   }
 
   @Test

@@ -35,6 +35,7 @@ final class TestSettings {
   private ResidencySettings residency = ResidencySettings.UNLIMITED;
   private InstantSource clock = InstantSource.system();
   private TestInstruments instruments = new TestInstruments();
+  private OptimizersConfig optimizers = OptimizersConfig.UNSET;
   private Optional<DistributedModeSettings> cluster = Optional.empty();
 
   /** Starts with a standalone node that has few threads and never closes a replica. */
@@ -69,6 +70,12 @@ final class TestSettings {
     return this;
   }
 
+  TestSettings flushInterval(Duration interval) {
+    optimizers =
+        new OptimizersConfig(null, null, null, null, null, null, interval.toSeconds(), null, null);
+    return this;
+  }
+
   TestSettings clock(InstantSource clock) {
     this.clock = clock;
     return this;
@@ -90,7 +97,7 @@ final class TestSettings {
         new SnapshotSettings(config, bucket, HttpConnector.DEFAULT, archiveRoom),
         new InferenceSettings(Optional.empty(), List.of(), 0, HttpConnector.DEFAULT),
         CollectionDefaults.BUILT_IN,
-        OptimizersConfig.UNSET,
+        optimizers,
         residency,
         () -> ResourceUsage.UNKNOWN,
         () -> Long.MAX_VALUE / 2,

@@ -4,12 +4,15 @@ import io.sampo.shard.actor.LocalReplica;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.journal.WalOwner;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** This node's replicas, as the WAL sees them when it has found damage. */
-public record LocalWalOwner(Disk disk, ShardFolders folders, ReplicaRegistry registry)
+public record LocalWalOwner(
+    Disk disk, ShardFolders folders, ReplicaRegistry registry, Consumer<StorageFailure> issues)
     implements WalOwner {
 
   /** Lists the folders, because the catalog may be behind when the WAL opens. */
@@ -20,7 +23,8 @@ public record LocalWalOwner(Disk disk, ShardFolders folders, ReplicaRegistry reg
   }
 
   @Override
-  public void flushAll() {
+  public void onDamage(StorageFailure.Corrupt damage) {
+    issues.accept(damage);
     for (var replica : registry.resident().values()) {
       if (replica instanceof LocalReplica local) {
         local.flushSoon();
