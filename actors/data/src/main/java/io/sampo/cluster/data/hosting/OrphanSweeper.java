@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 ///
 /// | The shard | Its files |
 /// |---|---|
-/// | Has a {@linkplain DeletionTracker proven} deletion | Are deleted, with its WAL and its copies
+/// | Has a {@linkplain DeletionTracker proven} deletion | Are deleted, with its WAL and its copies |
 /// | Was removed by a resharding | Likewise, once its {@linkplain HeirProbe heirs} are confirmed |
 /// | Is unknown, or has an heir that is lost | Move to `orphans/` |
 ///
