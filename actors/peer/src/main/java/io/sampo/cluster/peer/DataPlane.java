@@ -259,6 +259,7 @@ final class DataPlane {
         this::hasCurrentCatalog,
         calls,
         registry,
+        volume.arrivals(),
         new ReplicaCopies(disk, folders, system),
         scratchEngines(),
         new PekkoWalTruncator(system),

@@ -1,5 +1,7 @@
 package io.sampo.cluster.peer;
 
+import java.util.Objects;
+import io.sampo.cluster.api.cluster.SalvageApi;
 import static io.sampo.cluster.peer.TestNode.PATIENCE;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -133,6 +135,28 @@ class RolledBackVolumeTest {
     Polling.await(() ->
         Files.exists(
             folder.resolve("peer-3/orphans/collection-" + entry().uuid() + "-1/" + ended)));
+
+    salvage(shrunk);
+    Polling.await(() -> count("c", shrunk) > 0);
+  }
+
+  @Test
+  void aSalvageAcceptsTheLossAndARestoreDeletesWhatItHasKept() throws IOException {
+    var backups = peer(1).node().snapshots().backups();
+    var backup = get(backups.create(List.of()));
+    copyVolume(2);
+    transfer(KEY, 3, 2, false, TransferMethod.SNAPSHOT);
+    Polling.await(() -> !Files.exists(shardFolder(3, shard(KEY))));
+    rollBack(2);
+    awaitRolledBack("c", KEY);
+
+    var kept = salvage(KEY);
+    Polling.await(() -> count("c", KEY) == 0);
+    assertThat(kept).exists();
+
+    get(backups.restore(backup.name(), List.of()));
+    awaitWhole(KEY);
+    Polling.await(() -> !Files.exists(kept));
   }
 
   @Test
@@ -207,6 +231,12 @@ class RolledBackVolumeTest {
             true);
     get(peer(1).node().metadataPlane().commands().execute(start, PATIENCE));
     Polling.await(() -> entry().resharding() == null);
+  }
+
+  /** Returns the folder of the replaced files. */
+  private Path salvage(ShardKey key) {
+    var report = get(peer(1).node().salvages().salvage("c", shard(key), new SalvageApi.Options(false, true)));
+    return Path.of(Objects.requireNonNull(report.keptIn()));
   }
 
   private void awaitReport(int id, ReplicaId replica) {

@@ -39,7 +39,7 @@ public record ShardFolders(Path storage) {
     return storage.resolve("replaced");
   }
 
-  /** Returns the folder of the damaged files that only the operator deletes. */
+  /** Returns the folder of the damaged files that stay until the user deletes or restores their shard. */
   public Path salvaged() {
     return storage.resolve("salvaged");
   }

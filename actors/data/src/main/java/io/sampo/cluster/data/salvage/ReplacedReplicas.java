@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.salvage;
 
+import io.sampo.cluster.data.hosting.NumberedName;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Backoff;
@@ -37,9 +38,6 @@ import org.slf4j.LoggerFactory;
 /// In the last two cases, a copy with writes that this replica lacks moves to `salvaged/` instead.
 public final class ReplacedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedReplicas.class);
-  private static final Pattern NAME =
-      Pattern.compile(
-          "(\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12})-(\\d{1,9})-(\\d{1,18})");
   private static final Duration POLL = Duration.ofSeconds(1);
 
   /** A verification reads a whole shard. */
@@ -64,12 +62,7 @@ public final class ReplacedReplicas {
         .replicas()
         .beforeEmptying(id -> CompletableFuture.runAsync(() -> keepOpen(id), context.executor()));
     for (var folder : ShardFolders.subfolders(copies.folders().replaced())) {
-      var name = NAME.matcher(PortableFileNames.name(folder));
-      if (name.matches()) {
-        var shard = new ShardId(Integer.parseInt(name.group(2)));
-        var id = new ReplicaId(UUID.fromString(name.group(1)), shard);
-        watch(new Kept(id, Long.parseLong(name.group(3))));
-      }
+NumberedName.parse(PortableFileNames.name(folder)).ifPresent(name -> watch(new Kept(name.id(), name.number())));
     }
   }
 
@@ -220,7 +213,7 @@ public final class ReplacedReplicas {
         if (hasOwnWrites) {
           LOG.warn(
               "A replaced replica had writes that no other has. Its files stay in {}",
-              copies.archive(kept.id(), folder(kept)));
+              copies.archive(kept.id(), folder(kept), context.catalog().get().index()));
         } else if (disk.exists(folder(kept))) {
           delete(kept);
         }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.salvage;
 
+import java.util.stream.LongStream;
+import io.sampo.cluster.data.hosting.NumberedName;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReplicaStateCodec;
@@ -116,10 +118,10 @@ public final class ReplicaCopies {
         .sum();
   }
 
-  /** Moves a copy to where only the operator deletes it, and returns that folder. */
-  synchronized Path archive(ReplicaId id, Path copy) {
+  /** Moves a copy to {@code salvaged/}, and returns its folder. The index in its name tells whether a restore came later. */
+  synchronized Path archive(ReplicaId id, Path copy, long catalogIndex) {
     var name =
-        IntStream.iterate(1, number -> number + 1)
+        LongStream.iterate(catalogIndex, number -> number + 1)
             .mapToObj(number -> folders.salvaged().resolve(name(id, number)))
             .filter(path -> !disk.exists(path))
             .findFirst()
@@ -130,6 +132,6 @@ public final class ReplicaCopies {
   }
 
   static String name(ReplicaId id, long number) {
-    return "%s-%s-%d".formatted(id.collection(), id.shard(), number);
+    return new NumberedName(id, number).toString();
   }
 }

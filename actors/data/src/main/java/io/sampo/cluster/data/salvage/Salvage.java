@@ -137,13 +137,16 @@ final class Salvage {
       Path keptIn = null;
       if (keepsFiles) {
         copies.copyClosed(id, folder, kept);
-        keptIn = copies.archive(id, kept);
+        keptIn = copies.archive(id, kept, context.catalog().get().index());
       }
       assert keepsFiles || surveyed.losesNothing() : "a salvage loses points without a trace";
       context.markers().markCurrent(id, folder);
       ShardSnapshotInstaller.replace(
           folder, built, wal.lastLogged(), Inventory.nextSegment(copies.disk(), folder));
       context.wal().truncate(id.persistenceId(), wal.lastLogged());
+      if (keepsFiles) {
+context.arrivals().accept(id);
+}
       return outcome(losses, points, keptIn);
     } finally {
       copies.disk().delete(built);

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.salvage;
 
+import io.sampo.cluster.data.hosting.ArrivalFence;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.hosting.ReplicaMarkers;
@@ -41,6 +42,7 @@ public record SalvageContext(
     BooleanSupplier hasCurrentCatalog,
     PeerClient peers,
     ReplicaRegistry replicas,
+    ArrivalFence arrivals,
     ReplicaCopies copies,
     EngineFactory scratchEngines,
     WalTruncator wal,
@@ -72,6 +74,11 @@ public record SalvageContext(
 
   Path folder(ReplicaId id) {
     return copies.folders().of(require(id), id.shard());
+  }
+
+  /** Returns true if the local files are from before points came to the shard, or replaced its own. */
+  boolean isOutdated(ReplicaId id) {
+    return replicas.isRolledBack(id) || markers().isOutdated(id, folder(id));
   }
 
   boolean isSetAside(ReplicaId id) {

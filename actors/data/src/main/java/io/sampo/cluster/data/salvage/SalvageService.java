@@ -113,9 +113,9 @@ public final class SalvageService implements SalvageApi {
           "Shard %s needs no salvage: it has an in-sync replica that is not set aside"
               .formatted(id.shard()));
     }
-    if (context.markers().isOutdated(id, context.folder(id)) && !order.keepUncertain()) {
+    if (context.isOutdated(id) && !order.keepUncertain()) {
       throw rejected(
-          "The files of shard %s seem to predate its last restore or promotion, so all their points are uncertain"
+          "The files of shard %s seem to predate its last restore or promotion, or the arrival of its points, so all their points are uncertain"
               .formatted(id.shard()));
     }
     SalvageCalls.Outcome outcome;
@@ -152,7 +152,7 @@ public final class SalvageService implements SalvageApi {
 
   private synchronized void repair(ReplicaId id) {
     var folder = context.folder(id);
-    if (!context.isKeeper(id) || context.markers().isOutdated(id, folder)) {
+    if (!context.isKeeper(id) || context.isOutdated(id)) {
       return;
     }
     try (var donors = new Donors(context, id)) {
