@@ -1,12 +1,11 @@
 package io.sampo.cluster.peer;
 
-import java.util.Objects;
-import io.sampo.cluster.api.cluster.SalvageApi;
 import static io.sampo.cluster.peer.TestNode.PATIENCE;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.PointRead;
@@ -41,6 +40,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.LongStream;
@@ -235,7 +235,12 @@ class RolledBackVolumeTest {
 
   /** Returns the folder of the replaced files. */
   private Path salvage(ShardKey key) {
-    var report = get(peer(1).node().salvages().salvage("c", shard(key), new SalvageApi.Options(false, true)));
+    var report =
+        get(
+            peer(1)
+                .node()
+                .salvages()
+                .salvage("c", shard(key), new SalvageApi.Options(false, true)));
     return Path.of(Objects.requireNonNull(report.keptIn()));
   }
 

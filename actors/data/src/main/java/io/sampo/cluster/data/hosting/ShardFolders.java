@@ -39,7 +39,10 @@ public record ShardFolders(Path storage) {
     return storage.resolve("replaced");
   }
 
-  /** Returns the folder of the damaged files that stay until the user deletes or restores their shard. */
+  /**
+   * Returns the folder of the damaged files that stay until the user deletes or restores their
+   * shard.
+   */
   public Path salvaged() {
     return storage.resolve("salvaged");
   }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.salvage;
 
-import io.sampo.cluster.data.hosting.NumberedName;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.hosting.NumberedName;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Backoff;
 import io.sampo.shard.codec.ReplicaStateCodec;
@@ -12,16 +12,13 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.PortableFileNames;
-import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +59,8 @@ public final class ReplacedReplicas {
         .replicas()
         .beforeEmptying(id -> CompletableFuture.runAsync(() -> keepOpen(id), context.executor()));
     for (var folder : ShardFolders.subfolders(copies.folders().replaced())) {
-NumberedName.parse(PortableFileNames.name(folder)).ifPresent(name -> watch(new Kept(name.id(), name.number())));
+      NumberedName.parse(PortableFileNames.name(folder))
+          .ifPresent(name -> watch(new Kept(name.id(), name.number())));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.salvage;
 
-import java.util.stream.LongStream;
 import io.sampo.cluster.data.hosting.NumberedName;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Futures;
@@ -19,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
@@ -118,7 +117,10 @@ public final class ReplicaCopies {
         .sum();
   }
 
-  /** Moves a copy to {@code salvaged/}, and returns its folder. The index in its name tells whether a restore came later. */
+  /**
+   * Moves a copy to {@code salvaged/}, and returns its folder. The index in its name tells whether
+   * a restore came later.
+   */
   synchronized Path archive(ReplicaId id, Path copy, long catalogIndex) {
     var name =
         LongStream.iterate(catalogIndex, number -> number + 1)

@@ -145,8 +145,8 @@ final class Salvage {
           folder, built, wal.lastLogged(), Inventory.nextSegment(copies.disk(), folder));
       context.wal().truncate(id.persistenceId(), wal.lastLogged());
       if (keepsFiles) {
-context.arrivals().accept(id);
-}
+        context.arrivals().accept(id);
+      }
       return outcome(losses, points, keptIn);
     } finally {
       copies.disk().delete(built);

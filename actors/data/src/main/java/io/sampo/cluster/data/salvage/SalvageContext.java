@@ -1,8 +1,8 @@
 package io.sampo.cluster.data.salvage;
 
-import io.sampo.cluster.data.hosting.ArrivalFence;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.hosting.ArrivalFence;
 import io.sampo.cluster.data.hosting.ReplicaMarkers;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
@@ -76,7 +76,9 @@ public record SalvageContext(
     return copies.folders().of(require(id), id.shard());
   }
 
-  /** Returns true if the local files are from before points came to the shard, or replaced its own. */
+  /**
+   * Returns true if the local files are from before points came to the shard, or replaced its own.
+   */
   boolean isOutdated(ReplicaId id) {
     return replicas.isRolledBack(id) || markers().isOutdated(id, folder(id));
   }
