@@ -76,6 +76,7 @@ final class MetadataBootstrap {
             ? boot.clustered(settings.cluster().get(), executors, assemble)
             : assemble.apply(boot.starter.self(), boot.single(system, executors));
     node.dataPlane().scrubber().add(boot.volume.raftFolder(), boot.files);
+    boot.files.reportTo(node.dataPlane().damagedFiles()::add);
     return node;
   }
 

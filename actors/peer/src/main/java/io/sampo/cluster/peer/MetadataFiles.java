@@ -42,7 +42,7 @@ final class MetadataFiles implements ScrubTarget {
       store = opened;
       return opened;
     } catch (LostStoreException e) {
-      e.damage().forEach(this::report);
+      reportLoss(e);
       throw e;
     }
   }
@@ -73,10 +73,15 @@ final class MetadataFiles implements ScrubTarget {
     try {
       Optional.ofNullable(store).ifPresent(LevelDbStore::scrub);
     } catch (LostStoreException e) {
-      LOG.error("{}. Restart this node", e.getMessage());
-      e.damage().forEach(this::report);
+      reportLoss(e);
     }
     writeCopies.run();
+  }
+
+  private void reportLoss(LostStoreException loss) {
+    var advice = loss.getMessage() + ". Restart this node: only a start can refill it";
+    LOG.error("{}", advice);
+    report(new StorageFailure.Lost(volume.raftFolder(), advice));
   }
 
   /** Passes all damage to a listener, also what the start has found. */

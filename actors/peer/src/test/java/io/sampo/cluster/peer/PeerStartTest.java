@@ -11,6 +11,7 @@ import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.control.metadata.MembersFile;
 import io.sampo.cluster.control.metadata.StoredMembership;
 import io.sampo.cluster.control.start.StartFlags;
@@ -106,6 +107,24 @@ class PeerStartTest {
     start(1, plain(1));
 
     awaitCluster(1, 2);
+    assertThat(count(1)).isEqualTo(POINTS);
+  }
+
+  @Test
+  void aStartAndAScrubRepairTheRaftStoreAndNameTheFile() throws IOException {
+    start(1, StartFlags.STANDALONE).create(1, 1, null);
+    upsert(1, 0, POINTS);
+    stop(1);
+
+    damage(1, "raft/witness");
+    var node = start(1, StartFlags.STANDALONE).node();
+    damage(1, "raft/mirror", "peer_id");
+    node.scrubNow();
+
+    assertThat(node.upkeep().listIssues())
+        .map(issue -> ((Issue.DamagedFile) issue).file())
+        .containsExactly(volume(1) + "/raft/witness", volume(1) + "/raft/mirror");
+    assertThat(new PeerIdFile(LocalDisk.INSTANCE, volume(1)).read()).contains(new PeerId(1));
     assertThat(count(1)).isEqualTo(POINTS);
   }
 
