@@ -14,6 +14,12 @@ import java.util.TreeSet;
 public final class VolumeRules {
   static final String PREFIX = CatalogState.RESERVED_PREFIX + "volumes/";
 
+  /** One change drops at most this many keys of arrivals, so that it fits in a Raft entry. */
+  static final int MAX_PRUNED = 256;
+
+  /** Is set while earlier changes have left arrivals of removed replicas to the next ones. */
+  private static final String UNPRUNED = PREFIX + "unpruned";
+
   private final List<CatalogEvent> events = new ArrayList<>();
   private CatalogState state;
 
@@ -32,7 +38,12 @@ public final class VolumeRules {
     decision.events().forEach(rules::add);
     var after = rules.state;
     Deletion.between(before, after).forEach(rules::remember);
-    affectedArrivals(before, after).forEach(rules::prune);
+    if (!decision.events().isEmpty()) {
+      rules.pruneSome(
+          before.keys().containsKey(UNPRUNED)
+              ? keys(after, Arrivals.PREFIX)
+              : affectedArrivals(before, after));
+    }
     return new CatalogCommandDecision(rules.events, decision.result(), decision.rejection());
   }
 
@@ -61,6 +72,19 @@ public final class VolumeRules {
       }
     }
     return keys;
+  }
+
+  private void pruneSome(Set<String> keys) {
+    int limit = events.size() + MAX_PRUNED;
+    var remaining = keys.iterator();
+    while (remaining.hasNext() && events.size() < limit) {
+      prune(remaining.next());
+    }
+    if (remaining.hasNext()) {
+      add(new CatalogEvent.KeySet(next(), UNPRUNED, "true"));
+    } else if (state.keys().containsKey(UNPRUNED)) {
+      add(new CatalogEvent.KeyRemoved(next(), UNPRUNED));
+    }
   }
 
   private void prune(String key) {

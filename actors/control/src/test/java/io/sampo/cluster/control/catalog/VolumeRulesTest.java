@@ -14,6 +14,8 @@ import io.sampo.storage.schema.ShardingMethod;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class VolumeRulesTest {
@@ -38,6 +40,26 @@ class VolumeRulesTest {
         .hasSize(Deletion.MAX_RECORDED)
         .noneMatch(one -> one.covers(FIRST));
     assertThat(state.userMetadataBytes()).isZero();
+  }
+
+  @Test
+  void manyArrivalsAreDroppedOverSeveralChanges() {
+    int peers = VolumeRules.MAX_PRUNED + 10;
+    var replicas =
+        LongStream.rangeClosed(1, peers)
+            .boxed()
+            .collect(Collectors.toMap(peer -> peer, _ -> ACTIVE));
+    var state = with(List.of(replicas), List.of());
+    for (long peer : replicas.keySet()) {
+      state = committed(state, Arrivals.report(state, new PeerId(peer), Map.of(FIRST, 7L)));
+    }
+
+    state = committed(state, DELETE);
+    assertThat(VolumeRules.keys(state, Arrivals.PREFIX)).hasSize(10);
+
+    state = committed(state, new CatalogCommand.SetKey("any", "1"));
+    assertThat(VolumeRules.keys(state, VolumeRules.PREFIX))
+        .allMatch(key -> key.startsWith(Deletion.PREFIX));
   }
 
   @Test
