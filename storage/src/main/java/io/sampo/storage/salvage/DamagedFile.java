@@ -49,7 +49,7 @@ final class DamagedFile implements AutoCloseable {
 
   private static @Nullable DiskFile open(Disk disk, Path path) {
     try {
-      return disk.open(path);
+      return disk.exists(path) ? disk.open(path) : null;
     } catch (StorageException _) {
       return null;
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.SalvageApi;
+import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
@@ -28,6 +29,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.salvage.Inventory;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.field.VectorField;
+import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -38,6 +40,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -130,6 +133,27 @@ class SalvageTest {
 
   @Test
   @Tag("extended")
+  void aDamagedReplicaOutlastsASourceThatIsDamagedUnnoticed() throws IOException {
+    start(2);
+    var backups = peer(1).node().snapshots().backups();
+    get(
+        backups.restore(
+            get(backups.create(List.of())).name(), List.of())); // so no WAL has the points
+    awaitWhole();
+    stopAll();
+    zero(2, VECTORS, 0);
+    restart(1);
+    Polling.await(() -> replicas().getFirst().isOpen());
+    zero(1, VECTORS, 2);
+
+    restart(2);
+
+    Polling.await(() -> Files.exists(storage(2).resolve("replaced")));
+    awaitWhole();
+  }
+
+  @Test
+  @Tag("extended")
   void staleReplicasReviveNothingAndAreWaitedFor() throws IOException {
     start(3);
     execute(new CatalogCommand.DropReplica(entry().uuid(), SHARD, peer(2).id()));
@@ -169,6 +193,72 @@ class SalvageTest {
     LongStream.range(64, 128).mapToObj(PointId::num).forEach(model::remove);
     awaitWhole();
     assertThat(entry().epochsOf(SHARD).incarnation()).isPositive();
+  }
+
+  @Test
+  @Tag("extended")
+  void aStreamFromADamagedSourceDoesNotEraseItsTarget() throws IOException {
+    start(2);
+    stopAll();
+    restart(1, 2);
+    awaitWhole();
+    zero(1, VECTORS, 2);
+
+    execute(
+        new CatalogCommand.SetReplicaStates(
+            entry().uuid(),
+            List.of(SHARD),
+            peer(2).id(),
+            ReplicaState.ACTIVE,
+            ReplicaState.PARTIAL));
+    var route = new ReplicaChangeRequest.TransferRoute(SHARD, null, peer(1).id(), peer(2).id());
+    var stream = new ReplicaChangeRequest.Transfer(route, true, TransferMethod.STREAM_RECORDS);
+    get(peer(1).node().collections().changeShards("c", stream, TestNode.PATIENCE));
+
+    Polling.await(() -> Files.exists(storage(2).resolve("replaced")));
+    awaitWhole();
+  }
+
+  @Test
+  @Tag("extended")
+  void theCopyOfADroppedReplicaStaysUntilAnotherIsVerified() throws IOException {
+    start(2);
+    stopAll();
+    zero(2, VECTORS, 0);
+    var copy = Files.createDirectory(folder.resolve(entry().uuid() + "-0-0"));
+    Files.move(storage(2).resolve("collections/c/0"), copy.resolve("0"));
+    restart(1, 2);
+    awaitWhole();
+    execute(new CatalogCommand.DropReplica(entry().uuid(), SHARD, peer(2).id()));
+    Polling.await(() -> !Files.exists(storage(2).resolve("collections/c/0")));
+    stop(2);
+    var kept = Files.move(copy, storage(2).resolve("replaced").resolve(copy.getFileName()));
+    zero(1, VECTORS, 2);
+
+    restart(2);
+
+    Polling.await(() -> !Files.exists(kept));
+    awaitWhole();
+  }
+
+  @Test
+  void aKeptCopyGoesOnlyWithAProvenDeletion() throws IOException {
+    start(1);
+    var deleted = entry().uuid();
+    var unknown = new UUID(1, 1);
+    get(peer(1).node().collections().delete("c", TestNode.PATIENCE));
+    stopAll();
+    for (var collection : List.of(deleted, unknown)) {
+      Files.createDirectories(storage(1).resolve("replaced/" + collection + "-0-0/0"));
+    }
+
+    restart(1);
+
+    Polling.await(() -> ShardFolders.subfolders(storage(1).resolve("replaced")).isEmpty());
+    assertThat(ShardFolders.subfolders(storage(1).resolve("salvaged")))
+        .singleElement()
+        .asString()
+        .contains(unknown.toString());
   }
 
   private TestNode peer(int id) {

@@ -79,7 +79,7 @@ final class DonorServer {
       return Optional.empty();
     }
     if (replica.damage().isPresent()) {
-      context.copies().copyClosed(id, folder, scratch);
+      context.copies().copyReadable(id, folder, scratch);
     } else {
       context.copies().copyOpen(id, replica, folder, scratch);
     }

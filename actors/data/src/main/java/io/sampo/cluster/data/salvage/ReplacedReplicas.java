@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.salvage;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.Deletion;
 import io.sampo.cluster.data.hosting.NumberedName;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Backoff;
@@ -27,12 +28,13 @@ import org.slf4j.LoggerFactory;
 ///
 /// The copy is deleted only when one of these holds:
 ///
-/// 1. Its shard was deleted, or is in a later incarnation: the user has given up these data.
+/// 1. The catalog records the deletion of its shard, or a later incarnation.
 /// 2. The local replica is in sync again. Its transfer has verified all that it has received.
 /// 3. An in-sync replica elsewhere has verified its files. It is asked to if this peer no longer
 ///    has the shard, or needs the space for the transfer.
 ///
 /// In the last two cases, a copy with writes that this replica lacks moves to `salvaged/` instead.
+/// So does a copy of a shard that the catalog lacks without such a record.
 public final class ReplacedReplicas {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedReplicas.class);
   private static final Duration POLL = Duration.ofSeconds(1);
@@ -72,7 +74,7 @@ public final class ReplacedReplicas {
             entry.isFilled(id.shard(), context.self())
                 || entry.stateAt(context.self(), id.shard()).isEmpty())
         .filter(_ -> !context.markers().isOutdated(id, folder))
-        .ifPresent(_ -> keep(id, copy -> copies.copyClosed(id, folder, copy)));
+        .ifPresent(_ -> keep(id, copy -> copies.copyReadable(id, folder, copy)));
   }
 
   private void keepOpen(ReplicaId id) {
@@ -166,7 +168,7 @@ public final class ReplacedReplicas {
     private boolean release() {
       var entry = context.entry(kept.id()).orElse(null);
       if (entry == null || !find(kept.id()).equals(Optional.of(shard(kept)))) {
-        end(false);
+        end(disk.exists(folder(kept)) && !isGivenUp());
         return true;
       }
       var verified = verifiedHere(entry).or(() -> verifiedElsewhere(entry));
@@ -175,6 +177,15 @@ public final class ReplacedReplicas {
               !entry.config().settings().isLinearizable()
                   && !operations.covers(copies.operationsIn(shard(kept)))));
       return verified.isPresent();
+    }
+
+    /** A catalog that merely lacks the shard or its incarnation may be an older one. */
+    private boolean isGivenUp() {
+      return current(kept.id())
+          .map(now -> now.incarnation() > kept.incarnation())
+          .orElseGet(() ->
+              Deletion.recordedIn(context.catalog().get()).stream()
+                  .anyMatch(deletion -> deletion.covers(kept.id()) && !deletion.resharded()));
     }
 
     private Optional<VersionVector> verifiedHere(CollectionEntry entry) {
@@ -210,7 +221,7 @@ public final class ReplacedReplicas {
       synchronized (ReplacedReplicas.this) {
         if (hasOwnWrites) {
           LOG.warn(
-              "A replaced replica had writes that no other has. Its files stay in {}",
+              "A replaced replica may have writes that no other has. Its files stay in {}",
               copies.archive(kept.id(), folder(kept), context.catalog().get().index()));
         } else if (disk.exists(folder(kept))) {
           delete(kept);

@@ -11,6 +11,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.SectorChecksums;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.salvage.Inventory;
 import io.sampo.storage.segment.SegmentFiles;
@@ -63,8 +64,20 @@ public final class ReplicaCopies {
 
   /** Copies a replica that is set aside. */
   void copyClosed(ReplicaId id, Path folder, Path copy) {
+    copyClosed(id, folder, copy, _ -> false);
+  }
+
+  /**
+   * Does the same without the files that cannot even be linked, which must not hold up a repair.
+   */
+  void copyReadable(ReplicaId id, Path folder, Path copy) {
+    copyClosed(id, folder, copy, failure -> !failure.isDiskFull());
+  }
+
+  private void copyClosed(
+      ReplicaId id, Path folder, Path copy, Predicate<StorageException> isIgnored) {
     var shard = shardIn(copy, id);
-    link(folder, shard, _ -> true);
+    link(folder, shard, isIgnored);
     new OperationBatches(disk, shard).write(walOf(id, shard));
     ShardFolders.describe(disk, folder, copy);
   }
@@ -88,13 +101,20 @@ public final class ReplicaCopies {
   }
 
   /** Leaves out the indexes, which no salvage reads, and the downloads of a transfer. */
-  private void link(Path from, Path to, Predicate<String> files) {
+  private void link(Path from, Path to, Predicate<StorageException> isIgnored) {
     disk.createFolder(to);
     for (var name : disk.exists(from) ? disk.list(from) : List.<String>of()) {
-      if (SegmentFiles.isSegment(name)) {
-        link(from.resolve(name), to.resolve(name), file -> !SegmentFiles.isDerived(file));
-      } else if (files.test(name) && ImmutableFileOperations.isFile(from.resolve(name))) {
-        ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
+      try {
+        if (SegmentFiles.isSegment(name)) {
+          link(from.resolve(name), to.resolve(name), isIgnored);
+        } else if (!SegmentFiles.isDerived(name)
+            && ImmutableFileOperations.isFile(from.resolve(name))) {
+          ImmutableFileOperations.link(from.resolve(name), to.resolve(name));
+        }
+      } catch (StorageException e) {
+        if (!isIgnored.test(e)) {
+          throw e;
+        }
       }
     }
     disk.forceFolder(to);
