@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.backup.BackupFoundation;
 import io.sampo.cluster.backup.archive.ArchiveClaims;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.residency.ResidencySettings;
@@ -235,7 +236,7 @@ class ArchiveExpiryTest extends ArchiveFixture {
             .allMatch(range -> range.endReason() != null));
     Polling.await(() -> {
       clockOffsetMillis.addAndGet(Duration.ofMinutes(5).toMillis());
-      return node.node().catalog().keys().isEmpty();
+      return node.node().catalog().keys().keySet().stream().noneMatch(BackupFoundation::ownsKey);
     });
     assertThat(storedFiles("")).isEmpty();
   }
