@@ -4,6 +4,7 @@ import static jdk.incubator.vector.VectorOperators.ASHR;
 import static jdk.incubator.vector.VectorOperators.LSHL;
 import static jdk.incubator.vector.VectorOperators.LSHR;
 
+import io.sampo.storage.vector.MemoryFaults;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteOrder;
 import jdk.incubator.vector.IntVector;
@@ -31,6 +32,7 @@ final class VectorApiFourBitKernels implements FourBitKernels {
 
   @Override
   public int dot(short[] query, MemorySegment levels, long offset, int size) {
+    MemoryFaults.expect();
     int plane = query.length / LEVELS_PER_WORD;
     int words = size / LEVELS_PER_WORD;
     int end = (words + LANES - 1) & -LANES;
@@ -54,6 +56,7 @@ final class VectorApiFourBitKernels implements FourBitKernels {
 
   @Override
   public void unpack(MemorySegment levels, long offset, int size, short[] arranged) {
+    MemoryFaults.expect();
     int plane = arranged.length / LEVELS_PER_WORD;
     int words = size / LEVELS_PER_WORD;
     for (int i = 0; i < words; i += LANES) {
@@ -102,6 +105,7 @@ final class VectorApiFourBitKernels implements FourBitKernels {
       int[] rows,
       int from,
       int[] sums) {
+    MemoryFaults.expect();
     int plane = query.length / LEVELS_PER_WORD;
     int words = size / LEVELS_PER_WORD;
     long atA = start + rows[from] * strideBytes;

@@ -1,5 +1,6 @@
 package io.sampo.storage.quantization;
 
+import io.sampo.storage.vector.MemoryFaults;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -79,6 +80,7 @@ final class VectorApiQuantizedKernels implements QuantizedKernels {
   @Override
   public void decode(
       float[] middle, float times, MemorySegment levels, long offset, float[] vector) {
+    MemoryFaults.expect();
     // Each load reads eight bytes. With four float lanes, the loop stops one step early to avoid
     // reading past the end of the row.
     int end = middle.length - (EIGHT.length() - FLOAT_LANES);
@@ -99,6 +101,7 @@ final class VectorApiQuantizedKernels implements QuantizedKernels {
   }
 
   private static ShortVector shorts(MemorySegment levels, long offset) {
+    MemoryFaults.expect();
     return (ShortVector)
         ByteVector.fromMemorySegment(BYTES, levels, offset, ByteOrder.LITTLE_ENDIAN)
             .convertShape(VectorOperators.B2S, SHORTS, 0);

@@ -1,5 +1,6 @@
 package io.sampo.storage.quantization;
 
+import io.sampo.storage.vector.MemoryFaults;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteOrder;
 import java.util.Arrays;
@@ -41,6 +42,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
   @Override
   public int estimate(
       BinaryQuantizedQuery query, MemorySegment block, long offset, float middle, float floor) {
+    MemoryFaults.expect();
     var isLong = query.tables.length > MAX_TABLES;
     if (isLong) {
       sumLong(query, block, offset + BinaryQuantizedBlockEncoder.BITS);
@@ -85,6 +87,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
       float slack,
       float[] bounds,
       int to) {
+    MemoryFaults.expect();
     var highest = IntVector.broadcast(INTS, Integer.MIN_VALUE);
     for (int place = 0; place != BinaryQuantizedBlockEncoder.BLOCK; place += LANES) {
       var bound =
@@ -168,6 +171,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
   }
 
   private static ByteVector signs(MemorySegment block, long offset) {
+    MemoryFaults.expect();
     return ByteVector.fromMemorySegment(BYTES, block, offset, ORDER);
   }
 

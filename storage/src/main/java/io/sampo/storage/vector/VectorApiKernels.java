@@ -272,6 +272,7 @@ public final class VectorApiKernels implements DistanceKernels {
   }
 
   private static FloatVector row(MemorySegment rows, long offset) {
+    MemoryFaults.expect();
     return FloatVector.fromMemorySegment(SPECIES, rows, offset, ByteOrder.LITTLE_ENDIAN);
   }
 
@@ -382,6 +383,7 @@ public final class VectorApiKernels implements DistanceKernels {
   }
 
   private static FloatVector rowRest(MemorySegment rows, long offset, int count) {
+    MemoryFaults.expect();
     if (LANES != NARROW_LANES) {
       return FloatVector.fromMemorySegment(
           SPECIES, rows, offset, ByteOrder.LITTLE_ENDIAN, SPECIES.indexInRange(0, count));
