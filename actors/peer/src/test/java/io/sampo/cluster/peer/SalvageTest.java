@@ -242,6 +242,22 @@ class SalvageTest {
   }
 
   @Test
+  @Tag("extended")
+  void aLossIsAnnouncedEvenIfThePeerStoppedRightAfterItsSalvage() throws IOException {
+    start(2);
+    var marker = storage(1).resolve("replaced/lossy-" + entry().uuid() + "-0-0");
+    stopAll();
+    Files.createDirectories(marker.getParent());
+    Files.createFile(marker);
+
+    restart(1, 2);
+
+    Polling.await(() -> !Files.exists(marker));
+    assertThat(entry().epochsOf(SHARD).incarnation()).isPositive();
+    awaitWhole();
+  }
+
+  @Test
   void aKeptCopyGoesOnlyWithAProvenDeletion() throws IOException {
     start(1);
     var deleted = entry().uuid();

@@ -38,7 +38,7 @@ public final class SalvageService implements SalvageApi {
   private static final Backoff ATTEMPTS = new Backoff(POLL, Duration.ofHours(1));
 
   private final SalvageContext context;
-  private final ShardIncarnations incarnations;
+  private final LossAnnouncer losses;
   private final Consumer<LocalReplicaManager.Command> host;
   private final Set<ReplicaId> watched = ConcurrentHashMap.newKeySet();
 
@@ -48,8 +48,9 @@ public final class SalvageService implements SalvageApi {
       ShardIncarnations incarnations,
       Consumer<LocalReplicaManager.Command> host) {
     this.context = context;
-    this.incarnations = incarnations;
     this.host = host;
+    losses = new LossAnnouncer(context, incarnations);
+    losses.start();
     new DonorServer(context, replaced).start();
     context.serve(SalvageCalls.RUN, this::run);
   }
@@ -127,6 +128,9 @@ public final class SalvageService implements SalvageApi {
                 var surveyed = salvage.survey();
                 if (!surveyed.losesNothing()) {
                   donors.requireAll();
+                  if (!order.dryRun()) {
+                    losses.expect(id);
+                  }
                 }
                 return order.dryRun()
                     ? surveyed
@@ -141,11 +145,7 @@ public final class SalvageService implements SalvageApi {
       var opened = new CompletableFuture<Void>();
       host.accept(new LocalReplicaManager.Command.Await(List.of(id), opened));
       Futures.join(opened);
-      if (!outcome.losesNothing()) {
-        // Like a restore, it has changed the shard without an operation. Readers of the feed must
-        // learn of that, and stale replicas must not hand back old versions of the lost points.
-        incarnations.beginRestore(id);
-      }
+      losses.announce(id);
     }
     return outcome;
   }
