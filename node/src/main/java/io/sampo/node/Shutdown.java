@@ -45,7 +45,19 @@ final class Shutdown {
     started.stop();
   }
 
-  /** Ends the process with this code. */
+  /** Stops the node, so that another can start. Returns false if the process is ending instead. */
+boolean stopForRestart() {
+synchronized (lock) {
+if (ending || node == null) {
+return false;
+}
+node.stop();
+node = null;
+return true;
+}
+}
+
+/** Ends the process with this code. */
   void exit(ExitCode exitCode) {
     code = exitCode;
     System.exit(exitCode.number());

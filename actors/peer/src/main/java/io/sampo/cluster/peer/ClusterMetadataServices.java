@@ -94,7 +94,8 @@ final class ClusterMetadataServices implements MetadataServices {
   private final HeartbeatLoop heartbeats;
   private final MembershipService membership;
   private final CompletionStage<Void> superseded;
-  private volatile boolean removed;
+  private final CompletableFuture<Void> forked = new CompletableFuture<>();
+private volatile boolean removed;
 
   /** Starts heartbeats and membership on a running Raft group. */
   ClusterMetadataServices(MemberParts parts) {
@@ -206,7 +207,7 @@ final class ClusterMetadataServices implements MetadataServices {
             parts.setup().uri(),
             parts.contacts().survey(),
             settings.scheduler(),
-            this::withdraw));
+            this::withdraw, this::requestRestart));
   }
 
   /** Returns true if a peer runs, but refuses this process and so leaves it without a cluster. */
@@ -426,7 +427,17 @@ final class ClusterMetadataServices implements MetadataServices {
     CompletableFuture.runAsync(control.controlPlane()::close);
   }
 
-  /** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */
+  private void requestRestart() {
+withdraw();
+forked.complete(null);
+}
+
+@Override
+public CompletionStage<?> whenForked() {
+return forked;
+}
+
+/** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */
   private void stepAside(String reason) {
     removed = true;
     LOG.error(

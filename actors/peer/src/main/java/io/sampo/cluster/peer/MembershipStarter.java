@@ -180,7 +180,8 @@ final class MembershipStarter {
       case REFUSE -> throw new ClusterJoinException(advice.orElseThrow());
       case JOIN -> join(contacts.orElseThrow(), evidence.bootstrapAnswer().orElseThrow());
       case FOLLOW -> join(contacts.orElseThrow(), evidence.rivalAnswer().orElseThrow());
-      case RESUME -> kept(resume());
+      case REJOIN -> join(contacts.orElseThrow(), evidence.forkAnswer().orElseThrow());
+case RESUME -> kept(resume());
       case STAY_DETACHED -> kept(volume.dropSaved());
       case STAY_REMOVED -> kept(stayRemoved());
       case DETACH ->

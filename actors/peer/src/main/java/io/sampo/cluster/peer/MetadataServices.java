@@ -119,7 +119,12 @@ interface MetadataServices {
     return CompletableFuture.completedFuture(null);
   }
 
-  /** See {@link LocalNode#whenSuperseded}. */
+  /** See {@link LocalNode#whenForked}. */
+default CompletionStage<?> whenForked() {
+return new CompletableFuture<>();
+}
+
+/** See {@link LocalNode#whenSuperseded}. */
   default CompletionStage<?> whenSuperseded() {
     return new CompletableFuture<>();
   }

@@ -43,6 +43,7 @@ final class SimCluster {
   private final int maxVoters;
   private Consumer<SimPeer> stepListener = _ -> {};
   private long ids;
+private int forks;
 
   /**
    * Creates a cluster without peers.
@@ -167,9 +168,9 @@ final class SimCluster {
         .max(Comparator.comparingInt(member -> member.view().term()));
   }
 
-  /** Returns the newest registry that any peer has applied. */
-  PeerRegistry registry() {
-    return invariants.latest().peers();
+  /** Returns the newest registry that any peer has applied, or the leader's after a restore. */
+PeerRegistry registry() {
+return leader().filter(_ -> history.mayFork()).map(SimMemberProcess::state).orElse(invariants.latest()).peers();
   }
 
   /** Models heartbeats, by which a crash is noticed only after the silence limit. */
@@ -203,9 +204,24 @@ final class SimCluster {
     stepListener.accept(peer);
   }
 
-  void onApplied(
+  void onFork(SimPeer peer) {
+trace.add("forked", peer.id());
+if (!history.mayFork()) {
+history.violated("NoFalseAlarm: " + peer.id());
+}
+forks++;
+peer.rejoin();
+}
+
+int forks() {
+return forks;
+}
+
+void onApplied(
       SimPeer peer, RaftMemberStatus view, long index, ClusterState before, ClusterState state) {
-    invariants.onApplied(view, index, state);
+    if (!history.mayFork()) {
+invariants.onApplied(view, index, state);
+}
     if (!before.peers().equals(state.peers())) {
       var registry = state.peers();
       trace.add("registry", view.self(), index, registry.known().keySet(), registry.leaving());

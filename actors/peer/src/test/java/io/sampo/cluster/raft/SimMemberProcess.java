@@ -13,11 +13,17 @@ import io.sampo.cluster.control.membership.MembershipChangePlanner;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.MetadataStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftApplyResult;
 import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
+import io.sampo.cluster.control.metadata.StoredMembership;
+import io.sampo.cluster.control.start.PeerStanding;
+import io.sampo.cluster.control.start.StartEvidence;
+import io.sampo.cluster.control.start.StartFacts;
+import io.sampo.cluster.control.start.StartFlags;
 import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.placement.balance.ShardSplitter;
 import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
@@ -124,6 +130,7 @@ final class SimMemberProcess {
             group, log, metadata, commands, balancer, this::voters, () -> hasLeft, process);
     process.repeat(RECONCILE_PERIOD, Runnable::run, this::reconcile);
     process.repeat(SLOW_PERIOD, Runnable::run, this::detectRemoval);
+process.repeat(SLOW_PERIOD, Runnable::run, this::detectFork);
     process.repeat(SLOW_PERIOD, Runnable::run, this::balance);
   }
 
@@ -342,7 +349,24 @@ final class SimMemberProcess {
         state().peers().wasRemoved(asker) && !view().mayVote(asker::equals));
   }
 
-  private void balance() {
+  private void detectFork() {
+if (hasLeft || view().leader().isPresent()) {
+return;
+}
+var own = new StoredMembership(self, Lineage.of(SimCluster.ID), state(), group.history());
+var answers = cluster.members().stream().filter(other -> !other.hasLeft && cluster.hears(self, other.self)).map(other -> other.answer(self)).toList();
+var flags = StartFlags.of(peer.uri(), Optional.empty());
+if (new StartEvidence(StartFacts.Volume.MEMBER, own, flags, cluster.nextId(), answers).forkAnswer().isPresent()) {
+cluster.onFork(peer);
+}
+}
+
+private StartEvidence.Answer answer(MemberId asker) {
+var peers = state().peers();
+return new StartEvidence.Answer(peer.uri(), new PeerStanding(cluster.nextId(), self.value(), Lineage.of(SimCluster.ID), state().catalog().index(), PeerStanding.Phase.RUNNING, view().leader().isPresent(), view().voters().stream().map(MemberId::value).toList(), peers.of(asker.peer()).orElse(null), null, peers.wasRemoved(asker), List.of(), group.history()));
+}
+
+private void balance() {
     if (view().leads()) {
       balancer.act();
     }

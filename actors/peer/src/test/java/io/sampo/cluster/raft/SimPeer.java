@@ -2,8 +2,8 @@ package io.sampo.cluster.raft;
 
 import io.sampo.cluster.control.membership.JoinDecision;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
-import io.sampo.cluster.control.metadata.JoiningPeerInitialState;
-import io.sampo.cluster.control.metadata.MetadataStore;
+import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.control.metadata.MembershipStore;
 import io.sampo.cluster.replication.VirtualProcess;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
@@ -84,7 +84,23 @@ final class SimPeer {
     }
   }
 
-  /** Restarts the peer at another URI. */
+  /** Copies the disk, and returns the action that stops the peer and restores that copy. */
+Runnable copyDisk() {
+var copy = disk.copy();
+return () -> {
+crash();
+disk.restore(copy);
+};
+}
+
+/** Restarts the peer, which asks to become a new member. */
+void rejoin() {
+crash();
+identity = null;
+start();
+}
+
+/** Restarts the peer at another URI. */
   void move(String newUri) {
     crash();
     uri = newUri;
@@ -129,7 +145,7 @@ final class SimPeer {
 
   private void join(VirtualProcess in, MemberId admitted, SimMemberProcess.JoinReply reply) {
     try (var store = disk.open()) {
-      new MetadataStore(store).admit(new JoiningPeerInitialState(admitted.value(), reply.peers()));
+      new MembershipStore(store).join(admitted, reply.leader(), Lineage.of(SimCluster.ID), reply.peers());
     }
     var start = new RaftStartMode.Joiner(admitted, SimCluster.ID, reply.leader());
     identity = start;

@@ -102,7 +102,8 @@ public final class SimulationMain {
     var guards = without.isEmpty() ? Guard.ALL : Guard.valueOf(without).others();
     var report = new MembershipSimulation(seed, guards, lines).run();
     count("removals", report.removals());
-    count("wipes", report.wipes());
+    count("forked members", report.forks());
+count("wipes", report.wipes());
     count("crashes", report.crashes());
     count("regrowths from one peer", report.regrowths());
     var option = without.isEmpty() ? "" : " --without " + without;

@@ -88,7 +88,11 @@ final class ByteReader {
     return members;
   }
 
-  void end() {
+  boolean hasRemaining() {
+return bytes.hasRemaining();
+}
+
+void end() {
     if (bytes.hasRemaining()) {
       throw new IllegalArgumentException(bytes.remaining() + " bytes too many");
     }

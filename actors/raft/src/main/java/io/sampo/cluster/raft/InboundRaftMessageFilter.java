@@ -19,6 +19,7 @@ import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,20 +32,22 @@ final class InboundRaftMessageFilter {
 
   private final RaftNodeImpl node;
   private final RaftState state;
+private final HistoryTracker history;
   private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
   private final MajorityQuorumEnforcer quorumEnforcer;
 
   InboundRaftMessageFilter(
-      RaftNodeImpl node, Set<MicroRaftWorkaroundFlag> guards, RaftCounters counters) {
+      RaftNodeImpl node, HistoryTracker history, Set<MicroRaftWorkaroundFlag> guards, RaftCounters counters) {
     this.node = node;
     this.state = node.state();
-    this.guards = guards;
+    this.history = history;
+this.guards = guards;
     this.counters = counters;
     this.quorumEnforcer = new MajorityQuorumEnforcer(node);
   }
 
-  void handle(RaftMessage message) {
+  void handle(RaftMessage message, @Nullable LogHistory ofSender) {
     if (RaftNodeStatus.isTerminal(node.getStatus())) {
       return;
     }
@@ -53,7 +56,13 @@ final class InboundRaftMessageFilter {
     if (needed(MicroRaftWorkaroundFlag.DEMOTED_CANDIDATE, startsElection && isDemoted(state))) {
       return;
     }
-    switch (message) {
+    if (needed(MicroRaftWorkaroundFlag.FORKED_HISTORY, (startsElection && lacksAppliedEntries()) || (ofSender != null && ofSender.lacks(history.applied())))) {
+return;
+}
+if (ofSender != null && isFromLeader(message)) {
+truncateReusedTerm(message, ofSender);
+}
+switch (message) {
       case AppendEntriesRequest request -> append(request);
       case InstallSnapshotRequest request -> snapshot(request);
       case AppendEntriesSuccessResponse response -> respond(response);
@@ -187,7 +196,28 @@ final class InboundRaftMessageFilter {
     }
   }
 
-  // --- appends
+  // --- histories
+
+/** The state can be ahead of the log, after a snapshot or if a leader crashed before its flush. */
+private boolean lacksAppliedEntries() {
+return state.log().lastLogOrSnapshotIndex() < history.applied().end();
+}
+
+private boolean isFromLeader(RaftMessage message) {
+return message.getTerm() >= state.term() && (message instanceof AppendEntriesRequest || (message instanceof InstallSnapshotRequest request && request.isSenderLeader()));
+}
+
+/** Drops the unapplied entries that have the index and term of the leader's, but are others. */
+private void truncateReusedTerm(RaftMessage message, LogHistory ofLeader) {
+long unapplied = history.applied().end() + 1;
+long index = history.logged().since(unapplied).findReusedTerm(ofLeader).orElse(0);
+if (needed(MicroRaftWorkaroundFlag.REUSED_TERM, index >= unapplied)) {
+acceptLeader(message);
+truncate(index);
+}
+}
+
+// --- appends
 
   private void append(AppendEntriesRequest request) {
     node.handle(request.getTerm() < state.term() ? request : withMembersCommitted(request));

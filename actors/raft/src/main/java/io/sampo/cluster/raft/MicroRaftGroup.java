@@ -1,6 +1,5 @@
 package io.sampo.cluster.raft;
 
-import io.microraft.model.message.RaftMessage;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.PendingRaftRequests.PendingRequest;
 import io.sampo.runtime.Backoff;
@@ -53,7 +52,8 @@ public final class MicroRaftGroup implements RaftGroup {
   private final PendingRaftRequests requests = new PendingRaftRequests();
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicInteger waitingMessages = new AtomicInteger();
-  private volatile boolean stopped;
+  private volatile LogHistory history = LogHistory.UNKNOWN;
+private volatile boolean stopped;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // The remaining fields are confined to the Raft thread.
@@ -187,7 +187,8 @@ public final class MicroRaftGroup implements RaftGroup {
       leave();
       begin();
     } else {
-      publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
+      history = of.appliedHistory();
+publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
       of.runDeferredActions();
     }
   }
@@ -272,6 +273,11 @@ public final class MicroRaftGroup implements RaftGroup {
   }
 
   @Override
+public LogHistory history() {
+return history;
+}
+
+@Override
   public void listen(Consumer<RaftMemberStatus> listener) {
     published.listen(listener);
   }
@@ -426,18 +432,18 @@ public final class MicroRaftGroup implements RaftGroup {
         LOG.debug("Dropping a malformed Raft message: {}", reason);
         counters.undecodable.increment();
       }
-      case RaftCodec.Incoming.Message(var decoded) -> enqueue(decoded);
+      case RaftCodec.Incoming.Message decoded -> enqueue(decoded);
     }
   }
 
-  private void enqueue(RaftMessage message) {
+  private void enqueue(RaftCodec.Incoming.Message incoming) {
     if (waitingMessages.incrementAndGet() > MAX_WAITING) {
       waitingMessages.decrementAndGet();
       return;
     }
     thread.execute(() -> {
       waitingMessages.decrementAndGet();
-      turn(now -> now.handle(message));
+      turn(now -> now.handle(incoming.message(), incoming.history()));
     });
   }
 

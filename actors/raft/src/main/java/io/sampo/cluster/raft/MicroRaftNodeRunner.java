@@ -66,7 +66,8 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   private final KeyValueStore disk;
   private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
-  private final StateMachineAdapter bridge;
+  private final HistoryTracker history;
+private final StateMachineAdapter bridge;
   private final RaftNodeImpl node;
   private final RaftState state;
   private final InboundRaftMessageFilter ingress;
@@ -118,9 +119,9 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
             : wanted;
     this.clock = new MicroRaftClock(thread, timing);
     this.steady = new ResponsiveFollowerTracker(timing.heartbeats());
-    this.bridge =
-        new StateMachineAdapter(
-            environment.state().apply(disk),
+    var machine = environment.state().apply(disk);
+this.history = new HistoryTracker(disk, machine.applied(), this::raftState, environment.random());
+this.bridge = new StateMachineAdapter(machine, history,
             guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP),
             this::fail);
     this.node =
@@ -134,14 +135,14 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
                 .setRandom(environment.random())
                 .setTransport(
                     new Sender(
-                        new RaftCodec(start.cluster(), start.self()), environment.transport()))
+                        new RaftCodec(start.cluster(), start.self()), environment.transport(), history))
                 .setStateMachine(bridge)
                 .setStore(store)
                 .setModelFactory(MODELS)
                 .setRaftNodeReportListener(this::onReport)
                 .build();
     this.state = node.state();
-    this.ingress = new InboundRaftMessageFilter(node, guards, counters);
+    this.ingress = new InboundRaftMessageFilter(node, history, guards, counters);
     this.self = new MicroRaftMemberId(start.self());
     this.followers = new FollowerProgress(node, clock);
     this.elections = new MicroRaftElectionBugWorkarounds(node, followers, guards, counters);
@@ -151,7 +152,11 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     this.changes = new MembershipChanger(node, self, followers, guards, counters);
   }
 
-  private static long sizeOf(@Nullable SnapshotEntry snapshot) {
+  private RaftState raftState() {
+return state;
+}
+
+private static long sizeOf(@Nullable SnapshotEntry snapshot) {
     return snapshot == null
         ? 0
         : ((List<?>) snapshot.getOperation())
@@ -178,11 +183,11 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   /** Adapts the Raft transport to MicroRaft's outbound interface. */
-  private record Sender(RaftCodec codec, RaftTransport transport) implements Transport {
+  private record Sender(RaftCodec codec, RaftTransport transport, HistoryTracker history) implements Transport {
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
       var to = MicroRaftMemberId.member(target);
-      var bytes = codec.encode(to, message);
+      var bytes = codec.encode(to, message, transport.readsHistory(to) ? history.attachedTo(message, to) : null);
       if (bytes.length <= RaftTransport.MAX_MESSAGE_BYTES) {
         transport.send(to, bytes);
       }
@@ -298,11 +303,11 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
         });
   }
 
-  void handle(RaftMessage message) {
+  void handle(RaftMessage message, @Nullable LogHistory ofSender) {
     if (message instanceof PreVoteResponse response && response.isGranted() && delaysElections()) {
       return; // the pre-vote is repeated at its timeout
     }
-    ingress.handle(message);
+    ingress.handle(message, ofSender);
   }
 
   /** Runs the periodic follower and election checks, once per heartbeat interval. */
@@ -362,7 +367,11 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
 
   // --- status
 
-  RaftMemberStatus view(RaftMemberStatus.Condition condition) {
+  LogHistory appliedHistory() {
+return history.applied();
+}
+
+RaftMemberStatus view(RaftMemberStatus.Condition condition) {
     var effective = state.effectiveGroupMembers();
     if (effective != membersSeen) {
       membersSeen = effective;

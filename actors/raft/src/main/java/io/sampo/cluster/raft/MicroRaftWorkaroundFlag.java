@@ -115,7 +115,17 @@ enum MicroRaftWorkaroundFlag {
    * The leader never lowers a match index, so a follower that restarts from an old copy of its disk
    * is not sent the entries that it lost. Fixed in {@link InboundRaftMessageFilter}.
    */
-  ROLLED_BACK_FOLLOWER;
+  ROLLED_BACK_FOLLOWER,
+
+/**
+ * After a majority has restarted from old copies of its disks, a member can elect or follow a leader that lacks entries which it has applied. See {@link HistoryTracker}.
+ */
+FORKED_HISTORY,
+
+/**
+ * Such a majority also reuses terms, so a follower takes its own entries for the leader's. Fixed in {@link InboundRaftMessageFilter}.
+ */
+REUSED_TERM;
 
   static final Set<MicroRaftWorkaroundFlag> ALL =
       Set.copyOf(EnumSet.allOf(MicroRaftWorkaroundFlag.class));

@@ -1,6 +1,11 @@
 package io.sampo.cluster.raft;
 
-/** The no-op entry that a new leader appends to commit the entries of earlier terms. */
-enum NoOpEntry {
-  ENTRY
+/**
+ * The no-op entry that a new leader appends to commit the entries of earlier terms.
+ *
+ * @param tenure the id of the {@link LogHistory.Tenure} that it begins
+ */
+record NoOpEntry(long tenure) {
+  /** The entry as releases before 0.6.0 know it. */
+  static final NoOpEntry ENTRY = new NoOpEntry(LogHistory.Tenure.NO_ID);
 }

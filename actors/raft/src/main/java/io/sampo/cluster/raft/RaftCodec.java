@@ -18,17 +18,19 @@ import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Wire format of Raft messages: version int8, cluster id 2 × int64, receiver int64, kind int8,
  * sender int64, term int32, then the body. Messages for another cluster or another incarnation of
- * this peer are detected before the body is read. Immutable.
+ * this peer are detected before the body is read. In version 2, the sender's {@link LogHistory} follows the body. Immutable.
  */
 final class RaftCodec {
   /** The MicroRaft group id. Each process runs exactly one group. */
   static final String GROUP = "catalog";
 
   private static final int VERSION = 1;
+private static final int VERSION_WITH_HISTORY = 2;
 
   private static final int APPEND = 1;
   private static final int APPENDED = 2;
@@ -53,7 +55,7 @@ final class RaftCodec {
   }
 
   sealed interface Incoming {
-    record Message(RaftMessage message) implements Incoming {}
+    record Message(RaftMessage message, @Nullable LogHistory history) implements Incoming {}
 
     /** A message from another cluster or addressed to another member. */
     record Foreign() implements Incoming {}
@@ -61,9 +63,10 @@ final class RaftCodec {
     record Damaged(String reason) implements Incoming {}
   }
 
-  byte[] encode(MemberId to, RaftMessage message) {
+  /** Encodes a message. Without a history, releases before 0.6.0 can read it. */
+byte[] encode(MemberId to, RaftMessage message, @Nullable LogHistory history) {
     var out = new ByteWriter();
-    out.int8(VERSION)
+    out.int8(history == null ? VERSION : VERSION_WITH_HISTORY)
         .int64(cluster.getMostSignificantBits())
         .int64(cluster.getLeastSignificantBits())
         .int64(to.value());
@@ -71,7 +74,7 @@ final class RaftCodec {
       case AppendEntriesRequest m -> {
         head(out, APPEND, m).int32(m.getPreviousLogTerm()).int64(m.getPreviousLogIndex());
         out.int64(m.getCommitIndex()).int32(m.getLogEntries().size());
-        m.getLogEntries().forEach(entry -> RaftEntryAndSnapshotCodec.write(out, entry));
+        m.getLogEntries().forEach(history == null ? entry -> RaftEntryAndSnapshotCodec.writeWithoutTenure(out, entry) : entry -> RaftEntryAndSnapshotCodec.write(out, entry));
         out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
       }
       case AppendEntriesSuccessResponse m ->
@@ -104,7 +107,7 @@ final class RaftCodec {
       case VoteResponse m -> head(out, VOTED, m).flag(m.isGranted());
       default -> throw new IllegalArgumentException("no message: " + message);
     }
-    return out.toBytes();
+    return (history == null ? out : history.writeTo(out)).toBytes();
   }
 
   private static ByteWriter head(ByteWriter out, int kind, RaftMessage message) {
@@ -131,7 +134,7 @@ final class RaftCodec {
     try {
       var in = new ByteReader(bytes);
       var version = in.int8();
-      if (version != VERSION) {
+      if (version != VERSION && version != VERSION_WITH_HISTORY) {
         return new Incoming.Damaged("version " + version);
       }
       var from = new UUID(in.int64(), in.int64());
@@ -139,10 +142,11 @@ final class RaftCodec {
         return new Incoming.Foreign();
       }
       var message = message(in);
-      in.end();
+      var history = version == VERSION ? null : LogHistory.readFrom(in);
+in.end();
       return MicroRaftMemberId.member(message.getSender()).equals(self)
           ? new Incoming.Foreign()
-          : new Incoming.Message(message);
+          : new Incoming.Message(message, history);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return new Incoming.Damaged(String.valueOf(e));
     }

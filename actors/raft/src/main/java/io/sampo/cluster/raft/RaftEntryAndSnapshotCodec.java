@@ -15,6 +15,7 @@ import io.microraft.model.log.SnapshotChunk;
  * operation  1 block          a state machine command
  *            2 members, voters, member int64, mode int8 (1 learner, 2 voter, 3 removed)
  *            3                the no-op of a new term
+ *            4 id int64       the same with the id of its tenure, since 0.6.0
  * entry      index int64, term int32, operation
  * view       index int64, members, voters
  * chunk      index int64, term int32, number int32, count int32, view, block
@@ -26,6 +27,7 @@ final class RaftEntryAndSnapshotCodec {
   private static final int OPERATION = 1;
   private static final int MEMBERS = 2;
   private static final int NEW_TERM = 3;
+private static final int NEW_TENURE = 4;
 
   private static final int LEARNER = 1;
   private static final int VOTER = 2;
@@ -38,7 +40,13 @@ final class RaftEntryAndSnapshotCodec {
     operation(out, entry.getOperation());
   }
 
-  static LogEntry entry(ByteReader in) {
+  /** Writes an entry in the form that releases before 0.6.0 read. */
+static void writeWithoutTenure(ByteWriter out, LogEntry entry) {
+out.int64(entry.getIndex()).int32(entry.getTerm());
+operation(out, entry.getOperation() instanceof NoOpEntry ? NoOpEntry.ENTRY : entry.getOperation());
+}
+
+static LogEntry entry(ByteReader in) {
     return MODELS
         .createLogEntryBuilder()
         .setIndex(in.count())
@@ -56,7 +64,8 @@ final class RaftEntryAndSnapshotCodec {
               .members(change.getVotingMembers())
               .member(change.getEndpoint())
               .int8(code(change.getMode()));
-      case NoOpEntry _ -> out.int8(NEW_TERM);
+      case NoOpEntry entry when entry.equals(NoOpEntry.ENTRY) -> out.int8(NEW_TERM);
+case NoOpEntry(var tenure) -> out.int8(NEW_TENURE).int64(tenure);
       default -> throw new IllegalArgumentException("no operation: " + operation);
     }
   }
@@ -73,6 +82,7 @@ final class RaftEntryAndSnapshotCodec {
               .setMode(mode(in.int8()))
               .build();
       case NEW_TERM -> NoOpEntry.ENTRY;
+case NEW_TENURE -> new NoOpEntry(in.int64());
       default -> throw new IllegalArgumentException("no operation");
     };
   }

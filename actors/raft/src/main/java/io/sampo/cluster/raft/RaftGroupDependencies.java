@@ -12,7 +12,7 @@ import java.util.function.Supplier;
  *     the previous store is closed
  * @param state creates the state machine each time the store is opened
  * @param thread the Raft thread; stopped with the group
- * @param random the source of election timeout jitter
+ * @param random the source of election timeout jitter and of tenure ids; must differ between runs
  * @param listener receives events on the Raft thread
  */
 public record RaftGroupDependencies(

@@ -77,7 +77,11 @@ final class RaftStoreCodec {
     return term.setTerm(in.term()).setVotedFor(in.memberOrNull()).build();
   }
 
-  static byte[] entry(LogEntry entry) {
+  static byte[] history(LogHistory history) {
+return history.writeTo(writer()).toBytes();
+}
+
+static byte[] entry(LogEntry entry) {
     var out = writer();
     RaftEntryAndSnapshotCodec.write(out, entry);
     return out.toBytes();

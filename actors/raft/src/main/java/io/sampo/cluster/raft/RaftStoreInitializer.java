@@ -25,7 +25,12 @@ public final class RaftStoreInitializer {
             new RaftStartMode.Restored(new MemberId(in.int64()), new UUID(in.int64(), in.int64())));
   }
 
-  /** Durably replaces all Raft state by a new member's identity, without a log or votes. */
+  /** Returns the history of the entries that the state machine has applied, up to its index. */
+public static LogHistory storedHistory(KeyValueStore store, long appliedIndex) {
+ return Optional.ofNullable(store.get(RaftStoreKeys.history())).map(RaftStoreCodec::reader).map(LogHistory::readFrom).orElse(LogHistory.UNKNOWN).extendTo(appliedIndex);
+}
+
+/** Durably replaces all Raft state by a new member's identity, without a log or votes. */
   public static void reset(KeyValueStore store, RaftStartMode start) {
     var changes = removal(store);
     begin(changes, start);
@@ -55,7 +60,7 @@ public final class RaftStoreInitializer {
     var changes = removal(store);
     begin(changes, new RaftStartMode.Bootstrap(self, cluster));
     changes.put(RaftStoreKeys.term(), RaftStoreCodec.term(term, null));
-    var parts = StateMachineAdapter.chunks(index, state);
+    var parts = StateMachineAdapter.chunks(index, state, LogHistory.UNKNOWN);
     for (var number = 0; number < parts.size(); number++) {
       var chunk =
           MODELS

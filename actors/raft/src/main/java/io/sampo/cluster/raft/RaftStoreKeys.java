@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Key layout of the Raft store. Each key is 'r' followed by: 'c' (identity), 'e' (voting flag), 'm'
- * (initial members), 't' (term and vote), 'l' + index (log entry) or 's' + index + number (snapshot
+ * (initial members), 't' (term and vote), 'h' (applied history), 'l' + index (log entry) or 's' + index + number (snapshot
  * chunk). Values start with a version.
  */
 final class RaftStoreKeys {
@@ -37,7 +37,11 @@ final class RaftStoreKeys {
     return new byte[] {PREFIX, 't'};
   }
 
-  static byte[] entries() {
+  static byte[] history() {
+ return new byte[] {PREFIX, 'h'};
+}
+
+static byte[] entries() {
     return new byte[] {PREFIX, ENTRY};
   }
 

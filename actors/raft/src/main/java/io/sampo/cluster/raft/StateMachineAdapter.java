@@ -1,7 +1,6 @@
 package io.sampo.cluster.raft;
 
 import io.microraft.statemachine.StateMachine;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -14,11 +13,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A snapshot's first chunk holds the state's applied index. It can exceed the snapshot's index,
  * because after a restart MicroRaft replays from its last snapshot while the persisted state does
- * not roll back.
+ * not roll back. The {@link LogHistory} follows, which releases before 0.6.0 ignore and omit.
  */
 final class StateMachineAdapter implements StateMachine {
   private final RaftStateMachine state;
-  private final boolean failStop;
+  private final HistoryTracker history;
+private final boolean failStop;
   private final Consumer<RuntimeException> failed;
   private long applied;
   private long snapshotBytes;
@@ -30,8 +30,9 @@ final class StateMachineAdapter implements StateMachine {
    * @param failStop true to reject all calls after the first failure; false only in tests
    * @param failed notified of a failure before MicroRaft, which would ignore it
    */
-  StateMachineAdapter(RaftStateMachine state, boolean failStop, Consumer<RuntimeException> failed) {
+  StateMachineAdapter(RaftStateMachine state, HistoryTracker history, boolean failStop, Consumer<RuntimeException> failed) {
     this.state = state;
+this.history = history;
     this.failStop = failStop;
     this.failed = failed;
     this.applied = state.applied();
@@ -47,7 +48,11 @@ final class StateMachineAdapter implements StateMachine {
 
   @Override
   public Object runOperation(long index, Object operation) {
-    return switch (operation) {
+    guarded("apply entry", index, () -> {
+history.beforeApply(index);
+return index;
+});
+return switch (operation) {
       case byte[] bytes -> {
         var response = guarded("apply entry", index, () -> state.apply(index, bytes));
         applied = Math.max(applied, index);
@@ -60,7 +65,7 @@ final class StateMachineAdapter implements StateMachine {
 
   @Override
   public void takeSnapshot(long index, Consumer<Object> parts) {
-    var chunks = guarded("make the snapshot", index, () -> chunks(index, state));
+    var chunks = guarded("make the snapshot", index, () -> chunks(index, state, history.applied()));
     snapshotBytes = chunks.stream().mapToLong(chunk -> chunk.length).sum();
     chunks.forEach(parts);
   }
@@ -84,11 +89,11 @@ final class StateMachineAdapter implements StateMachine {
     }
   }
 
-  static List<byte[]> chunks(long index, RaftStateMachine state) {
+  static List<byte[]> chunks(long index, RaftStateMachine state, LogHistory history) {
     var parts = state.snapshot();
     var chunks = new ArrayList<byte[]>(parts.size() + 1);
     var reached = Math.max(index, state.applied());
-    chunks.add(ByteBuffer.allocate(Long.BYTES).putLong(reached).array());
+    chunks.add(history.writeTo(new ByteWriter().int64(reached)).toBytes());
     for (var part : parts) {
       if (part.length > RaftStateMachine.MAX_CHUNK_BYTES) {
         throw new IllegalStateException("a part of a snapshot has " + part.length + " bytes");
@@ -106,14 +111,17 @@ final class StateMachineAdapter implements StateMachine {
             "install the snapshot",
             index,
             () -> {
-              state.install(
-                  ByteBuffer.wrap(parts.getFirst()).getLong(), parts.subList(1, parts.size()));
+              var head = new ByteReader(parts.getFirst());
+long reached = head.int64();
+var known = head.hasRemaining() ? LogHistory.readFrom(head) : LogHistory.UNKNOWN;
+history.beforeInstall(known.extendTo(reached));
+state.install(reached, parts.subList(1, parts.size()));
               return Math.max(applied, Math.max(index, state.applied()));
             });
   }
 
   @Override
   public Object getNewTermOperation() {
-    return NoOpEntry.ENTRY;
+    return history.beginTenure();
   }
 }

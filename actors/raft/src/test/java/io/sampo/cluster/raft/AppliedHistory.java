@@ -19,12 +19,22 @@ final class AppliedHistory {
   private long applied;
   private long acknowledged;
   private @Nullable String violation;
+private boolean mayFork;
 
   @Nullable String violation() {
     return violation;
   }
 
-  void violated(String what) {
+  /** Ends the checks for one history, because a majority is about to forget a part of it. */
+void allowForks() {
+mayFork = true;
+}
+
+boolean mayFork() {
+return mayFork;
+}
+
+void violated(String what) {
     if (violation == null) {
       violation = what;
     }
@@ -50,7 +60,10 @@ final class AppliedHistory {
    * {@code before}.
    */
   void applied(MemberId by, long before, long index, String operation) {
-    var left = entries.subMap(before, false, index, false);
+    if (mayFork) {
+return;
+}
+var left = entries.subMap(before, false, index, false);
     if (!left.isEmpty()) {
       violated("OneHistory: %s applied %d after %d and left %s".formatted(by, index, before, left));
     }
@@ -76,7 +89,10 @@ final class AppliedHistory {
 
   /** Checks a member's state against the history after a snapshot install or a restart. */
   void holds(MemberId by, long upTo, List<RecordingStateMachine.Entry> state) {
-    var expected = entries.headMap(upTo, true);
+    if (mayFork) {
+return;
+}
+var expected = entries.headMap(upTo, true);
     var found = new TreeMap<Long, String>();
     state.forEach(entry -> found.put(entry.index(), entry.operation()));
     if (!expected.equals(found)) {
@@ -108,7 +124,7 @@ final class AppliedHistory {
 
   void leads(int term, MemberId member) {
     var other = leaders.putIfAbsent(term, member);
-    if (other != null && !other.equals(member)) {
+    if (!mayFork && other != null && !other.equals(member)) {
       violated("OneLeader: %s and %s in term %d".formatted(other, member, term));
     }
   }

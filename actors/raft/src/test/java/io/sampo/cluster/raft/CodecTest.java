@@ -177,7 +177,7 @@ class CodecTest {
   }
 
   static byte[] encoded(RaftMessage message) {
-    return CODEC.encode(SELF, message);
+    return CODEC.encode(SELF, message, null);
   }
 
   /**
@@ -191,21 +191,21 @@ class CodecTest {
   @ParameterizedTest
   @MethodSource("messages")
   void whatIsReadIsWhatWasWritten(RaftMessage message) {
-    var decoded = CODEC.decode(CODEC.encode(SELF, message));
+    var decoded = CODEC.decode(CODEC.encode(SELF, message, null));
 
     assertThat(decoded)
         .isInstanceOfSatisfying(
             RaftCodec.Incoming.Message.class,
             read -> {
               assertThat(text(read.message())).isEqualTo(text(message));
-              assertThat(CODEC.encode(SELF, read.message())).isEqualTo(CODEC.encode(SELF, message));
+              assertThat(CODEC.encode(SELF, read.message(), null)).isEqualTo(CODEC.encode(SELF, message, null));
             });
   }
 
   @ParameterizedTest
   @MethodSource("messages")
   void everyCutMessageIsDamagedAndSoIsALongerOne(RaftMessage message) {
-    var bytes = CODEC.encode(SELF, message);
+    var bytes = CODEC.encode(SELF, message, null);
     for (var length = 0; length < bytes.length; length++) {
       assertThat(CODEC.decode(java.util.Arrays.copyOf(bytes, length)))
           .isInstanceOf(RaftCodec.Incoming.Damaged.class);
@@ -219,7 +219,7 @@ class CodecTest {
   void aDamagedMessageNeverThrows(RaftMessage message) {
     var random = new Random(message.getTerm());
     for (var i = 0; i < 2000; i++) {
-      var bytes = CODEC.encode(SELF, message);
+      var bytes = CODEC.encode(SELF, message, null);
       for (var flips = random.nextInt(1, 4); flips > 0; flips--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }
@@ -231,11 +231,11 @@ class CodecTest {
   void foreignMessagesAreKnownAsSuch() {
     var message = vote(OTHER, 1);
 
-    assertThat(CODEC.decode(CODEC.encode(OTHER, message)))
+    assertThat(CODEC.decode(CODEC.encode(OTHER, message, null)))
         .isInstanceOf(RaftCodec.Incoming.Foreign.class);
-    assertThat(CODEC.decode(CODEC.encode(SELF, vote(SELF, 1))))
+    assertThat(CODEC.decode(CODEC.encode(SELF, vote(SELF, 1), null)))
         .isInstanceOf(RaftCodec.Incoming.Foreign.class);
-    assertThat(CODEC.decode(new RaftCodec(new UUID(0, 0), OTHER).encode(SELF, message)))
+    assertThat(CODEC.decode(new RaftCodec(new UUID(0, 0), OTHER).encode(SELF, message, null)))
         .isInstanceOf(RaftCodec.Incoming.Foreign.class);
   }
 }

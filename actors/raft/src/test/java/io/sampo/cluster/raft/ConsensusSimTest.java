@@ -8,6 +8,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Simulates a Raft group under faults. Committed entries must survive in the same order on all
@@ -40,7 +42,17 @@ class ConsensusSimTest {
     assertThat(violation.orElseThrow()).startsWith("OneHistory");
   }
 
-  private static void runSeeds(long first, long last) {
+  @ParameterizedTest
+@EnumSource(names = {"FORKED_HISTORY", "REUSED_TERM"})
+void restoredMembersEndWithDifferentEntriesWithoutTheGuard(MicroRaftWorkaroundFlag guard) {
+var bug = RaftSimulation.InjectedBug.without(guard);
+
+var violation = LongStream.rangeClosed(1, 500).mapToObj(seed -> new RaftSimulation(seed, 0, bug, null).run().violation()).flatMap(Optional::stream).filter(what -> what.startsWith("Restore")).findFirst();
+
+assertThat(violation).isPresent();
+}
+
+private static void runSeeds(long first, long last) {
     var failures = new ArrayList<String>();
     for (long seed = first; seed <= last; seed++) {
       var report =

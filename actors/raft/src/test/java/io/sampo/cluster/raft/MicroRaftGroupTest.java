@@ -275,9 +275,9 @@ class MicroRaftGroupTest {
       group.receive(garbage);
     }
     var foreign = new RaftCodec(new UUID(3, 4), member(2));
-    group.receive(foreign.encode(member(1), CodecTest.vote(member(2), 7)));
+    group.receive(foreign.encode(member(1), CodecTest.vote(member(2), 7), null));
     var misled = new RaftCodec(CLUSTER, member(2));
-    group.receive(misled.encode(MemberId.of(new PeerId(1), 1), CodecTest.vote(member(2), 7)));
+    group.receive(misled.encode(MemberId.of(new PeerId(1), 1), CodecTest.vote(member(2), 7), null));
 
     propose(group, "a");
 

@@ -117,7 +117,7 @@ class MicroRaftWorkaroundFlagTest {
                   @Override
                   public void send(MemberId to, byte[] message) {
                     if (new RaftCodec(CLUSTER, to).decode(message)
-                        instanceof RaftCodec.Incoming.Message(var decoded)) {
+                        instanceof RaftCodec.Incoming.Message(var decoded, _)) {
                       sent.add(decoded);
                     }
                   }
@@ -148,7 +148,7 @@ class MicroRaftWorkaroundFlagTest {
     var sender = MicroRaftMemberId.member(message.getSender());
     group()
         .receive(
-            new RaftCodec(CLUSTER, sender).encode(MicroRaftMemberId.member(endpoint(1)), message));
+            new RaftCodec(CLUSTER, sender).encode(MicroRaftMemberId.member(endpoint(1)), message, null));
     pass(1);
   }
 

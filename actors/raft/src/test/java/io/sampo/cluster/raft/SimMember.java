@@ -30,6 +30,7 @@ final class SimMember {
   private long failingUntilNanos;
   private int writesToPowerCut = -1;
   private int highestTerm;
+private boolean sendsHistory = true;
 
   SimMember(
       RaftStartMode start,
@@ -153,11 +154,16 @@ final class SimMember {
 
   /** Restarts the member from an old copy of its disk. */
   void rollBack(Map<byte[], byte[]> copy) {
-    crash();
-    disk.restore(copy);
-    highestTerm = 0;
-    start();
-  }
+    restore(copy);
+start();
+}
+
+/** Stops the member, and replaces its disk by an old copy. */
+void restore(Map<byte[], byte[]> copy) {
+crash();
+disk.restore(copy);
+highestTerm = 0;
+}
 
   /** Crashes the process. Writes that were not fsynced may be lost. */
   void crash() {
@@ -177,7 +183,12 @@ final class SimMember {
     writesToPowerCut = number;
   }
 
-  void delayWrites(long nanos) {
+  /** Chooses between the messages of this release and those of 0.5.0. */
+void sendHistory(boolean sends) {
+sendsHistory = sends;
+}
+
+void delayWrites(long nanos) {
     writeDelayNanos = nanos;
   }
 
@@ -211,6 +222,11 @@ final class SimMember {
     }
 
     @Override
+public boolean readsHistory(MemberId member) {
+return sendsHistory;
+}
+
+@Override
     public boolean isReachable(MemberId member) {
       return true;
     }

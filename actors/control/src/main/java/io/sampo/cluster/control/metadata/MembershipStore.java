@@ -55,12 +55,13 @@ public record MembershipStore(KeyValueStore store) {
   private static Optional<StoredMembership> read(KeyValueStore from) {
     return RaftStoreInitializer.storedMember(from)
         .map(stored -> {
-          var state = new MetadataStore(from).loadVisible();
+          var visible = new MetadataStore(from).loadVisible();
           var lineage =
               Optional.ofNullable(from.get(LINEAGE))
                   .map(bytes -> RaftLogEntryCodec.read(bytes, Lineage.class))
                   .orElseGet(() -> Lineage.of(stored.cluster()));
-          return new StoredMembership(stored.self(), lineage, state);
+          var history = RaftStoreInitializer.storedHistory(from, visible.applied());
+return new StoredMembership(stored.self(), lineage, visible.state(), history);
         });
   }
 

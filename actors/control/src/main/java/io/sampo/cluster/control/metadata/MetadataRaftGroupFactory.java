@@ -9,6 +9,7 @@ import io.sampo.cluster.raft.RaftStartMode;
 import io.sampo.cluster.raft.RaftThread;
 import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.storage.keyvalue.KeyValueStore;
+import java.security.SecureRandom;
 import java.util.Random;
 import java.util.function.Supplier;
 
@@ -31,7 +32,7 @@ public final class MetadataRaftGroupFactory {
             store -> new MetadataStateMachine(store, metadata),
             transport,
             RaftThread.named("sampo-raft"),
-            new Random(start.self().value()),
+            new Random(new SecureRandom().nextLong()),
             listener));
   }
 }

@@ -178,9 +178,9 @@ public final class MetadataStore {
   }
 
   /** Loads the state that this peer acts on, which hides entries from before its admission. */
-  ClusterState loadVisible() {
-    var applied = load(CatalogState.EMPTY).state();
-    return admission().map(joined -> joined.visible(applied)).orElse(applied);
+  Stored loadVisible() {
+var stored = load(CatalogState.EMPTY);
+return admission().map(joined -> new Stored(stored.applied(), joined.visible(stored.state()))).orElse(stored);
   }
 
   /** Durably replaces the stored state with the member id and peer list received on joining. */

@@ -2,13 +2,19 @@ package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.control.catalog.CatalogFingerprint;
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.raft.LogHistory;
 import io.sampo.cluster.raft.MemberId;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 /** Which member of which cluster a peer is, and the metadata that it has applied. */
-public record StoredMembership(MemberId member, Lineage lineage, ClusterState state) {
+public record StoredMembership(MemberId member, Lineage lineage, ClusterState state, LogHistory history) {
+/** Creates a membership whose history is unknown. */
+public StoredMembership(MemberId member, Lineage lineage, ClusterState state) {
+this(member, lineage, state, LogHistory.UNKNOWN);
+}
+
   public UUID cluster() {
     return lineage.cluster();
   }

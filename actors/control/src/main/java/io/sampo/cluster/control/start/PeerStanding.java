@@ -1,7 +1,9 @@
 package io.sampo.cluster.control.start;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.raft.LogHistory;
 import io.sampo.cluster.raft.MemberId;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param askerRemoved true if the asker's member has left both its registry and its Raft group
  * @param moves lets peers that have all moved find each other through one of them, which may lack
  *     the log entries to be elected itself; empty unless the asker is a member
+ * @param history that of its applied Raft entries; null before release 0.6.0
  */
 public record PeerStanding(
     UUID run,
@@ -32,7 +35,7 @@ public record PeerStanding(
     PeerRegistry.@Nullable Peer asker,
     @Nullable UUID askerRun,
     boolean askerRemoved,
-    List<Move> moves) {
+    List<Move> moves, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LogHistory history) {
   /** A member that is heard at another address than the registered one. */
   public record Move(long member, String host, int port) {}
 

@@ -70,7 +70,7 @@ public final class PeerSurvey {
   public void serveRunning(RaftGroup group, ClusterStateHolder metadata, Lineage lineage) {
     serve(asker -> {
       var view = group.view();
-      var self = new StoredMembership(view.self(), lineage, metadata.state());
+      var self = new StoredMembership(view.self(), lineage, metadata.state(), group.history());
       boolean works = view.condition() instanceof Condition.Working;
       return standing(
           self,
@@ -109,7 +109,7 @@ public final class PeerSurvey {
         listed.orElse(null),
         listed.flatMap(peer -> network.liveRunOf(peer.member())).orElse(null),
         peers.wasRemoved(asker) && !askerMayVote,
-        listed.isPresent() ? findMoves(peers) : List.of());
+        listed.isPresent() ? findMoves(peers) : List.of(), self.history());
   }
 
   private List<Move> findMoves(PeerRegistry peers) {
@@ -208,6 +208,6 @@ public final class PeerSurvey {
         report.knowsAsker() ? peers.of(self.member().peer()).orElse(null) : null,
         null,
         showsRemoval && !report.askerMayVote(),
-        List.of());
+        List.of(), null);
   }
 }

@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * cluster, so that the two never serve side by side. The test is whether {@link StartRules} would
  * still let the peer resume. Nothing changes on disk, and the next start decides what follows.
  *
+ * <p>A peer that has forked from its own cluster has no leader either, and asks for a restart.
+ *
  * <p>Peers of different clusters exchange no other messages. So the peer surveys its own members
  * while it has no leader, and the members of its last ancestor that have not followed.
  */
@@ -35,6 +37,7 @@ public final class RivalWatch {
    *
    * @param uri this peer's own
    * @param leave stops this peer's part in its cluster
+ * @param restart does the same, and has the node start again
    */
   public record Dependencies(
       RaftGroup group,
@@ -43,7 +46,7 @@ public final class RivalWatch {
       String uri,
       PeerSurvey survey,
       Scheduler scheduler,
-      Runnable leave) {}
+      Runnable leave, Runnable restart) {}
 
   private final Dependencies dependencies;
 
@@ -76,7 +79,7 @@ public final class RivalWatch {
       return;
     }
     var self =
-        new StoredMembership(view.self(), dependencies.lineage(), dependencies.metadata().state());
+        new StoredMembership(view.self(), dependencies.lineage(), dependencies.metadata().state(), dependencies.group().history());
     var evidence =
         StartEvidence.ofRunning(
             self, StartFlags.of(dependencies.uri(), Optional.empty()), dependencies.survey().run());
@@ -102,7 +105,7 @@ public final class RivalWatch {
 
   /** Asks all peers before it acts, because a sample cannot show a majority. */
   private CompletionStage<Void> confirm(StartEvidence sampled) {
-    return sampled.rivalAnswer().isEmpty()
+    return sampled.rivalAnswer().isEmpty() && !sampled.showsConflict()
         ? CompletableFuture.completedStage(null)
         : dependencies
             .survey()
@@ -117,7 +120,10 @@ public final class RivalWatch {
           "The cluster at {} has replaced this peer's, so it rejects requests. Restart it to join",
           evidence.rivalAnswer().orElseThrow().uri());
       dependencies.leave().run();
-    } else if (rule == StartRule.NEWER_THAN_RIVAL) {
+    } else if (rule == StartRule.FORKED) {
+LOG.warn("The other peers have another history of the metadata. Restarting to take theirs");
+dependencies.restart().run();
+} else if (rule == StartRule.NEWER_THAN_RIVAL) {
       LOG.error("Rejecting requests, because {}", StartAdvice.of(rule, evidence).orElseThrow());
       dependencies.leave().run();
     }

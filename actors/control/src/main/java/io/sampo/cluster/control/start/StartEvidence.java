@@ -71,7 +71,7 @@ public record StartEvidence(
     return volume == Volume.MEMBER
         && !flags.reinit()
         && knowsLeader()
-        && members().noneMatch(this::hearsTwin);
+        && members().noneMatch(this::hearsTwin) && members().noneMatch(this::conflicts);
   }
 
   /** Returns true if a member that lists this peer has a leader. */
@@ -122,7 +122,10 @@ public record StartEvidence(
     if (members().anyMatch(this::hearsTwin)) {
       return OwnCluster.HEARS_TWIN;
     }
-    // A peer of 0.4.0 reports a removal also after it has parted from the cluster.
+    if (forkAnswer().isPresent()) {
+return OwnCluster.FORKED;
+}
+// A peer of 0.4.0 reports a removal also after it has parted from the cluster.
     if (members().anyMatch(PeerStanding::askerRemoved) && !knowsLeader()) {
       return OwnCluster.REMOVED;
     }
@@ -147,7 +150,27 @@ public record StartEvidence(
     return members().findAny().isPresent() ? OwnCluster.MINORITY : OwnCluster.SILENT;
   }
 
-  private boolean lists(PeerStanding standing) {
+  /**
+ * Returns the answer of a member with a leader, if a majority runs on a history that conflicts with this peer's, and has not removed this peer. A leader alone proves nothing: it may be the one that the majority has left behind.
+ */
+public Optional<Answer> forkAnswer() {
+return memberAnswers()
+.filter(answer -> answer.standing().hasLeader() && conflicts(answer.standing()))
+.filter(answer -> !answer.standing().askerRemoved() || answer.standing().asker() != null)
+.findFirst()
+.filter(_ -> isMajority(self.cluster(), other -> other.isRunning() && conflicts(other), Set.of()));
+}
+
+/** Returns true if any member has applied other Raft entries than this peer. */
+boolean showsConflict() {
+return members().anyMatch(this::conflicts);
+}
+
+private boolean conflicts(PeerStanding other) {
+return other.history() != null && other.history().conflictsWith(self.history());
+}
+
+private boolean lists(PeerStanding standing) {
     return standing.asker() != null && standing.asker().memberId().equals(self.member());
   }
 

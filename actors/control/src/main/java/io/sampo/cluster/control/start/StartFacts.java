@@ -58,7 +58,9 @@ public record StartFacts(
     TWIN,
     /** A member hears another process as this member. That may have ended a moment ago. */
     HEARS_TWIN,
-    /** This member was removed. */
+    /** A majority has applied other Raft entries than this member, and has a leader. */
+FORKED,
+/** This member was removed. */
     REMOVED,
     /** A majority of the voters answers. */
     WORKING,
@@ -74,7 +76,7 @@ public record StartFacts(
     SILENT;
 
     boolean hasMajority() {
-      return this == WORKING || this == CLAIMS_LEADER || this == NEEDS_VOTE;
+      return this == FORKED || this == WORKING || this == CLAIMS_LEADER || this == NEEDS_VOTE;
     }
   }
 

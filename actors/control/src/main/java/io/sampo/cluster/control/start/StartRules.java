@@ -16,6 +16,7 @@ import java.util.Optional;
 /// - A peer *parts* from its cluster by `--reinit` or a standalone start. It then is the only
 ///   member of a *successor*: a cluster with a new id, which remembers its *ancestor*.
 /// - A *rival* is another running cluster of the same ancestry that expects this peer.
+/// - A member has *forked* if a majority has applied other Raft entries at the same indexes.
 /// - The *bootstrap peer* is the one that `--bootstrap` names.
 ///
 /// {@link StartFacts} lists the cases of each, and {@link StartRule} the results.
@@ -50,7 +51,8 @@ import java.util.Optional;
 /// - A member never parts from a cluster that has a majority with it. A copy may, while its
 ///   original runs there.
 /// - No second process runs as a member that is heard.
-/// - A peer gives up metadata for older ones only with `--discard-metadata`.
+/// - A forked member never resumes. Its peer joins as a new member.
+/// - Any other peer gives up metadata for older ones only with `--discard-metadata`.
 /// - Silence alone never stops a member that is started without `--reinit`.
 /// - Waiting ends.
 ///
@@ -59,7 +61,7 @@ public final class StartRules {
   private StartRules() {}
 
   public static StartRule decide(StartFacts facts) {
-    var rule = choose(facts);
+    var rule = checkHistory(facts, choose(facts));
     var action = rule.action();
     assert action != Action.FOUND || facts.volume() == Volume.EMPTY : "founds a cluster over data";
     assert !(parts(action) && facts.volume().isMember() && facts.own().hasMajority())
@@ -72,7 +74,12 @@ public final class StartRules {
     return rule;
   }
 
-  private static boolean parts(Action action) {
+  private static StartRule checkHistory(StartFacts facts, StartRule rule) {
+boolean resumes = rule.action() == Action.RESUME && facts.isClustered();
+return resumes && facts.own() == OwnCluster.FORKED ? StartRule.FORKED : rule;
+}
+
+private static boolean parts(Action action) {
     return action == Action.REINIT || action == Action.DETACH || action == Action.STAY_DETACHED;
   }
 
@@ -120,7 +127,7 @@ public final class StartRules {
     return switch (facts.own()) {
       case TWIN, REMOVED, SILENT -> StartRule.DETACH; // no running cluster lacks this disk
       case HEARS_TWIN -> afterWaiting(facts, StartRule.DETACH);
-      case WORKING, CLAIMS_LEADER, NEEDS_VOTE, NEWER_MINORITY, MINORITY ->
+      case FORKED, WORKING, CLAIMS_LEADER, NEEDS_VOTE, NEWER_MINORITY, MINORITY ->
           StartRule.CLUSTER_DISABLED;
     };
   }
@@ -167,7 +174,10 @@ public final class StartRules {
     if (facts.isRemoved()) {
       return StartRule.JOIN;
     }
-    var rule = joinUnlessNewer(facts);
+    if (facts.own() == OwnCluster.FORKED) {
+return StartRule.FORKED;
+}
+var rule = joinUnlessNewer(facts);
     if (facts.own() == OwnCluster.NEEDS_VOTE) {
       return StartRule.NEEDLESS_REINIT; // without its vote, no leader could admit it
     }
@@ -202,7 +212,7 @@ public final class StartRules {
     return switch (facts.own()) {
       case TWIN -> ofCopy;
       case HEARS_TWIN -> afterWaiting(facts, ofCopy);
-      case WORKING, NEEDS_VOTE -> withMajority;
+      case FORKED, WORKING, NEEDS_VOTE -> withMajority;
       case CLAIMS_LEADER -> afterWaiting(facts, withMajority);
       case REMOVED, NEWER_MINORITY, MINORITY, SILENT -> reinitWithoutMajority(facts);
     };
@@ -228,7 +238,7 @@ public final class StartRules {
     return switch (facts.own()) {
       case TWIN -> Optional.of(StartRule.TWIN);
       case HEARS_TWIN -> Optional.of(afterWaiting(facts, StartRule.TWIN));
-      case REMOVED, WORKING, CLAIMS_LEADER, NEEDS_VOTE, NEWER_MINORITY, MINORITY, SILENT ->
+      case FORKED, REMOVED, WORKING, CLAIMS_LEADER, NEEDS_VOTE, NEWER_MINORITY, MINORITY, SILENT ->
           Optional.empty();
     };
   }

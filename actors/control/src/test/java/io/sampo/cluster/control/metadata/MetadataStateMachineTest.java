@@ -109,11 +109,11 @@ class MetadataStateMachineTest {
 
   @Test
   void peersAreReadAlone() {
-    assertThat(new MetadataStore(store).loadVisible().peers().known()).isEmpty();
+    assertThat(new MetadataStore(store).loadVisible().state().peers().known()).isEmpty();
 
     fill();
 
-    assertThat(new MetadataStore(store).loadVisible().peers()).isEqualTo(metadata.state().peers());
+    assertThat(new MetadataStore(store).loadVisible().state().peers()).isEqualTo(metadata.state().peers());
   }
 
   @Test
@@ -277,7 +277,7 @@ class MetadataStateMachineTest {
 
     assertThat(new MetadataStore(store).load(CatalogState.EMPTY))
         .isEqualTo(new MetadataStore.Stored(0, ClusterState.EMPTY));
-    assertThat(new MetadataStore(store).loadVisible().peers()).isEqualTo(book);
+    assertThat(new MetadataStore(store).loadVisible().state().peers()).isEqualTo(book);
   }
 
   @Test
