@@ -42,7 +42,13 @@ class OperationsExamplesTest {
 
   @Test
   @Tag("long")
-  void listenerExamplesWork(@TempDir Path directory) throws Exception {
+  void volumeSnapshotDrillWorks(@TempDir Path directory) throws Exception {
+new ExampleRunner(directory, FreePortAllocator.next()).runShell("docs/operations/volume-snapshots.md");
+}
+
+@Test
+@Tag("long")
+void listenerExamplesWork(@TempDir Path directory) throws Exception {
     new ExampleRunner(directory, FreePortAllocator.next()).runShell("docs/operations/listeners.md");
   }
 

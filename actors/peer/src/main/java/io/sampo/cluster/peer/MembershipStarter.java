@@ -3,6 +3,7 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
+import io.sampo.cluster.control.membership.StoredReplica;
 import io.sampo.cluster.control.metadata.StoredMembership;
 import io.sampo.cluster.control.start.PeerSurvey;
 import io.sampo.cluster.control.start.Refill;
@@ -142,7 +143,7 @@ final class MembershipStarter {
       return refill(contacts.orElseThrow());
     }
     return rule == StartRule.JOIN
-        ? join(contacts.orElseThrow(), flags.bootstrap().orElseThrow(), null)
+        ? join(contacts.orElseThrow(), flags.bootstrap().orElseThrow(), null, volume.listReplicas(self))
         : new Started(volume.found(self, settings.uuids().get()), false);
   }
 
@@ -180,7 +181,7 @@ final class MembershipStarter {
       case REFUSE -> throw new ClusterJoinException(advice.orElseThrow());
       case JOIN -> join(contacts.orElseThrow(), evidence.bootstrapAnswer().orElseThrow());
       case FOLLOW -> join(contacts.orElseThrow(), evidence.rivalAnswer().orElseThrow());
-      case REJOIN -> join(contacts.orElseThrow(), evidence.forkAnswer().orElseThrow());
+      case REJOIN -> rejoin(contacts.orElseThrow(), evidence);
 case RESUME -> kept(resume());
       case STAY_DETACHED -> kept(volume.dropSaved());
       case STAY_REMOVED -> kept(stayRemoved());
@@ -221,10 +222,16 @@ case RESUME -> kept(resume());
 
   private Started join(Contacts contacts, StartEvidence.Answer answer) {
     LOG.warn("Giving up the local Raft state, and joining as a new member");
-    return join(contacts, answer.uri(), answer.standing().knownCluster().orElse(null));
+    return join(contacts, answer.uri(), answer.standing().knownCluster().orElse(null), volume.listReplicas(self));
   }
 
-  private Started join(Contacts contacts, String bootstrap, @Nullable UUID cluster) {
+  private Started rejoin(Contacts contacts, StartEvidence evidence) {
+var forked = evidence.self();
+var replicas = volume.listReplicas(self).stream().map(replica -> replica.withLayoutIn(forked.state().catalog())).toList();
+return join(contacts, evidence.forkAnswer().orElseThrow().uri(), forked.cluster(), replicas);
+}
+
+private Started join(Contacts contacts, String bootstrap, @Nullable UUID cluster, List<StoredReplica> replicas) {
     var timeout = settings.get(ClusterKeys.BOOTSTRAP_TIMEOUT);
     var address = PeerAddress.of(bootstrap);
     LOG.info(
@@ -239,8 +246,7 @@ case RESUME -> kept(resume());
             null,
             settings.uuids().get(),
             PeerProtocolVersions.CURRENT,
-            cluster,
-            volume.listReplicas(self));
+            cluster, replicas);
     try {
       var admitted = contacts.joins().join(request, address, timeout);
       if (stored.loss().isPresent()) {

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -128,6 +129,7 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
       new StaleShardArchiver(disk, storage).setAside();
     }
     replicas(self).markLost(admitted.lost());
+replicas(self).moveAside(Set.copyOf(admitted.altered()));
     removal().clear();
     return change(store ->
         store.join(admitted.member(), admitted.leader(), admitted.lineage(), admitted.peers()));

@@ -100,7 +100,7 @@ final class SimMemberProcess {
                 store -> new Observed(new MetadataStateMachine(store, metadata)),
                 new Link(),
                 thread,
-                new Random(cluster.random().nextLong()),
+                new Random(cluster.random().nextLong()), thread::nanoTime,
                 RaftListener.NONE));
     group.listen(view -> cluster.onView(peer, view));
     log =

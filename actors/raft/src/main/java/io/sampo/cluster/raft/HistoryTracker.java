@@ -10,8 +10,10 @@ import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.keyvalue.KeyValueStore;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a member's {@link LogHistory}. Confined to the Raft thread.
@@ -24,47 +26,50 @@ import org.jspecify.annotations.Nullable;
 ///    applied. So no vote, entry or term passes between a forked member and the others.
 /// 3. The forked member stays without a leader, until its peer replaces it by a new member.
 ///
-/// Invariant: a tenure is stored before the state machine stores any of its entries. So the last
+/// Invariant: a tenure is stored in the same batch as the first state that depends on it. So the last
 /// stored tenure covers the applied index after any crash.
 final class HistoryTracker {
   private final KeyValueStore store;
   private final Supplier<RaftState> raft;
-  private final RandomGenerator random;
+  private final LongSupplier tenureIds;
   private LogHistory applied;
+private LogHistory stored;
 
   HistoryTracker(
-      KeyValueStore store, long appliedIndex, Supplier<RaftState> raft, RandomGenerator random) {
+      KeyValueStore store,  Supplier<RaftState> raft, LongSupplier tenureIds) {
     this.store = store;
     this.raft = raft;
-    this.random = random;
-    applied = RaftStoreInitializer.storedHistory(store, appliedIndex);
-  }
+    this.tenureIds = tenureIds;
+    stored = RaftStoreInitializer.storedHistory(store, 0);
+applied = stored;
+}
+
+/** Opens the state machine on a store that adds new tenures to its writes. */
+RaftStateMachine open(Function<KeyValueStore, RaftStateMachine> factory) {
+var machine = factory.apply(new StateStore());
+applied = applied.extendTo(machine.applied());
+return machine;
+}
 
   /** Returns the first entry of a new tenure. */
   NoOpEntry beginTenure() {
-    return new NoOpEntry(random.nextLong());
+    return new NoOpEntry(tenureIds.getAsLong());
   }
 
   /** Records a committed entry, before the state machine applies it. */
   void beforeApply(long index) {
     if (index > applied.end()) {
-      advance(append(applied, raft.get().log().getLogEntry(index)));
+      applied = append(applied, raft.get().log().getLogEntry(index));
     }
   }
 
   /** Takes over the history of a snapshot, before the state machine installs it. */
   void beforeInstall(LogHistory ofSnapshot) {
     if (ofSnapshot.end() > applied.end()) {
-      advance(ofSnapshot);
+      applied = ofSnapshot;
     }
   }
 
-  private void advance(LogHistory next) {
-    if (!next.tenures().equals(applied.tenures())) {
-      store.write(new KeyValueBatch().put(RaftStoreKeys.history(), RaftStoreCodec.history(next)), false);
-    }
-    applied = next;
-  }
 
   /** Returns the history of the applied entries, including changes of the membership. */
   LogHistory applied() {
@@ -100,4 +105,30 @@ final class HistoryTracker {
     long id = entry.getOperation() instanceof NoOpEntry(var tenure) ? tenure : LogHistory.Tenure.NO_ID;
     return history.append(entry.getIndex(), entry.getTerm(), id);
   }
+
+private final class StateStore implements KeyValueStore {
+@Override
+public byte @Nullable [] get(byte[] key) {
+return store.get(key);
+}
+
+@Override
+public void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
+store.scan(prefix, visitor);
+}
+
+@Override
+public void write(KeyValueBatch changes, boolean sync) {
+if (!applied.tenures().equals(stored.tenures())) {
+changes.put(RaftStoreKeys.history(), RaftStoreCodec.history(applied));
+}
+store.write(changes, sync);
+stored = applied;
+}
+
+@Override
+public void close() {
+store.close();
+}
+}
 }

@@ -119,9 +119,8 @@ private final StateMachineAdapter bridge;
             : wanted;
     this.clock = new MicroRaftClock(thread, timing);
     this.steady = new ResponsiveFollowerTracker(timing.heartbeats());
-    var machine = environment.state().apply(disk);
-this.history = new HistoryTracker(disk, machine.applied(), this::raftState, environment.random());
-this.bridge = new StateMachineAdapter(machine, history,
+    this.history = new HistoryTracker(disk,  this::raftState, environment.tenureIds());
+this.bridge = new StateMachineAdapter(history.open(environment.state()), history,
             guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP),
             this::fail);
     this.node =

@@ -3,6 +3,7 @@ package io.sampo.cluster.raft;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.util.Random;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -12,7 +13,8 @@ import java.util.function.Supplier;
  *     the previous store is closed
  * @param state creates the state machine each time the store is opened
  * @param thread the Raft thread; stopped with the group
- * @param random the source of election timeout jitter and of tenure ids; must differ between runs
+ * @param random the source of election timeout jitter
+ * @param tenureIds returns ids that no other run repeats, even from a copy of the store
  * @param listener receives events on the Raft thread
  */
 public record RaftGroupDependencies(
@@ -20,5 +22,5 @@ public record RaftGroupDependencies(
     Function<KeyValueStore, RaftStateMachine> state,
     RaftTransport transport,
     RaftThread thread,
-    Random random,
+    Random random, LongSupplier tenureIds,
     RaftListener listener) {}

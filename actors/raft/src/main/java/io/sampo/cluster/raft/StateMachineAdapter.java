@@ -48,10 +48,7 @@ this.history = history;
 
   @Override
   public Object runOperation(long index, Object operation) {
-    guarded("apply entry", index, () -> {
-history.beforeApply(index);
-return index;
-});
+    history.beforeApply(index);
 return switch (operation) {
       case byte[] bytes -> {
         var response = guarded("apply entry", index, () -> state.apply(index, bytes));

@@ -127,7 +127,7 @@ private boolean sendsHistory = true;
                 },
                 new Link(own),
                 own,
-                new Random(random.nextLong()),
+                new Random(random.nextLong()), own::nanoTime,
                 RaftListener.NONE),
             guards);
     running.listen(view -> {

@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides on the Raft leader whether a peer may join or change its URI. Pure.
@@ -65,7 +67,12 @@ public final class AdmissionRules {
           && stored.incarnation() <= entry.epochsOf(shard).incarnation();
     }
 
-    @Override
+    /** A last copy is better than none, so it never counts as altered. */
+boolean isAlteredIn(StoredReplica stored) {
+return entry.uuid().equals(stored.collection()) && stored.layout() != null && !stored.layout().equals(StoredReplica.Layout.of(entry, shard)) && inSyncElsewhere().findAny().isPresent();
+}
+
+@Override
     public String toString() {
       return "shard %s of %s".formatted(shard, entry.name());
     }
@@ -115,7 +122,7 @@ public final class AdmissionRules {
           "peer URI %s/ already used by peer %s. Remove that peer, or finish the upgrade first"
               .formatted(request.uri(), holders.getFirst()));
     }
-    return new Admit(List.of(), List.of(), entry(request, member), List.of(), true);
+    return new Admit(List.of(), List.of(), entry(request, member), List.of(), List.of(), true);
   }
 
   private static List<PeerId> othersAtUri(JoinRequest request, PeerRegistry peers) {
@@ -140,7 +147,8 @@ public final class AdmissionRules {
     }
     var evicted = othersAtUri(request, peers);
     var assigned = assigned(catalog, peer);
-    var missing = missing(request, assigned);
+    var altered = select(request, assigned, (replica, found) -> found != null && replica.isAlteredIn(found));
+var missing = select(request, assigned, (replica, found) -> found == null || !replica.isIn(found) || replica.isAlteredIn(found));
     boolean keepsReplicas = missing.size() < assigned.size();
     var objection =
         evicted.stream()
@@ -164,7 +172,7 @@ public final class AdmissionRules {
             .filter(Assigned::isLastCopy)
             .map(replica -> replica.entry().replica(replica.shard()))
             .toList();
-    return new Admit(evicted, commands, entry(request, member), lost, keepsReplicas);
+    return new Admit(evicted, commands, entry(request, member), lost, altered.stream().map(replica -> replica.entry().replica(replica.shard())).toList(), keepsReplicas);
   }
 
   private static PeerRegistry.Peer entry(JoinRequest request, MemberId member) {
@@ -239,8 +247,8 @@ public final class AdmissionRules {
     return replicas;
   }
 
-  /** Returns the assigned replicas that the request does not list. Release 0.4.0 sends no list. */
-  private static List<Assigned> missing(JoinRequest request, List<Assigned> assigned) {
+  /** Selects assigned replicas by their entries in the request. Release 0.4.0 sends no list. */
+  private static List<Assigned> select(JoinRequest request, List<Assigned> assigned, BiPredicate<Assigned, @Nullable StoredReplica> test) {
     if (request.replicas() == null) {
       return List.of();
     }
@@ -251,7 +259,7 @@ public final class AdmissionRules {
         .filter(replica -> {
           var folder = PortableFileNames.portable(replica.entry().name());
           var found = stored.get(folder + "/" + replica.shard().value());
-          return found == null || !replica.isIn(found);
+          return test.test(replica, found);
         })
         .toList();
   }

@@ -148,7 +148,7 @@ public final class AdmissionService {
         dependencies.metadata().state().peers(),
         admit.keepsReplicas(),
         dependencies.lineage().ancestors(),
-        admit.lost());
+        admit.lost(), admit.altered());
   }
 
   /**

@@ -42,13 +42,13 @@ public final class JoinClient {
   private final PeerClient peers;
   private final LongSupplier nanoTime;
 
-  /** The result of a successful join. {@link JoinDecision.Admit} has the last two components. */
+  /** The result of a successful join. {@link JoinDecision.Admit} has the last three components. */
   public record Admitted(
       MemberId member,
       MemberId leader,
       Lineage lineage,
       PeerRegistry peers,
-      List<ReplicaId> lost,
+      List<ReplicaId> lost, List<ReplicaId> altered,
       boolean keepsReplicas) {}
 
   /** Signals that a join was rejected or timed out. */
@@ -115,7 +115,7 @@ public final class JoinClient {
         new MemberId(reply.leader()),
         new Lineage(reply.cluster(), Objects.requireNonNullElse(reply.ancestors(), List.of())),
         reply.peers(),
-        Objects.requireNonNullElse(reply.lost(), List.of()),
+        Objects.requireNonNullElse(reply.lost(), List.of()), Objects.requireNonNullElse(reply.altered(), List.of()),
         Objects.requireNonNullElse(reply.hasReplicas(), true));
   }
 }

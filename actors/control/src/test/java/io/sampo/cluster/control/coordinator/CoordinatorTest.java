@@ -106,7 +106,7 @@ class CoordinatorTest {
               }
             },
             RaftThread.named("raft"),
-            new Random(1),
+            new Random(1), () -> 1,
             RaftListener.NONE));
   }
 

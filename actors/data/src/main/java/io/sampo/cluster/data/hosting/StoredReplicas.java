@@ -9,6 +9,7 @@ import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** The replicas in a storage folder, for a peer that joins and so has no catalog to go by. */
 public final class StoredReplicas {
@@ -49,7 +50,17 @@ public final class StoredReplicas {
         && ShardFolders.subfolders(folders.collections()).isEmpty();
   }
 
-  /** Records that these replicas have lost their files, so that they do not open as empty ones. */
+  /** Moves the folders of these replicas to {@code orphans/}, for good. */
+public void moveAside(Set<ReplicaId> replicas) {
+owners.stored().forEach((folder, id) -> {
+if (replicas.contains(id)) {
+markers.remember(id);
+owners.moveAside(folder, id.collection(), false);
+}
+});
+}
+
+/** Records that these replicas have lost their files, so that they do not open as empty ones. */
   public void markLost(List<ReplicaId> lost) {
     lost.forEach(markers::remember);
   }
