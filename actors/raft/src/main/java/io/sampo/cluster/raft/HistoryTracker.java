@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// member has already applied. That member has *forked*.
 ///
 /// 1. Each request carries the history of its sender's log.
-/// 2. {@link InboundRaftMessageFilter} drops it if that log lacks an entry that the receiver has
-///    applied. So no vote, entry or term passes between a forked member and the others.
+/// 2. {@link InboundRaftMessageFilter} ignores a candidate or leader that lacks an entry which the
+///    receiver has applied. So no vote, entry or term passes between a forked member and the others.
 /// 3. The forked member stays without a leader, until its peer replaces it by a new member.
 ///
 /// Invariant: a tenure is stored in the same batch as the first state that depends on it. So the last

@@ -15,6 +15,7 @@ import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
 import io.microraft.model.message.InstallSnapshotRequest;
 import io.microraft.model.message.InstallSnapshotResponse;
+import io.microraft.model.message.PreVoteRequest;
 import io.microraft.model.message.PreVoteResponse;
 import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
@@ -56,7 +57,7 @@ this.guards = guards;
     if (needed(MicroRaftWorkaroundFlag.DEMOTED_CANDIDATE, startsElection && isDemoted(state))) {
       return;
     }
-    if (needed(MicroRaftWorkaroundFlag.FORKED_HISTORY, (startsElection && lacksAppliedEntries()) || (ofSender != null && ofSender.lacks(history.applied())))) {
+    if (needed(MicroRaftWorkaroundFlag.FORKED_HISTORY, (startsElection && lacksAppliedEntries()) || (ofSender != null && contradictsApplied(message, ofSender)))) {
 return;
 }
 if (ofSender != null && isFromLeader(message)) {
@@ -201,6 +202,12 @@ switch (message) {
 /** The state can be ahead of the log, after a snapshot or if a leader crashed before its flush. */
 private boolean lacksAppliedEntries() {
 return state.log().lastLogOrSnapshotIndex() < history.applied().end();
+}
+
+/** Lets two requests from a merely shorter log through, which MicroRaft answers correctly: one of the accepted leader that was overtaken, and a pre-vote, whose rejection tells the term. */
+private boolean contradictsApplied(RaftMessage request, LogHistory ofSender) {
+boolean mayBeShorter = request instanceof PreVoteRequest ? !lacksAppliedEntries() : isFromLeader(request) && request.getTerm() == state.term() && request.getSender().equals(state.leader());
+return mayBeShorter ? ofSender.conflictsWith(history.applied()) : ofSender.lacks(history.applied());
 }
 
 private boolean isFromLeader(RaftMessage message) {
