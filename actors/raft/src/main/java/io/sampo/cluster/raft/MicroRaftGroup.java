@@ -1,5 +1,6 @@
 package io.sampo.cluster.raft;
 
+import io.microraft.model.message.RaftMessage;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.PendingRaftRequests.PendingRequest;
 import io.sampo.runtime.Backoff;
@@ -432,18 +433,18 @@ return history;
         LOG.debug("Dropping a malformed Raft message: {}", reason);
         counters.undecodable.increment();
       }
-      case RaftCodec.Incoming.Message decoded -> enqueue(decoded);
+      case RaftCodec.Incoming.Message(var decoded, var ofSender) -> enqueue(decoded, ofSender);
     }
   }
 
-  private void enqueue(RaftCodec.Incoming.Message incoming) {
+  private void enqueue(RaftMessage message, @Nullable LogHistory ofSender) {
     if (waitingMessages.incrementAndGet() > MAX_WAITING) {
       waitingMessages.decrementAndGet();
       return;
     }
     thread.execute(() -> {
       waitingMessages.decrementAndGet();
-      turn(now -> now.handle(incoming.message(), incoming.history()));
+      turn(now -> now.handle(message, ofSender));
     });
   }
 
