@@ -83,13 +83,21 @@ public final class Main {
     loaded.errors().forEach(log::error);
     var _ = CarrierGuard.start();
     startNode(arguments, loaded, workingFolder, Shutdown.onSignal(), false);
-}
+  }
 
-private static void startNode(CommandLineArguments arguments, ConfigLoadResult.Valid loaded, Path workingFolder, Shutdown shutdown, boolean isRestart) {
-var log = LoggerFactory.getLogger(Main.class);
+  private static void startNode(
+      CommandLineArguments arguments,
+      ConfigLoadResult.Valid loaded,
+      Path workingFolder,
+      Shutdown shutdown,
+      boolean isRestart) {
+    var log = LoggerFactory.getLogger(Main.class);
     var initFile = new ReadyMarkerFile(workingFolder, System.getenv());
     try {
-      var snapshots = isRestart ? StartupSnapshotRestore.NONE : StartupSnapshotRestore.of(arguments, workingFolder);
+      var snapshots =
+          isRestart
+              ? StartupSnapshotRestore.NONE
+              : StartupSnapshotRestore.of(arguments, workingFolder);
       var cluster = ClusterArguments.of(arguments, loaded.settings().get(ClusterKeys.ENABLED));
       cluster.warnings().forEach(log::warn);
       initFile.remove();
@@ -99,11 +107,11 @@ var log = LoggerFactory.getLogger(Main.class);
               ? pod.get().start(cluster, snapshots)
               : Node.start(loaded.settings(), cluster, snapshots, null);
       shutdown.stops(node);
-node.onForked(() -> {
-if (shutdown.stopForRestart()) {
-startNode(arguments, loaded, workingFolder, shutdown, true);
-}
-});
+      node.onForked(() -> {
+        if (shutdown.stopForRestart()) {
+          startNode(arguments, loaded, workingFolder, shutdown, true);
+        }
+      });
       // Write the ready marker file once the shards are loaded. The container's entrypoint starts
       // recovery mode only if the process crashes before this file exists.
       node.whenLoaded(initFile::write);

@@ -411,11 +411,13 @@ final class Node {
   }
 
   /** Runs the callback if this peer must start again. Its thread keeps the process alive. */
-void onForked(Runnable reaction) {
-Objects.requireNonNull(local).whenForked().thenRunAsync(reaction, Thread.ofPlatform().name("sampo-restart").daemon(false)::start);
-}
+  void onForked(Runnable reaction) {
+    Objects.requireNonNull(local)
+        .whenForked()
+        .thenRunAsync(reaction, Thread.ofPlatform().name("sampo-restart").daemon(false)::start);
+  }
 
-/** Lets in-flight requests finish, closes the storage, and returns when the node has stopped. */
+  /** Lets in-flight requests finish, closes the storage, and returns when the node has stopped. */
   void stop() {
     stop(scaleDown);
   }

@@ -46,18 +46,18 @@ final class Shutdown {
   }
 
   /** Stops the node, so that another can start. Returns false if the process is ending instead. */
-boolean stopForRestart() {
-synchronized (lock) {
-if (ending || node == null) {
-return false;
-}
-node.stop();
-node = null;
-return true;
-}
-}
+  boolean stopForRestart() {
+    synchronized (lock) {
+      if (ending || node == null) {
+        return false;
+      }
+      node.stop();
+      node = null;
+      return true;
+    }
+  }
 
-/** Ends the process with this code. */
+  /** Ends the process with this code. */
   void exit(ExitCode exitCode) {
     code = exitCode;
     System.exit(exitCode.number());

@@ -43,12 +43,13 @@ class OperationsExamplesTest {
   @Test
   @Tag("long")
   void volumeSnapshotDrillWorks(@TempDir Path directory) throws Exception {
-new ExampleRunner(directory, FreePortAllocator.next()).runShell("docs/operations/volume-snapshots.md");
-}
+    new ExampleRunner(directory, FreePortAllocator.next())
+        .runShell("docs/operations/volume-snapshots.md");
+  }
 
-@Test
-@Tag("long")
-void listenerExamplesWork(@TempDir Path directory) throws Exception {
+  @Test
+  @Tag("long")
+  void listenerExamplesWork(@TempDir Path directory) throws Exception {
     new ExampleRunner(directory, FreePortAllocator.next()).runShell("docs/operations/listeners.md");
   }
 

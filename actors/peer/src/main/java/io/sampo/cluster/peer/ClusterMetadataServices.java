@@ -95,7 +95,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final MembershipService membership;
   private final CompletionStage<Void> superseded;
   private final CompletableFuture<Void> forked = new CompletableFuture<>();
-private volatile boolean removed;
+  private volatile boolean removed;
 
   /** Starts heartbeats and membership on a running Raft group. */
   ClusterMetadataServices(MemberParts parts) {
@@ -207,7 +207,8 @@ private volatile boolean removed;
             parts.setup().uri(),
             parts.contacts().survey(),
             settings.scheduler(),
-            this::withdraw, this::requestRestart));
+            this::withdraw,
+            this::requestRestart));
   }
 
   /** Returns true if a peer runs, but refuses this process and so leaves it without a cluster. */
@@ -428,16 +429,16 @@ private volatile boolean removed;
   }
 
   private void requestRestart() {
-withdraw();
-forked.complete(null);
-}
+    withdraw();
+    forked.complete(null);
+  }
 
-@Override
-public CompletionStage<?> whenForked() {
-return forked;
-}
+  @Override
+  public CompletionStage<?> whenForked() {
+    return forked;
+  }
 
-/** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */
+  /** Stops serving as a removed peer does. It leaves no marker, so a later start can succeed. */
   private void stepAside(String reason) {
     removed = true;
     LOG.error(

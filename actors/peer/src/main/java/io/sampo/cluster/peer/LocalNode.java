@@ -578,12 +578,13 @@ public final class LocalNode {
     return services.whenSuperseded();
   }
 
-/**
- * Completes if the cluster goes on with another history of the metadata. This node then rejects requests, and takes the cluster's metadata at its next start.
- */
-public CompletionStage<?> whenForked() {
-return services.whenForked();
-}
+  /**
+   * Completes if the cluster goes on with another history of the metadata. This node then rejects
+   * requests, and takes the cluster's metadata at its next start.
+   */
+  public CompletionStage<?> whenForked() {
+    return services.whenForked();
+  }
 
   CatalogState catalog() {
     return catalog.state();

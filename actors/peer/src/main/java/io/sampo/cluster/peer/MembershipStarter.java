@@ -143,7 +143,11 @@ final class MembershipStarter {
       return refill(contacts.orElseThrow());
     }
     return rule == StartRule.JOIN
-        ? join(contacts.orElseThrow(), flags.bootstrap().orElseThrow(), null, volume.listReplicas(self))
+        ? join(
+            contacts.orElseThrow(),
+            flags.bootstrap().orElseThrow(),
+            null,
+            volume.listReplicas(self))
         : new Started(volume.found(self, settings.uuids().get()), false);
   }
 
@@ -182,7 +186,7 @@ final class MembershipStarter {
       case JOIN -> join(contacts.orElseThrow(), evidence.bootstrapAnswer().orElseThrow());
       case FOLLOW -> join(contacts.orElseThrow(), evidence.rivalAnswer().orElseThrow());
       case REJOIN -> rejoin(contacts.orElseThrow(), evidence);
-case RESUME -> kept(resume());
+      case RESUME -> kept(resume());
       case STAY_DETACHED -> kept(volume.dropSaved());
       case STAY_REMOVED -> kept(stayRemoved());
       case DETACH ->
@@ -222,16 +226,24 @@ case RESUME -> kept(resume());
 
   private Started join(Contacts contacts, StartEvidence.Answer answer) {
     LOG.warn("Giving up the local Raft state, and joining as a new member");
-    return join(contacts, answer.uri(), answer.standing().knownCluster().orElse(null), volume.listReplicas(self));
+    return join(
+        contacts,
+        answer.uri(),
+        answer.standing().knownCluster().orElse(null),
+        volume.listReplicas(self));
   }
 
   private Started rejoin(Contacts contacts, StartEvidence evidence) {
-var forked = evidence.self();
-var replicas = volume.listReplicas(self).stream().map(replica -> replica.withLayoutIn(forked.state().catalog())).toList();
-return join(contacts, evidence.forkAnswer().orElseThrow().uri(), forked.cluster(), replicas);
-}
+    var forked = evidence.self();
+    var replicas =
+        volume.listReplicas(self).stream()
+            .map(replica -> replica.withLayoutIn(forked.state().catalog()))
+            .toList();
+    return join(contacts, evidence.forkAnswer().orElseThrow().uri(), forked.cluster(), replicas);
+  }
 
-private Started join(Contacts contacts, String bootstrap, @Nullable UUID cluster, List<StoredReplica> replicas) {
+  private Started join(
+      Contacts contacts, String bootstrap, @Nullable UUID cluster, List<StoredReplica> replicas) {
     var timeout = settings.get(ClusterKeys.BOOTSTRAP_TIMEOUT);
     var address = PeerAddress.of(bootstrap);
     LOG.info(
@@ -246,7 +258,8 @@ private Started join(Contacts contacts, String bootstrap, @Nullable UUID cluster
             null,
             settings.uuids().get(),
             PeerProtocolVersions.CURRENT,
-            cluster, replicas);
+            cluster,
+            replicas);
     try {
       var admitted = contacts.joins().join(request, address, timeout);
       if (stored.loss().isPresent()) {

@@ -120,11 +120,11 @@ interface MetadataServices {
   }
 
   /** See {@link LocalNode#whenForked}. */
-default CompletionStage<?> whenForked() {
-return new CompletableFuture<>();
-}
+  default CompletionStage<?> whenForked() {
+    return new CompletableFuture<>();
+  }
 
-/** See {@link LocalNode#whenSuperseded}. */
+  /** See {@link LocalNode#whenSuperseded}. */
   default CompletionStage<?> whenSuperseded() {
     return new CompletableFuture<>();
   }

@@ -129,7 +129,7 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
       new StaleShardArchiver(disk, storage).setAside();
     }
     replicas(self).markLost(admitted.lost());
-replicas(self).moveAside(Set.copyOf(admitted.altered()));
+    replicas(self).moveAside(Set.copyOf(admitted.altered()));
     removal().clear();
     return change(store ->
         store.join(admitted.member(), admitted.leader(), admitted.lineage(), admitted.peers()));

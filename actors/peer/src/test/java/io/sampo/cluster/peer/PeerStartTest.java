@@ -366,35 +366,37 @@ class PeerStartTest {
   }
 
   /** Follows the manual's page on volume snapshots, with the newest volume started last. */
-@Test
-@Tag("long")
-void aPeerWhoseVolumeIsNewerThanTheRestoredMajorityTakesItsMetadata() throws IOException {
-form(3, 3, 1);
-stopAll();
-copy(1, 11);
-copy(2, 12);
-List.of(1, 2, 3).forEach(id -> start(id, plain(id)));
-awaitCluster(1, 2, 3);
-put(3, "between");
-stopAll();
-for (int id : List.of(1, 2)) {
-Files.move(volume(id), volume(20 + id));
-Files.move(volume(10 + id), volume(id));
-start(id, plain(id));
-}
-put(1, "after");
-put(2, "after");
+  @Test
+  @Tag("long")
+  void aPeerWhoseVolumeIsNewerThanTheRestoredMajorityTakesItsMetadata() throws IOException {
+    form(3, 3, 1);
+    stopAll();
+    copy(1, 11);
+    copy(2, 12);
+    List.of(1, 2, 3).forEach(id -> start(id, plain(id)));
+    awaitCluster(1, 2, 3);
+    put(3, "between");
+    stopAll();
+    for (int id : List.of(1, 2)) {
+      Files.move(volume(id), volume(20 + id));
+      Files.move(volume(10 + id), volume(id));
+      start(id, plain(id));
+    }
+    put(1, "after");
+    put(2, "after");
 
-start(3, plain(3));
+    start(3, plain(3));
 
-awaitCluster(1, 2, 3);
-for (int id : List.of(1, 2, 3)) {
-assertThat(peer(id).node().catalog().keys()).containsKey("after").doesNotContainKey("between");
-assertThat(count(id)).isEqualTo(POINTS);
-}
-}
+    awaitCluster(1, 2, 3);
+    for (int id : List.of(1, 2, 3)) {
+      assertThat(peer(id).node().catalog().keys())
+          .containsKey("after")
+          .doesNotContainKey("between");
+      assertThat(count(id)).isEqualTo(POINTS);
+    }
+  }
 
-private void form(int peers, int shards, int replicas) {
+  private void form(int peers, int shards, int replicas) {
     for (int id = 1; id <= peers; id++) {
       start(id, plain(id));
     }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * Simulates an operator who grows a cluster, shrinks it to one peer and grows it again, and who
  * also wipes, moves and drains peers at random. Peers crash, most often just after a step of a
  * change, and the network fails. {@link MembershipInvariants} hold throughout. Once the faults end,
- * every removal and admission must complete, and the cluster must accept a change. Finally, its disks are restored from copies of different moments.
+ * every removal and admission must complete, and the cluster must accept a change. Finally, its
+ * disks are restored from copies of different moments.
  */
 final class MembershipSimulation {
   private static final int STEPS = 32;
@@ -40,9 +41,9 @@ final class MembershipSimulation {
   private static final Duration NOTICE_TIME = Duration.ofSeconds(1);
 
   /** After this long, no late message is on its way. */
-private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
+  private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
 
-/** A safety rule that can be disabled, to show that the simulation needs it. */
+  /** A safety rule that can be disabled, to show that the simulation needs it. */
   enum Guard {
     /** A peer leaves Raft before it leaves the registry. */
     STAGED_REMOVAL,
@@ -61,7 +62,7 @@ private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
    *
    * @param removals the calls that returned true
    * @param regrowths how often the cluster grew again after it had shrunk to one peer
- * @param forks the members that were replaced after the restore
+   * @param forks the members that were replaced after the restore
    */
   record Report(
       Optional<String> violation,
@@ -69,7 +70,8 @@ private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
       int removals,
       int wipes,
       int crashes,
-      int regrowths, int forks) {}
+      int regrowths,
+      int forks) {}
 
   private final SimCluster cluster;
   private final SplittableRandom random;
@@ -103,9 +105,9 @@ private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
         cluster.pass(Duration.ofMillis(random.nextInt(MAX_STEP_MILLIS)));
       }
       heal();
-if (!cluster.hasFailed()) {
-restoreDisks();
-}
+      if (!cluster.hasFailed()) {
+        restoreDisks();
+      }
     });
   }
 
@@ -132,7 +134,9 @@ restoreDisks();
         cluster.trace().hash(),
         removals,
         wipes,
-        crashes, regrowths, cluster.forks());
+        crashes,
+        regrowths,
+        cluster.forks());
   }
 
   private void grow(int size) {
@@ -437,45 +441,59 @@ restoreDisks();
   }
 
   /** Restores all disks from copies between which keys were set, and perhaps a peer has joined. */
-private void restoreDisks() {
-cluster.peers().stream().filter(this::wasRemoved).forEach(cluster::destroy);
-cluster.pass(LONGEST_DELAY);
-var peers = new ArrayList<>(cluster.peers());
-Collections.shuffle(peers, random);
-int joinsAfter = random.nextInt(3 * peers.size());
-var restores = new ArrayList<Runnable>();
-for (int i = 0; i < peers.size(); i++) {
-restores.add(peers.get(i).copyDisk());
-commit(new CatalogCommand.SetKey("between" + i, "true"));
-if (i == joinsAfter && i > 0) {
-cluster.add(new PeerId(++lastPeer), newUri());
-peers.add(cluster.peers().getLast());
-cluster.await("a grown cluster", HEALING_TIME, this::isSettled);
-}
-}
-cluster.trace().add("restore");
-cluster.history().allowForks();
-restores.forEach(Runnable::run);
-cluster.pass(NOTICE_TIME);
-startRestored(peers);
-}
+  private void restoreDisks() {
+    cluster.peers().stream().filter(this::wasRemoved).forEach(cluster::destroy);
+    cluster.pass(LONGEST_DELAY);
+    var peers = new ArrayList<>(cluster.peers());
+    Collections.shuffle(peers, random);
+    int joinsAfter = random.nextInt(3 * peers.size());
+    var restores = new ArrayList<Runnable>();
+    for (int i = 0; i < peers.size(); i++) {
+      restores.add(peers.get(i).copyDisk());
+      commit(new CatalogCommand.SetKey("between" + i, "true"));
+      if (i == joinsAfter && i > 0) {
+        cluster.add(new PeerId(++lastPeer), newUri());
+        peers.add(cluster.peers().getLast());
+        cluster.await("a grown cluster", HEALING_TIME, this::isSettled);
+      }
+    }
+    cluster.trace().add("restore");
+    cluster.history().allowForks();
+    restores.forEach(Runnable::run);
+    cluster.pass(NOTICE_TIME);
+    startRestored(peers);
+  }
 
-private void startRestored(List<SimPeer> peers) {
-var kept = new ArrayList<>(List.of("settled"));
-Collections.shuffle(peers, random);
-for (var peer : peers) {
-peer.start();
-cluster.pass(Duration.ofMillis(random.nextInt(3) * 700L));
-var key = "after" + peer.id();
-cluster.leader().ifPresent(leader -> leader.execute(new CatalogCommand.SetKey(key, "true")).thenRun(() -> kept.add(key)));
-}
-commit(new CatalogCommand.SetKey("restored", "true"));
-cluster.await("one state with the keys " + kept, HEALING_TIME, () -> isSettled()
-&& cluster.members().stream().map(SimMemberProcess::state).distinct().count() == 1
-&& cluster.members().getFirst().state().catalog().keys().keySet().containsAll(kept));
-}
+  private void startRestored(List<SimPeer> peers) {
+    var kept = new ArrayList<>(List.of("settled"));
+    Collections.shuffle(peers, random);
+    for (var peer : peers) {
+      peer.start();
+      cluster.pass(Duration.ofMillis(random.nextInt(3) * 700L));
+      var key = "after" + peer.id();
+      cluster
+          .leader()
+          .ifPresent(leader ->
+              leader.execute(new CatalogCommand.SetKey(key, "true")).thenRun(() -> kept.add(key)));
+    }
+    commit(new CatalogCommand.SetKey("restored", "true"));
+    cluster.await(
+        "one state with the keys " + kept,
+        HEALING_TIME,
+        () ->
+            isSettled()
+                && cluster.members().stream().map(SimMemberProcess::state).distinct().count() == 1
+                && cluster
+                    .members()
+                    .getFirst()
+                    .state()
+                    .catalog()
+                    .keys()
+                    .keySet()
+                    .containsAll(kept));
+  }
 
-private void commit(CatalogCommand command) {
+  private void commit(CatalogCommand command) {
     var attempts = new ArrayList<CompletableFuture<Boolean>>();
     var retryNanos = new long[1];
     cluster.await(

@@ -43,7 +43,7 @@ final class SimCluster {
   private final int maxVoters;
   private Consumer<SimPeer> stepListener = _ -> {};
   private long ids;
-private int forks;
+  private int forks;
 
   /**
    * Creates a cluster without peers.
@@ -169,8 +169,12 @@ private int forks;
   }
 
   /** Returns the newest registry that any peer has applied, or the leader's after a restore. */
-PeerRegistry registry() {
-return leader().filter(_ -> history.mayFork()).map(SimMemberProcess::state).orElse(invariants.latest()).peers();
+  PeerRegistry registry() {
+    return leader()
+        .filter(_ -> history.mayFork())
+        .map(SimMemberProcess::state)
+        .orElse(invariants.latest())
+        .peers();
   }
 
   /** Models heartbeats, by which a crash is noticed only after the silence limit. */
@@ -205,23 +209,23 @@ return leader().filter(_ -> history.mayFork()).map(SimMemberProcess::state).orEl
   }
 
   void onFork(SimPeer peer) {
-trace.add("forked", peer.id());
-if (!history.mayFork()) {
-history.violated("NoFalseAlarm: " + peer.id());
-}
-forks++;
-peer.rejoin();
-}
+    trace.add("forked", peer.id());
+    if (!history.mayFork()) {
+      history.violated("NoFalseAlarm: " + peer.id());
+    }
+    forks++;
+    peer.rejoin();
+  }
 
-int forks() {
-return forks;
-}
+  int forks() {
+    return forks;
+  }
 
-void onApplied(
+  void onApplied(
       SimPeer peer, RaftMemberStatus view, long index, ClusterState before, ClusterState state) {
     if (!history.mayFork()) {
-invariants.onApplied(view, index, state);
-}
+      invariants.onApplied(view, index, state);
+    }
     if (!before.peers().equals(state.peers())) {
       var registry = state.peers();
       trace.add("registry", view.self(), index, registry.known().keySet(), registry.leaving());

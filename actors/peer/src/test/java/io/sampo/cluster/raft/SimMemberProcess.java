@@ -100,7 +100,8 @@ final class SimMemberProcess {
                 store -> new Observed(new MetadataStateMachine(store, metadata)),
                 new Link(),
                 thread,
-                new Random(cluster.random().nextLong()), thread::nanoTime,
+                new Random(cluster.random().nextLong()),
+                thread::nanoTime,
                 RaftListener.NONE));
     group.listen(view -> cluster.onView(peer, view));
     log =
@@ -130,7 +131,7 @@ final class SimMemberProcess {
             group, log, metadata, commands, balancer, this::voters, () -> hasLeft, process);
     process.repeat(RECONCILE_PERIOD, Runnable::run, this::reconcile);
     process.repeat(SLOW_PERIOD, Runnable::run, this::detectRemoval);
-process.repeat(SLOW_PERIOD, Runnable::run, this::detectFork);
+    process.repeat(SLOW_PERIOD, Runnable::run, this::detectFork);
     process.repeat(SLOW_PERIOD, Runnable::run, this::balance);
   }
 
@@ -350,23 +351,43 @@ process.repeat(SLOW_PERIOD, Runnable::run, this::detectFork);
   }
 
   private void detectFork() {
-if (hasLeft || view().leader().isPresent()) {
-return;
-}
-var own = new StoredMembership(self, Lineage.of(SimCluster.ID), state(), group.history());
-var answers = cluster.members().stream().filter(other -> !other.hasLeft && cluster.hears(self, other.self)).map(other -> other.answer(self)).toList();
-var flags = StartFlags.of(peer.uri(), Optional.empty());
-if (new StartEvidence(StartFacts.Volume.MEMBER, own, flags, cluster.nextId(), answers).forkAnswer().isPresent()) {
-cluster.onFork(peer);
-}
-}
+    if (hasLeft || view().leader().isPresent()) {
+      return;
+    }
+    var own = new StoredMembership(self, Lineage.of(SimCluster.ID), state(), group.history());
+    var answers =
+        cluster.members().stream()
+            .filter(other -> !other.hasLeft && cluster.hears(self, other.self))
+            .map(other -> other.answer(self))
+            .toList();
+    var flags = StartFlags.of(peer.uri(), Optional.empty());
+    if (new StartEvidence(StartFacts.Volume.MEMBER, own, flags, cluster.nextId(), answers)
+        .forkAnswer()
+        .isPresent()) {
+      cluster.onFork(peer);
+    }
+  }
 
-private StartEvidence.Answer answer(MemberId asker) {
-var peers = state().peers();
-return new StartEvidence.Answer(peer.uri(), new PeerStanding(cluster.nextId(), self.value(), Lineage.of(SimCluster.ID), state().catalog().index(), PeerStanding.Phase.RUNNING, view().leader().isPresent(), view().voters().stream().map(MemberId::value).toList(), peers.of(asker.peer()).orElse(null), null, peers.wasRemoved(asker), List.of(), group.history()));
-}
+  private StartEvidence.Answer answer(MemberId asker) {
+    var peers = state().peers();
+    return new StartEvidence.Answer(
+        peer.uri(),
+        new PeerStanding(
+            cluster.nextId(),
+            self.value(),
+            Lineage.of(SimCluster.ID),
+            state().catalog().index(),
+            PeerStanding.Phase.RUNNING,
+            view().leader().isPresent(),
+            view().voters().stream().map(MemberId::value).toList(),
+            peers.of(asker.peer()).orElse(null),
+            null,
+            peers.wasRemoved(asker),
+            List.of(),
+            group.history()));
+  }
 
-private void balance() {
+  private void balance() {
     if (view().leads()) {
       balancer.act();
     }

@@ -85,22 +85,22 @@ final class SimPeer {
   }
 
   /** Copies the disk, and returns the action that stops the peer and restores that copy. */
-Runnable copyDisk() {
-var copy = disk.copy();
-return () -> {
-crash();
-disk.restore(copy);
-};
-}
+  Runnable copyDisk() {
+    var copy = disk.copy();
+    return () -> {
+      crash();
+      disk.restore(copy);
+    };
+  }
 
-/** Restarts the peer, which asks to become a new member. */
-void rejoin() {
-crash();
-identity = null;
-start();
-}
+  /** Restarts the peer, which asks to become a new member. */
+  void rejoin() {
+    crash();
+    identity = null;
+    start();
+  }
 
-/** Restarts the peer at another URI. */
+  /** Restarts the peer at another URI. */
   void move(String newUri) {
     crash();
     uri = newUri;
@@ -145,7 +145,8 @@ start();
 
   private void join(VirtualProcess in, MemberId admitted, SimMemberProcess.JoinReply reply) {
     try (var store = disk.open()) {
-      new MembershipStore(store).join(admitted, reply.leader(), Lineage.of(SimCluster.ID), reply.peers());
+      new MembershipStore(store)
+          .join(admitted, reply.leader(), Lineage.of(SimCluster.ID), reply.peers());
     }
     var start = new RaftStartMode.Joiner(admitted, SimCluster.ID, reply.leader());
     identity = start;

@@ -103,7 +103,7 @@ public final class SimulationMain {
     var report = new MembershipSimulation(seed, guards, lines).run();
     count("removals", report.removals());
     count("forked members", report.forks());
-count("wipes", report.wipes());
+    count("wipes", report.wipes());
     count("crashes", report.crashes());
     count("regrowths from one peer", report.regrowths());
     var option = without.isEmpty() ? "" : " --without " + without;

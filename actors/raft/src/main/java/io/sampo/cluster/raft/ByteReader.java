@@ -89,10 +89,10 @@ final class ByteReader {
   }
 
   boolean hasRemaining() {
-return bytes.hasRemaining();
-}
+    return bytes.hasRemaining();
+  }
 
-void end() {
+  void end() {
     if (bytes.hasRemaining()) {
       throw new IllegalArgumentException(bytes.remaining() + " bytes too many");
     }

@@ -23,33 +23,33 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. Each request carries the history of its sender's log.
 /// 2. {@link InboundRaftMessageFilter} ignores a candidate or leader that lacks an entry which the
-///    receiver has applied. So no vote, entry or term passes between a forked member and the others.
+///    receiver has applied. So no vote, entry or term passes between a forked member and the
+///    others.
 /// 3. The forked member stays without a leader, until its peer replaces it by a new member.
 ///
-/// Invariant: a tenure is stored in the same batch as the first state that depends on it. So the last
-/// stored tenure covers the applied index after any crash.
+/// Invariant: a tenure is stored in the same batch as the first state that depends on it. So the
+/// last stored tenure covers the applied index after any crash.
 final class HistoryTracker {
   private final KeyValueStore store;
   private final Supplier<RaftState> raft;
   private final LongSupplier tenureIds;
   private LogHistory applied;
-private LogHistory stored;
+  private LogHistory stored;
 
-  HistoryTracker(
-      KeyValueStore store,  Supplier<RaftState> raft, LongSupplier tenureIds) {
+  HistoryTracker(KeyValueStore store, Supplier<RaftState> raft, LongSupplier tenureIds) {
     this.store = store;
     this.raft = raft;
     this.tenureIds = tenureIds;
     stored = RaftStoreInitializer.storedHistory(store, 0);
-applied = stored;
-}
+    applied = stored;
+  }
 
-/** Opens the state machine on a store that adds new tenures to its writes. */
-RaftStateMachine open(Function<KeyValueStore, RaftStateMachine> factory) {
-var machine = factory.apply(new StateStore());
-applied = applied.extendTo(machine.applied());
-return machine;
-}
+  /** Opens the state machine on a store that adds new tenures to its writes. */
+  RaftStateMachine open(Function<KeyValueStore, RaftStateMachine> factory) {
+    var machine = factory.apply(new StateStore());
+    applied = applied.extendTo(machine.applied());
+    return machine;
+  }
 
   /** Returns the first entry of a new tenure. */
   NoOpEntry beginTenure() {
@@ -70,7 +70,6 @@ return machine;
     }
   }
 
-
   /** Returns the history of the applied entries, including changes of the membership. */
   LogHistory applied() {
     return applied.extendTo(raft.get().lastApplied());
@@ -89,46 +88,54 @@ return machine;
   /** Returns the history that goes with a message, or null for a response. */
   @Nullable LogHistory attachedTo(RaftMessage message, MemberId to) {
     return switch (message) {
-      case AppendEntriesRequest append when hasMatched(to) -> logged().since(append.getPreviousLogIndex());
-      case AppendEntriesRequest _, InstallSnapshotRequest _, PreVoteRequest _, VoteRequest _, TriggerLeaderElectionRequest _ -> logged();
+      case AppendEntriesRequest append when hasMatched(to) ->
+          logged().since(append.getPreviousLogIndex());
+      case AppendEntriesRequest _,
+          InstallSnapshotRequest _,
+          PreVoteRequest _,
+          VoteRequest _,
+          TriggerLeaderElectionRequest _ ->
+          logged();
       default -> null;
     };
   }
 
   private boolean hasMatched(MemberId member) {
     var leader = raft.get().leaderState();
-    var follower = leader == null ? null : leader.getFollowerStateOrNull(new MicroRaftMemberId(member));
+    var follower =
+        leader == null ? null : leader.getFollowerStateOrNull(new MicroRaftMemberId(member));
     return follower != null && follower.matchIndex() > 0;
   }
 
   private static LogHistory append(LogHistory history, LogEntry entry) {
-    long id = entry.getOperation() instanceof NoOpEntry(var tenure) ? tenure : LogHistory.Tenure.NO_ID;
+    long id =
+        entry.getOperation() instanceof NoOpEntry(var tenure) ? tenure : LogHistory.Tenure.NO_ID;
     return history.append(entry.getIndex(), entry.getTerm(), id);
   }
 
-private final class StateStore implements KeyValueStore {
-@Override
-public byte @Nullable [] get(byte[] key) {
-return store.get(key);
-}
+  private final class StateStore implements KeyValueStore {
+    @Override
+    public byte @Nullable [] get(byte[] key) {
+      return store.get(key);
+    }
 
-@Override
-public void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
-store.scan(prefix, visitor);
-}
+    @Override
+    public void scan(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
+      store.scan(prefix, visitor);
+    }
 
-@Override
-public void write(KeyValueBatch changes, boolean sync) {
-if (!applied.tenures().equals(stored.tenures())) {
-changes.put(RaftStoreKeys.history(), RaftStoreCodec.history(applied));
-}
-store.write(changes, sync);
-stored = applied;
-}
+    @Override
+    public void write(KeyValueBatch changes, boolean sync) {
+      if (!applied.tenures().equals(stored.tenures())) {
+        changes.put(RaftStoreKeys.history(), RaftStoreCodec.history(applied));
+      }
+      store.write(changes, sync);
+      stored = applied;
+    }
 
-@Override
-public void close() {
-store.close();
-}
-}
+    @Override
+    public void close() {
+      store.close();
+    }
+  }
 }

@@ -33,17 +33,23 @@ final class InboundRaftMessageFilter {
 
   private final RaftNodeImpl node;
   private final RaftState state;
-private final HistoryTracker history;
+  private final HistoryTracker history;
   private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
   private final MajorityQuorumEnforcer quorumEnforcer;
 
+  /** The highest commit index that a leader has sent. */
+  private long announcedCommit;
+
   InboundRaftMessageFilter(
-      RaftNodeImpl node, HistoryTracker history, Set<MicroRaftWorkaroundFlag> guards, RaftCounters counters) {
+      RaftNodeImpl node,
+      HistoryTracker history,
+      Set<MicroRaftWorkaroundFlag> guards,
+      RaftCounters counters) {
     this.node = node;
     this.state = node.state();
     this.history = history;
-this.guards = guards;
+    this.guards = guards;
     this.counters = counters;
     this.quorumEnforcer = new MajorityQuorumEnforcer(node);
   }
@@ -57,13 +63,16 @@ this.guards = guards;
     if (needed(MicroRaftWorkaroundFlag.DEMOTED_CANDIDATE, startsElection && isDemoted(state))) {
       return;
     }
-    if (needed(MicroRaftWorkaroundFlag.FORKED_HISTORY, (startsElection && lacksAppliedEntries()) || (ofSender != null && contradictsApplied(message, ofSender)))) {
-return;
-}
-if (ofSender != null && isFromLeader(message)) {
-truncateReusedTerm(message, ofSender);
-}
-switch (message) {
+    if (needed(
+        MicroRaftWorkaroundFlag.FORKED_HISTORY,
+        (startsElection && lacksAppliedEntries())
+            || (ofSender != null && contradictsApplied(message, ofSender)))) {
+      return;
+    }
+    if (ofSender != null && isFromLeader(message)) {
+      truncateReusedTerm(message, ofSender);
+    }
+    switch (message) {
       case AppendEntriesRequest request -> append(request);
       case InstallSnapshotRequest request -> snapshot(request);
       case AppendEntriesSuccessResponse response -> respond(response);
@@ -199,34 +208,58 @@ switch (message) {
 
   // --- histories
 
-/** The state can be ahead of the log, after a snapshot or if a leader crashed before its flush. */
-private boolean lacksAppliedEntries() {
-return state.log().lastLogOrSnapshotIndex() < history.applied().end();
-}
+  /**
+   * The state can be ahead of the log, after a snapshot or if a leader crashed before its flush.
+   */
+  private boolean lacksAppliedEntries() {
+    return state.log().lastLogOrSnapshotIndex() < history.applied().end();
+  }
 
-/** Lets two requests from a merely shorter log through, which MicroRaft answers correctly: one of the accepted leader that was overtaken, and a pre-vote, whose rejection tells the term. */
-private boolean contradictsApplied(RaftMessage request, LogHistory ofSender) {
-boolean mayBeShorter = request instanceof PreVoteRequest ? !lacksAppliedEntries() : isFromLeader(request) && request.getTerm() == state.term() && request.getSender().equals(state.leader());
-return mayBeShorter ? ofSender.conflictsWith(history.applied()) : ofSender.lacks(history.applied());
-}
+  /**
+   * Lets two requests from a merely shorter log through, which MicroRaft answers correctly: one of
+   * the accepted leader that was overtaken, and a pre-vote, whose rejection tells the term.
+   */
+  private boolean contradictsApplied(RaftMessage request, LogHistory ofSender) {
+    boolean mayBeShorter =
+        request instanceof PreVoteRequest
+            ? !lacksAppliedEntries()
+            : isFromLeader(request)
+                && request.getTerm() == state.term()
+                && request.getSender().equals(state.leader());
+    return mayBeShorter
+        ? ofSender.conflictsWith(history.applied())
+        : ofSender.lacks(history.applied());
+  }
 
-private boolean isFromLeader(RaftMessage message) {
-return message.getTerm() >= state.term() && (message instanceof AppendEntriesRequest || (message instanceof InstallSnapshotRequest request && request.isSenderLeader()));
-}
+  private boolean isFromLeader(RaftMessage message) {
+    return message.getTerm() >= state.term()
+        && (message instanceof AppendEntriesRequest
+            || (message instanceof InstallSnapshotRequest request && request.isSenderLeader()));
+  }
 
-/** Drops the unapplied entries that have the index and term of the leader's, but are others. */
-private void truncateReusedTerm(RaftMessage message, LogHistory ofLeader) {
-long unapplied = history.applied().end() + 1;
-long index = history.logged().since(unapplied).findReusedTerm(ofLeader).orElse(0);
-if (needed(MicroRaftWorkaroundFlag.REUSED_TERM, index >= unapplied)) {
-acceptLeader(message);
-truncate(index);
-}
-}
+  /** Drops the unapplied entries that have the index and term of the leader's, but are others. */
+  private void truncateReusedTerm(RaftMessage message, LogHistory ofLeader) {
+    long unapplied = history.applied().end() + 1;
+    long index = history.logged().since(unapplied).findReusedTerm(ofLeader).orElse(0);
+    if (needed(MicroRaftWorkaroundFlag.REUSED_TERM, index >= unapplied)) {
+      acceptLeader(message);
+      truncate(index);
+    }
+  }
 
-// --- appends
+  // --- appends
+
+  boolean isOutdatedSoleVoter() {
+    return needed(
+        MicroRaftWorkaroundFlag.OUTDATED_SOLE_VOTER,
+        state.leaderState() == null
+            && state.votingMemberCount() == 1
+            && state.isVotingMember(state.localEndpoint())
+            && state.log().lastLogOrSnapshotIndex() < announcedCommit);
+  }
 
   private void append(AppendEntriesRequest request) {
+    announcedCommit = Math.max(announcedCommit, request.getCommitIndex());
     node.handle(request.getTerm() < state.term() ? request : withMembersCommitted(request));
   }
 

@@ -45,7 +45,8 @@ public record LogHistory(List<Tenure> tenures, long end) {
   public boolean conflictsWith(LogHistory other) {
     long index = Math.min(end, other.end);
     return at(index)
-        .flatMap(own -> other.at(index).filter(its -> own.term != its.term || own.reusesTermOf(its)))
+        .flatMap(
+            own -> other.at(index).filter(its -> own.term != its.term || own.reusesTermOf(its)))
         .isPresent();
   }
 
@@ -58,7 +59,8 @@ public record LogHistory(List<Tenure> tenures, long end) {
   OptionalLong findReusedTerm(LogHistory other) {
     return Stream.concat(tenures.stream(), other.tenures.stream())
         .mapToLong(Tenure::start)
-        .filter(index -> at(index).flatMap(own -> other.at(index).filter(own::reusesTermOf)).isPresent())
+        .filter(index ->
+            at(index).flatMap(own -> other.at(index).filter(own::reusesTermOf)).isPresent())
         .min();
   }
 

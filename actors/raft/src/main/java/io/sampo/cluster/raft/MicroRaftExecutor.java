@@ -35,6 +35,9 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
 
     /** Returns true if this member must not start an election now. */
     boolean delaysElections();
+
+    /** Returns true if this member is the only voter in a log that it knows to be incomplete. */
+    boolean isOutdatedSoleVoter();
   }
 
   MicroRaftExecutor(
@@ -64,7 +67,8 @@ final class MicroRaftExecutor implements RaftNodeExecutor {
   public void schedule(Runnable task, long delay, TimeUnit unit) {
     Runnable due =
         () -> {
-          if (task instanceof LeaderElectionTimeoutTask && runner.delaysElections()) {
+          if ((task instanceof LeaderElectionTimeoutTask && runner.delaysElections())
+              || (task instanceof HeartbeatTask && runner.isOutdatedSoleVoter())) {
             schedule(task, delay, unit);
           } else {
             runner.run(task);

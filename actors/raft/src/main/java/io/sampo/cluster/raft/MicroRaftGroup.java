@@ -54,7 +54,7 @@ public final class MicroRaftGroup implements RaftGroup {
   private final AtomicInteger waitingRequests = new AtomicInteger();
   private final AtomicInteger waitingMessages = new AtomicInteger();
   private volatile LogHistory history = LogHistory.UNKNOWN;
-private volatile boolean stopped;
+  private volatile boolean stopped;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   // The remaining fields are confined to the Raft thread.
@@ -189,7 +189,7 @@ private volatile boolean stopped;
       begin();
     } else {
       history = of.appliedHistory();
-publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
+      publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
       of.runDeferredActions();
     }
   }
@@ -274,11 +274,11 @@ publishStatus(of.view(new RaftMemberStatus.Condition.Working()));
   }
 
   @Override
-public LogHistory history() {
-return history;
-}
+  public LogHistory history() {
+    return history;
+  }
 
-@Override
+  @Override
   public void listen(Consumer<RaftMemberStatus> listener) {
     published.listen(listener);
   }

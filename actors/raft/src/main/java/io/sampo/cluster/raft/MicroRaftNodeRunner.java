@@ -67,7 +67,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   private final Set<MicroRaftWorkaroundFlag> guards;
   private final RaftCounters counters;
   private final HistoryTracker history;
-private final StateMachineAdapter bridge;
+  private final StateMachineAdapter bridge;
   private final RaftNodeImpl node;
   private final RaftState state;
   private final InboundRaftMessageFilter ingress;
@@ -119,8 +119,11 @@ private final StateMachineAdapter bridge;
             : wanted;
     this.clock = new MicroRaftClock(thread, timing);
     this.steady = new ResponsiveFollowerTracker(timing.heartbeats());
-    this.history = new HistoryTracker(disk,  this::raftState, environment.tenureIds());
-this.bridge = new StateMachineAdapter(history.open(environment.state()), history,
+    this.history = new HistoryTracker(disk, this::raftState, environment.tenureIds());
+    this.bridge =
+        new StateMachineAdapter(
+            history.open(environment.state()),
+            history,
             guards.contains(MicroRaftWorkaroundFlag.FAIL_STOP),
             this::fail);
     this.node =
@@ -134,7 +137,9 @@ this.bridge = new StateMachineAdapter(history.open(environment.state()), history
                 .setRandom(environment.random())
                 .setTransport(
                     new Sender(
-                        new RaftCodec(start.cluster(), start.self()), environment.transport(), history))
+                        new RaftCodec(start.cluster(), start.self()),
+                        environment.transport(),
+                        history))
                 .setStateMachine(bridge)
                 .setStore(store)
                 .setModelFactory(MODELS)
@@ -152,10 +157,10 @@ this.bridge = new StateMachineAdapter(history.open(environment.state()), history
   }
 
   private RaftState raftState() {
-return state;
-}
+    return state;
+  }
 
-private static long sizeOf(@Nullable SnapshotEntry snapshot) {
+  private static long sizeOf(@Nullable SnapshotEntry snapshot) {
     return snapshot == null
         ? 0
         : ((List<?>) snapshot.getOperation())
@@ -182,11 +187,14 @@ private static long sizeOf(@Nullable SnapshotEntry snapshot) {
   }
 
   /** Adapts the Raft transport to MicroRaft's outbound interface. */
-  private record Sender(RaftCodec codec, RaftTransport transport, HistoryTracker history) implements Transport {
+  private record Sender(RaftCodec codec, RaftTransport transport, HistoryTracker history)
+      implements Transport {
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
       var to = MicroRaftMemberId.member(target);
-      var bytes = codec.encode(to, message, transport.readsHistory(to) ? history.attachedTo(message, to) : null);
+      var bytes =
+          codec.encode(
+              to, message, transport.readsHistory(to) ? history.attachedTo(message, to) : null);
       if (bytes.length <= RaftTransport.MAX_MESSAGE_BYTES) {
         transport.send(to, bytes);
       }
@@ -227,6 +235,11 @@ private static long sizeOf(@Nullable SnapshotEntry snapshot) {
       counters.hit(MicroRaftWorkaroundFlag.HASTY_ELECTIONS);
     }
     return delays;
+  }
+
+  @Override
+  public boolean isOutdatedSoleVoter() {
+    return ingress.isOutdatedSoleVoter();
   }
 
   @Override
@@ -367,10 +380,10 @@ private static long sizeOf(@Nullable SnapshotEntry snapshot) {
   // --- status
 
   LogHistory appliedHistory() {
-return history.applied();
-}
+    return history.applied();
+  }
 
-RaftMemberStatus view(RaftMemberStatus.Condition condition) {
+  RaftMemberStatus view(RaftMemberStatus.Condition condition) {
     var effective = state.effectiveGroupMembers();
     if (effective != membersSeen) {
       membersSeen = effective;

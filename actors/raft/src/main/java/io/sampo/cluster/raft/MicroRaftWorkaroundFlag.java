@@ -117,15 +117,23 @@ enum MicroRaftWorkaroundFlag {
    */
   ROLLED_BACK_FOLLOWER,
 
-/**
- * After a majority has restarted from old copies of its disks, a member can elect or follow a leader that lacks entries which it has applied. See {@link HistoryTracker}.
- */
-FORKED_HISTORY,
+  /**
+   * While such a follower catches up, it elects itself at an entry that made it the only voter.
+   * Fixed in {@link MicroRaftExecutor}.
+   */
+  OUTDATED_SOLE_VOTER,
 
-/**
- * Such a majority also reuses terms, so a follower takes its own entries for the leader's. Fixed in {@link InboundRaftMessageFilter}.
- */
-REUSED_TERM;
+  /**
+   * After a majority has restarted from old copies of its disks, a member can elect or follow a
+   * leader that lacks entries which it has applied. See {@link HistoryTracker}.
+   */
+  FORKED_HISTORY,
+
+  /**
+   * Such a majority also reuses terms, so a follower takes its own entries for the leader's. Fixed
+   * in {@link InboundRaftMessageFilter}.
+   */
+  REUSED_TERM;
 
   static final Set<MicroRaftWorkaroundFlag> ALL =
       Set.copyOf(EnumSet.allOf(MicroRaftWorkaroundFlag.class));

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Wire format of Raft messages: version int8, cluster id 2 × int64, receiver int64, kind int8,
  * sender int64, term int32, then the body. Messages for another cluster or another incarnation of
- * this peer are detected before the body is read. In version 2, the sender's {@link LogHistory} follows the body. Immutable.
+ * this peer are detected before the body is read. In version 2, the sender's {@link LogHistory}
+ * follows the body. Immutable.
  */
 final class RaftCodec {
   /** The MicroRaft group id. Each process runs exactly one group. */
   static final String GROUP = "catalog";
 
   private static final int VERSION = 1;
-private static final int VERSION_WITH_HISTORY = 2;
+  private static final int VERSION_WITH_HISTORY = 2;
 
   private static final int APPEND = 1;
   private static final int APPENDED = 2;
@@ -64,7 +65,7 @@ private static final int VERSION_WITH_HISTORY = 2;
   }
 
   /** Encodes a message. Without a history, releases before 0.6.0 can read it. */
-byte[] encode(MemberId to, RaftMessage message, @Nullable LogHistory history) {
+  byte[] encode(MemberId to, RaftMessage message, @Nullable LogHistory history) {
     var out = new ByteWriter();
     out.int8(history == null ? VERSION : VERSION_WITH_HISTORY)
         .int64(cluster.getMostSignificantBits())
@@ -74,7 +75,11 @@ byte[] encode(MemberId to, RaftMessage message, @Nullable LogHistory history) {
       case AppendEntriesRequest m -> {
         head(out, APPEND, m).int32(m.getPreviousLogTerm()).int64(m.getPreviousLogIndex());
         out.int64(m.getCommitIndex()).int32(m.getLogEntries().size());
-        m.getLogEntries().forEach(history == null ? entry -> RaftEntryAndSnapshotCodec.writeWithoutTenure(out, entry) : entry -> RaftEntryAndSnapshotCodec.write(out, entry));
+        m.getLogEntries()
+            .forEach(
+                history == null
+                    ? entry -> RaftEntryAndSnapshotCodec.writeWithoutTenure(out, entry)
+                    : entry -> RaftEntryAndSnapshotCodec.write(out, entry));
         out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
       }
       case AppendEntriesSuccessResponse m ->
@@ -143,7 +148,7 @@ byte[] encode(MemberId to, RaftMessage message, @Nullable LogHistory history) {
       }
       var message = message(in);
       var history = version == VERSION ? null : LogHistory.readFrom(in);
-in.end();
+      in.end();
       return MicroRaftMemberId.member(message.getSender()).equals(self)
           ? new Incoming.Foreign()
           : new Incoming.Message(message, history);

@@ -27,7 +27,7 @@ final class RaftEntryAndSnapshotCodec {
   private static final int OPERATION = 1;
   private static final int MEMBERS = 2;
   private static final int NEW_TERM = 3;
-private static final int NEW_TENURE = 4;
+  private static final int NEW_TENURE = 4;
 
   private static final int LEARNER = 1;
   private static final int VOTER = 2;
@@ -41,12 +41,13 @@ private static final int NEW_TENURE = 4;
   }
 
   /** Writes an entry in the form that releases before 0.6.0 read. */
-static void writeWithoutTenure(ByteWriter out, LogEntry entry) {
-out.int64(entry.getIndex()).int32(entry.getTerm());
-operation(out, entry.getOperation() instanceof NoOpEntry ? NoOpEntry.ENTRY : entry.getOperation());
-}
+  static void writeWithoutTenure(ByteWriter out, LogEntry entry) {
+    out.int64(entry.getIndex()).int32(entry.getTerm());
+    operation(
+        out, entry.getOperation() instanceof NoOpEntry ? NoOpEntry.ENTRY : entry.getOperation());
+  }
 
-static LogEntry entry(ByteReader in) {
+  static LogEntry entry(ByteReader in) {
     return MODELS
         .createLogEntryBuilder()
         .setIndex(in.count())
@@ -65,7 +66,7 @@ static LogEntry entry(ByteReader in) {
               .member(change.getEndpoint())
               .int8(code(change.getMode()));
       case NoOpEntry entry when entry.equals(NoOpEntry.ENTRY) -> out.int8(NEW_TERM);
-case NoOpEntry(var tenure) -> out.int8(NEW_TENURE).int64(tenure);
+      case NoOpEntry(var tenure) -> out.int8(NEW_TENURE).int64(tenure);
       default -> throw new IllegalArgumentException("no operation: " + operation);
     }
   }
@@ -82,7 +83,7 @@ case NoOpEntry(var tenure) -> out.int8(NEW_TENURE).int64(tenure);
               .setMode(mode(in.int8()))
               .build();
       case NEW_TERM -> NoOpEntry.ENTRY;
-case NEW_TENURE -> new NoOpEntry(in.int64());
+      case NEW_TENURE -> new NoOpEntry(in.int64());
       default -> throw new IllegalArgumentException("no operation");
     };
   }

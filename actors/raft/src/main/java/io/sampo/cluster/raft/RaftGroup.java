@@ -13,10 +13,10 @@ public interface RaftGroup {
   /** Returns the member's latest Raft status without blocking. */
   RaftMemberStatus view();
 
-/** Returns the history of the entries that this member has applied. */
-default LogHistory history() {
-return LogHistory.UNKNOWN;
-}
+  /** Returns the history of the entries that this member has applied. */
+  default LogHistory history() {
+    return LogHistory.UNKNOWN;
+  }
 
   /**
    * Registers a listener for changes of role, term, leader, membership or health. The listener runs

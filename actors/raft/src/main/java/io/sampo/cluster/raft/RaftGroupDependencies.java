@@ -22,5 +22,6 @@ public record RaftGroupDependencies(
     Function<KeyValueStore, RaftStateMachine> state,
     RaftTransport transport,
     RaftThread thread,
-    Random random, LongSupplier tenureIds,
+    Random random,
+    LongSupplier tenureIds,
     RaftListener listener) {}

@@ -78,10 +78,10 @@ final class RaftStoreCodec {
   }
 
   static byte[] history(LogHistory history) {
-return history.writeTo(writer()).toBytes();
-}
+    return history.writeTo(writer()).toBytes();
+  }
 
-static byte[] entry(LogEntry entry) {
+  static byte[] entry(LogEntry entry) {
     var out = writer();
     RaftEntryAndSnapshotCodec.write(out, entry);
     return out.toBytes();

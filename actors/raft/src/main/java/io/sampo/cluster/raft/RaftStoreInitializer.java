@@ -26,11 +26,15 @@ public final class RaftStoreInitializer {
   }
 
   /** Returns the history of the entries that the state machine has applied, up to its index. */
-public static LogHistory storedHistory(KeyValueStore store, long appliedIndex) {
- return Optional.ofNullable(store.get(RaftStoreKeys.history())).map(RaftStoreCodec::reader).map(LogHistory::readFrom).orElse(LogHistory.UNKNOWN).extendTo(appliedIndex);
-}
+  public static LogHistory storedHistory(KeyValueStore store, long appliedIndex) {
+    return Optional.ofNullable(store.get(RaftStoreKeys.history()))
+        .map(RaftStoreCodec::reader)
+        .map(LogHistory::readFrom)
+        .orElse(LogHistory.UNKNOWN)
+        .extendTo(appliedIndex);
+  }
 
-/** Durably replaces all Raft state by a new member's identity, without a log or votes. */
+  /** Durably replaces all Raft state by a new member's identity, without a log or votes. */
   public static void reset(KeyValueStore store, RaftStartMode start) {
     var changes = removal(store);
     begin(changes, start);

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 
 /**
  * Key layout of the Raft store. Each key is 'r' followed by: 'c' (identity), 'e' (voting flag), 'm'
- * (initial members), 't' (term and vote), 'h' (applied history), 'l' + index (log entry) or 's' + index + number (snapshot
- * chunk). Values start with a version.
+ * (initial members), 't' (term and vote), 'h' (applied history), 'l' + index (log entry) or 's' +
+ * index + number (snapshot chunk). Values start with a version.
  */
 final class RaftStoreKeys {
   static final byte PREFIX = 'r';
@@ -38,10 +38,10 @@ final class RaftStoreKeys {
   }
 
   static byte[] history() {
- return new byte[] {PREFIX, 'h'};
-}
+    return new byte[] {PREFIX, 'h'};
+  }
 
-static byte[] entries() {
+  static byte[] entries() {
     return new byte[] {PREFIX, ENTRY};
   }
 

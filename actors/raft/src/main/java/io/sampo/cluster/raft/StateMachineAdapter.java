@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class StateMachineAdapter implements StateMachine {
   private final RaftStateMachine state;
   private final HistoryTracker history;
-private final boolean failStop;
+  private final boolean failStop;
   private final Consumer<RuntimeException> failed;
   private long applied;
   private long snapshotBytes;
@@ -30,9 +30,13 @@ private final boolean failStop;
    * @param failStop true to reject all calls after the first failure; false only in tests
    * @param failed notified of a failure before MicroRaft, which would ignore it
    */
-  StateMachineAdapter(RaftStateMachine state, HistoryTracker history, boolean failStop, Consumer<RuntimeException> failed) {
+  StateMachineAdapter(
+      RaftStateMachine state,
+      HistoryTracker history,
+      boolean failStop,
+      Consumer<RuntimeException> failed) {
     this.state = state;
-this.history = history;
+    this.history = history;
     this.failStop = failStop;
     this.failed = failed;
     this.applied = state.applied();
@@ -49,7 +53,7 @@ this.history = history;
   @Override
   public Object runOperation(long index, Object operation) {
     history.beforeApply(index);
-return switch (operation) {
+    return switch (operation) {
       case byte[] bytes -> {
         var response = guarded("apply entry", index, () -> state.apply(index, bytes));
         applied = Math.max(applied, index);
@@ -109,10 +113,10 @@ return switch (operation) {
             index,
             () -> {
               var head = new ByteReader(parts.getFirst());
-long reached = head.int64();
-var known = head.hasRemaining() ? LogHistory.readFrom(head) : LogHistory.UNKNOWN;
-history.beforeInstall(known.extendTo(reached));
-state.install(reached, parts.subList(1, parts.size()));
+              long reached = head.int64();
+              var known = head.hasRemaining() ? LogHistory.readFrom(head) : LogHistory.UNKNOWN;
+              history.beforeInstall(known.extendTo(reached));
+              state.install(reached, parts.subList(1, parts.size()));
               return Math.max(applied, Math.max(index, state.applied()));
             });
   }

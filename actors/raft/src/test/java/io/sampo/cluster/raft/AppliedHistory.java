@@ -19,22 +19,22 @@ final class AppliedHistory {
   private long applied;
   private long acknowledged;
   private @Nullable String violation;
-private boolean mayFork;
+  private boolean mayFork;
 
   @Nullable String violation() {
     return violation;
   }
 
   /** Ends the checks for one history, because a majority is about to forget a part of it. */
-void allowForks() {
-mayFork = true;
-}
+  void allowForks() {
+    mayFork = true;
+  }
 
-boolean mayFork() {
-return mayFork;
-}
+  boolean mayFork() {
+    return mayFork;
+  }
 
-void violated(String what) {
+  void violated(String what) {
     if (violation == null) {
       violation = what;
     }
@@ -61,9 +61,9 @@ void violated(String what) {
    */
   void applied(MemberId by, long before, long index, String operation) {
     if (mayFork) {
-return;
-}
-var left = entries.subMap(before, false, index, false);
+      return;
+    }
+    var left = entries.subMap(before, false, index, false);
     if (!left.isEmpty()) {
       violated("OneHistory: %s applied %d after %d and left %s".formatted(by, index, before, left));
     }
@@ -90,9 +90,9 @@ var left = entries.subMap(before, false, index, false);
   /** Checks a member's state against the history after a snapshot install or a restart. */
   void holds(MemberId by, long upTo, List<RecordingStateMachine.Entry> state) {
     if (mayFork) {
-return;
-}
-var expected = entries.headMap(upTo, true);
+      return;
+    }
+    var expected = entries.headMap(upTo, true);
     var found = new TreeMap<Long, String>();
     state.forEach(entry -> found.put(entry.index(), entry.operation()));
     if (!expected.equals(found)) {

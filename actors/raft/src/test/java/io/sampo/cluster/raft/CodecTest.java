@@ -198,7 +198,8 @@ class CodecTest {
             RaftCodec.Incoming.Message.class,
             read -> {
               assertThat(text(read.message())).isEqualTo(text(message));
-              assertThat(CODEC.encode(SELF, read.message(), null)).isEqualTo(CODEC.encode(SELF, message, null));
+              assertThat(CODEC.encode(SELF, read.message(), null))
+                  .isEqualTo(CODEC.encode(SELF, message, null));
             });
   }
 

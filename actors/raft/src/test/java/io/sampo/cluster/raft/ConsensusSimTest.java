@@ -41,15 +41,20 @@ class ConsensusSimTest {
   }
 
   @Test
-void restoredMembersEndWithDifferentEntriesWithoutTheirHistories() {
-var bug = RaftSimulation.InjectedBug.without(MicroRaftWorkaroundFlag.FORKED_HISTORY);
+  void restoredMembersEndWithDifferentEntriesWithoutTheirHistories() {
+    var bug = RaftSimulation.InjectedBug.without(MicroRaftWorkaroundFlag.FORKED_HISTORY);
 
-var violation = LongStream.rangeClosed(1, 50).mapToObj(seed -> new RaftSimulation(seed, 0, bug, null).run().violation()).flatMap(Optional::stream).filter(what -> what.startsWith("Restore")).findFirst();
+    var violation =
+        LongStream.rangeClosed(1, 50)
+            .mapToObj(seed -> new RaftSimulation(seed, 0, bug, null).run().violation())
+            .flatMap(Optional::stream)
+            .filter(what -> what.startsWith("Restore"))
+            .findFirst();
 
-assertThat(violation).isPresent();
-}
+    assertThat(violation).isPresent();
+  }
 
-private static void runSeeds(long first, long last) {
+  private static void runSeeds(long first, long last) {
     var failures = new ArrayList<String>();
     for (long seed = first; seed <= last; seed++) {
       var report =

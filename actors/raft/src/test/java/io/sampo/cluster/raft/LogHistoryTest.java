@@ -31,7 +31,8 @@ class LogHistoryTest {
   void whatAnEarlierReleaseHasNotRecordedIsNoConflict() {
     var upgraded = LogHistory.UNKNOWN.extendTo(15);
 
-    assertThat(List.of(upgraded, upgraded.append(16, 2, Tenure.NO_ID), upgraded.append(21, 3, 300))).noneMatch(LATER::conflictsWith);
+    assertThat(List.of(upgraded, upgraded.append(16, 2, Tenure.NO_ID), upgraded.append(21, 3, 300)))
+        .noneMatch(LATER::conflictsWith);
   }
 
   @Test
@@ -48,15 +49,22 @@ class LogHistoryTest {
   @Test
   void aSnapshotOfAnEarlierReleaseDoesNotProlongTheLastTenure() {
     try (var store = new CrashingDisk().open()) {
-      var tracker = new HistoryTracker(store, () -> { throw new AssertionError("needs no log"); }, () -> 1);
+      var tracker =
+          new HistoryTracker(
+              store,
+              () -> {
+                throw new AssertionError("needs no log");
+              },
+              () -> 1);
       var state = tracker.open(RecordingStateMachine::new);
-var adapter = new StateMachineAdapter(state, tracker, true, _ -> {});
+      var adapter = new StateMachineAdapter(state, tracker, true, _ -> {});
       adapter.installSnapshot(10, List.copyOf(StateMachineAdapter.chunks(10, state, COMMON)));
       assertThat(RaftStoreInitializer.storedHistory(store, state.applied())).isEqualTo(COMMON);
 
       adapter.installSnapshot(20, List.of(ByteBuffer.allocate(Long.BYTES).putLong(20).array()));
 
-      assertThat(RaftStoreInitializer.storedHistory(store, state.applied())).isEqualTo(LogHistory.UNKNOWN.extendTo(20));
+      assertThat(RaftStoreInitializer.storedHistory(store, state.applied()))
+          .isEqualTo(LogHistory.UNKNOWN.extendTo(20));
     }
   }
 }

@@ -99,7 +99,8 @@ class MicroRaftGroupTest {
                   }
                 },
                 RaftThread.named("raft-" + self),
-                new Random(self.value()), () -> 1,
+                new Random(self.value()),
+                () -> 1,
                 new RaftMetrics(instruments)));
     groups.put(self, group);
     return group;
@@ -373,7 +374,8 @@ class MicroRaftGroupTest {
                   }
                 },
                 RaftThread.named("raft"),
-                new Random(1), () -> 1,
+                new Random(1),
+                () -> 1,
                 RaftListener.NONE));
     groups.put(member(1), group);
     await(group, RaftMemberStatus::leads);

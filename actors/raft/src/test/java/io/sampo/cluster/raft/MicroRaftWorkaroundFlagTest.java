@@ -128,7 +128,8 @@ class MicroRaftWorkaroundFlagTest {
                   }
                 },
                 thread,
-                new Random(1), () -> 1,
+                new Random(1),
+                () -> 1,
                 RaftListener.NONE),
             without(off));
     group = started;
@@ -145,14 +146,15 @@ class MicroRaftWorkaroundFlagTest {
   }
 
   private void receive(RaftMessage message) {
-receive(message, null);
-}
+    receive(message, null);
+  }
 
-private void receive(RaftMessage message, @Nullable LogHistory history) {
+  private void receive(RaftMessage message, @Nullable LogHistory history) {
     var sender = MicroRaftMemberId.member(message.getSender());
     group()
         .receive(
-            new RaftCodec(CLUSTER, sender).encode(MicroRaftMemberId.member(endpoint(1)), message, history));
+            new RaftCodec(CLUSTER, sender)
+                .encode(MicroRaftMemberId.member(endpoint(1)), message, history));
     pass(1);
   }
 
@@ -621,35 +623,58 @@ private void receive(RaftMessage message, @Nullable LogHistory history) {
   }
 
   @ParameterizedTest
-@CsvSource({",restored", "REUSED_TERM,lost"})
-void aLeaderThatReusesATermReplacesItsUnappliedEntries(@Nullable MicroRaftWorkaroundFlag off, String applied) {
-store(endpoints(1, 2, 3));
-start(off);
+  @CsvSource({",restored", "REUSED_TERM,lost"})
+  void aLeaderThatReusesATermReplacesItsUnappliedEntries(
+      @Nullable MicroRaftWorkaroundFlag off, String applied) {
+    store(endpoints(1, 2, 3));
+    start(off);
 
-receiveTenure(7, "lost", 0);
-receiveTenure(8, "restored", 2);
+    receiveTenure(7, "lost", 0);
+    receiveTenure(8, "restored", 2);
 
-assertThat(entries()).containsExactly(applied);
-}
+    assertThat(entries()).containsExactly(applied);
+  }
 
-@ParameterizedTest
-@CsvSource({",1", "FORKED_HISTORY,2"})
-void aLeaderThatLacksAnAppliedEntryGetsNoAcknowledgement(@Nullable MicroRaftWorkaroundFlag off, int acknowledgements) {
-store(endpoints(1, 2, 3));
-start(off);
+  @ParameterizedTest
+  @CsvSource({",1", "FORKED_HISTORY,2"})
+  void aLeaderThatLacksAnAppliedEntryGetsNoAcknowledgement(
+      @Nullable MicroRaftWorkaroundFlag off, int acknowledgements) {
+    store(endpoints(1, 2, 3));
+    start(off);
 
-receiveTenure(7, "lost", 2);
-receiveTenure(8, "restored", 2);
+    receiveTenure(7, "lost", 2);
+    receiveTenure(8, "restored", 2);
 
-assertThat(all(AppendEntriesSuccessResponse.class)).hasSize(acknowledgements);
-}
+    assertThat(all(AppendEntriesSuccessResponse.class)).hasSize(acknowledgements);
+  }
 
-/** Receives the first two entries of a leader of term 2. */
-private void receiveTenure(long id, String operation, long commit) {
-receive(append(2, 0, 0, commit, entry(1, 2, new NoOpEntry(id)), entry(2, 2, operation.getBytes(UTF_8))), LogHistory.UNKNOWN.append(1, 2, id).extendTo(2));
-}
+  @ParameterizedTest
+  @CsvSource({",false", "OUTDATED_SOLE_VOTER,true"})
+  void aFollowerThatReplaysItsTimeAsTheOnlyVoterDoesNotElectItself(
+      @Nullable MicroRaftWorkaroundFlag off, boolean leads) {
+    store(endpoints(1, 2));
+    start(off);
 
-/** Appends 25 entries of term 2, then sends half of a snapshot whose entry 20 is of term 3. */
+    receive(append(2, 0, 0, 9, change(1, 1, MembershipChangeMode.ADD_LEARNER, endpoints(1, 2), 1)));
+    pass(5000);
+
+    assertThat(group().view().leads()).isEqualTo(leads);
+  }
+
+  /** Receives the first two entries of a leader of term 2. */
+  private void receiveTenure(long id, String operation, long commit) {
+    receive(
+        append(
+            2,
+            0,
+            0,
+            commit,
+            entry(1, 2, new NoOpEntry(id)),
+            entry(2, 2, operation.getBytes(UTF_8))),
+        LogHistory.UNKNOWN.append(1, 2, id).extendTo(2));
+  }
+
+  /** Appends 25 entries of term 2, then sends half of a snapshot whose entry 20 is of term 3. */
   private void beginContradictingSnapshot() {
     var entries = LongStream.rangeClosed(1, 25).mapToObj(index -> entry(index, 2));
     receive(append(2, 0, 0, 0, entries.toArray(LogEntry[]::new)));

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A deterministic, single-threaded simulation of the real Raft group with faulty disks, network and
  * threads. Checks safety while faults are injected, and liveness after they stop. Finally, one
- * member restarts from an old copy of its disk, one loses its store, and a {@link RestoreScenario} runs.
+ * member restarts from an old copy of its disk, one loses its store, and a {@link RestoreScenario}
+ * runs.
  */
 final class RaftSimulation {
   /** Default number of steps per run. */
@@ -159,7 +160,7 @@ final class RaftSimulation {
           copyDisks();
         }
         act();
-checkNoConflict();
+        checkNoConflict();
         pass(random.nextLong(200 * MILLI));
       }
       if (history.violation() == null) {
@@ -171,9 +172,9 @@ checkNoConflict();
       if (history.violation() == null) {
         loseStore();
       }
-if (history.violation() == null) {
-restoreDisks();
-}
+      if (history.violation() == null) {
+        restoreDisks();
+      }
     } catch (RuntimeException | AssertionError e) {
       history.violated("the simulation failed: " + e);
     }
@@ -267,7 +268,7 @@ restoreDisks();
     may(12, this::restart);
     may(3, () -> any().ifPresent(this::failWrites));
     may(2, () -> any().ifPresent(member -> member.sendHistory(random.nextBoolean())));
-may(5, this::split);
+    may(5, this::split);
     may(5, network::heal);
     may(2, () -> any().ifPresent(this::slow));
     may(2, () -> any().ifPresent(member -> member.pause(random.nextLong(2 * SECOND))));
@@ -443,7 +444,7 @@ may(5, this::split);
     network.faults(0, 0, 0);
     for (var member : members.values()) {
       member.failWritesUntil(0);
-member.sendHistory(true);
+      member.sendHistory(true);
       member.crashInWrite(-1);
       member.start();
     }
@@ -514,35 +515,42 @@ member.sendHistory(true);
     leader.start();
     followers.stream().filter(one -> one != victim).forEach(SimMember::start);
     replace(victim.id(), successor);
-converge(CATCH_UP_NANOS);
-}
+    converge(CATCH_UP_NANOS);
+  }
 
-/** While disks forget nothing, a conflict of histories is a false alarm. */
-private void checkNoConflict() {
-var known = members.values().stream().filter(SimMember::runs).map(member -> member.group().history()).toList();
-if (known.stream().anyMatch(one -> known.stream().anyMatch(one::conflictsWith))) {
-history.violated("NoFalseAlarm: " + known);
-}
-}
+  /** While disks forget nothing, a conflict of histories is a false alarm. */
+  private void checkNoConflict() {
+    var known =
+        members.values().stream()
+            .filter(SimMember::runs)
+            .map(member -> member.group().history())
+            .toList();
+    if (known.stream().anyMatch(one -> known.stream().anyMatch(one::conflictsWith))) {
+      history.violated("NoFalseAlarm: " + known);
+    }
+  }
 
-private void restoreDisks() {
-checkNoConflict();
-var group = newestLeader().orElseThrow().group().view();
-if (group.voters().size() == 1) {
-return;
-}
-members.values().stream().filter(member -> !group.members().contains(member.id())).forEach(SimMember::crash);
-var restored = members.values().stream().filter(SimMember::runs).toList();
-trace.add("restore");
-new RestoreScenario(restored, random, scheduler, history).run(forked -> {
-var successor = newLife(peerOf(forked));
-replace(forked, successor);
-return Objects.requireNonNull(members.get(successor));
-});
-}
+  private void restoreDisks() {
+    checkNoConflict();
+    var group = newestLeader().orElseThrow().group().view();
+    if (group.voters().size() == 1) {
+      return;
+    }
+    members.values().stream()
+        .filter(member -> !group.members().contains(member.id()))
+        .forEach(SimMember::crash);
+    var restored = members.values().stream().filter(SimMember::runs).toList();
+    trace.add("restore");
+    new RestoreScenario(restored, random, scheduler, history)
+        .run(forked -> {
+          var successor = newLife(peerOf(forked));
+          replace(forked, successor);
+          return Objects.requireNonNull(members.get(successor));
+        });
+  }
 
-private void replace(MemberId member, MemberId successor) {
-enforce(new MembershipChange.Remove(member), view -> !view.members().contains(member));
+  private void replace(MemberId member, MemberId successor) {
+    enforce(new MembershipChange.Remove(member), view -> !view.members().contains(member));
     enforce(new MembershipChange.AddLearner(successor), view -> view.members().contains(successor));
     enforce(new MembershipChange.Promote(successor), view -> view.voters().contains(successor));
   }

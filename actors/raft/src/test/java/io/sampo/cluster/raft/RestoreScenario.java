@@ -14,7 +14,9 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
- * Copies the disks of a working group at different moments, restores most or all of them, and starts the members in any order. All must end with the same entries, among them those of the oldest copy and those acknowledged since the restore.
+ * Copies the disks of a working group at different moments, restores most or all of them, and
+ * starts the members in any order. All must end with the same entries, among them those of the
+ * oldest copy and those acknowledged since the restore.
  */
 final class RestoreScenario {
   private static final long MILLI = 1_000_000;
@@ -27,7 +29,11 @@ final class RestoreScenario {
   private final List<Entry> acknowledged = new ArrayList<>();
   private int operations;
 
-  RestoreScenario(List<SimMember> members, RandomGenerator random, EventScheduler scheduler, AppliedHistory history) {
+  RestoreScenario(
+      List<SimMember> members,
+      RandomGenerator random,
+      EventScheduler scheduler,
+      AppliedHistory history) {
     this.members = new ArrayList<>(members);
     this.random = random;
     this.scheduler = scheduler;
@@ -50,7 +56,8 @@ final class RestoreScenario {
     heal(replace);
     var entries = members.getFirst().register().entries();
     if (!entries.containsAll(oldest) || !entries.containsAll(acknowledged)) {
-      history.violated("RestoreKeeps: %s lacks older entries or some of %s".formatted(entries, acknowledged));
+      history.violated(
+          "RestoreKeeps: %s lacks older entries or some of %s".formatted(entries, acknowledged));
     }
   }
 
@@ -83,17 +90,19 @@ final class RestoreScenario {
   }
 
   private void restartLeader() {
-    leader().ifPresent(leader -> {
-      leader.crash();
-      leader.start();
-    });
+    leader()
+        .ifPresent(leader -> {
+          leader.crash();
+          leader.start();
+        });
   }
 
   /** Commits one entry before the operation, as a coordinator does to acquire its journal. */
   private void propose(SimMember leader) {
     var operation = "change" + operations++;
     var group = leader.group();
-    group.propose(("before " + operation).getBytes(UTF_8))
+    group
+        .propose(("before " + operation).getBytes(UTF_8))
         .thenCompose(_ -> group.propose(operation.getBytes(UTF_8)))
         .thenAccept(applied -> acknowledged.add(new Entry(applied.index(), operation)));
   }
@@ -113,17 +122,27 @@ final class RestoreScenario {
         }
       }
     }
-    history.violated("RestoreConverges: " + members.stream().map(member -> "%n  %s %s".formatted(member.group().view(), member.group().history())).toList());
+    history.violated(
+        "RestoreConverges: "
+            + members.stream()
+                .map(member ->
+                    "%n  %s %s".formatted(member.group().view(), member.group().history()))
+                .toList());
   }
 
   /** A peer compares histories only while it has no leader. */
   private boolean hasForked(SimMember member) {
     var group = member.group();
-    return group.view().leader().isEmpty() && leader().filter(leader -> leader.group().history().conflictsWith(group.history())).isPresent();
+    return group.view().leader().isEmpty()
+        && leader()
+            .filter(leader -> leader.group().history().conflictsWith(group.history()))
+            .isPresent();
   }
 
   private Optional<SimMember> leader() {
-    return members.stream().filter(member -> member.runs() && member.group().view().leads()).max(Comparator.comparingInt(member -> member.group().view().term()));
+    return members.stream()
+        .filter(member -> member.runs() && member.group().view().leads())
+        .max(Comparator.comparingInt(member -> member.group().view().term()));
   }
 
   private void pass(long millis) {

@@ -30,7 +30,7 @@ final class SimMember {
   private long failingUntilNanos;
   private int writesToPowerCut = -1;
   private int highestTerm;
-private boolean sendsHistory = true;
+  private boolean sendsHistory = true;
 
   SimMember(
       RaftStartMode start,
@@ -127,7 +127,8 @@ private boolean sendsHistory = true;
                 },
                 new Link(own),
                 own,
-                new Random(random.nextLong()), own::nanoTime,
+                new Random(random.nextLong()),
+                own::nanoTime,
                 RaftListener.NONE),
             guards);
     running.listen(view -> {
@@ -155,15 +156,15 @@ private boolean sendsHistory = true;
   /** Restarts the member from an old copy of its disk. */
   void rollBack(Map<byte[], byte[]> copy) {
     restore(copy);
-start();
-}
+    start();
+  }
 
-/** Stops the member, and replaces its disk by an old copy. */
-void restore(Map<byte[], byte[]> copy) {
-crash();
-disk.restore(copy);
-highestTerm = 0;
-}
+  /** Stops the member, and replaces its disk by an old copy. */
+  void restore(Map<byte[], byte[]> copy) {
+    crash();
+    disk.restore(copy);
+    highestTerm = 0;
+  }
 
   /** Crashes the process. Writes that were not fsynced may be lost. */
   void crash() {
@@ -184,11 +185,11 @@ highestTerm = 0;
   }
 
   /** Chooses between the messages of this release and those of 0.5.0. */
-void sendHistory(boolean sends) {
-sendsHistory = sends;
-}
+  void sendHistory(boolean sends) {
+    sendsHistory = sends;
+  }
 
-void delayWrites(long nanos) {
+  void delayWrites(long nanos) {
     writeDelayNanos = nanos;
   }
 
@@ -222,11 +223,11 @@ void delayWrites(long nanos) {
     }
 
     @Override
-public boolean readsHistory(MemberId member) {
-return sendsHistory;
-}
+    public boolean readsHistory(MemberId member) {
+      return sendsHistory;
+    }
 
-@Override
+    @Override
     public boolean isReachable(MemberId member) {
       return true;
     }

@@ -68,11 +68,14 @@ public final class AdmissionRules {
     }
 
     /** A last copy is better than none, so it never counts as altered. */
-boolean isAlteredIn(StoredReplica stored) {
-return entry.uuid().equals(stored.collection()) && stored.layout() != null && !stored.layout().equals(StoredReplica.Layout.of(entry, shard)) && inSyncElsewhere().findAny().isPresent();
-}
+    boolean isAlteredIn(StoredReplica stored) {
+      return entry.uuid().equals(stored.collection())
+          && stored.layout() != null
+          && !stored.layout().equals(StoredReplica.Layout.of(entry, shard))
+          && inSyncElsewhere().findAny().isPresent();
+    }
 
-@Override
+    @Override
     public String toString() {
       return "shard %s of %s".formatted(shard, entry.name());
     }
@@ -147,8 +150,14 @@ return entry.uuid().equals(stored.collection()) && stored.layout() != null && !s
     }
     var evicted = othersAtUri(request, peers);
     var assigned = assigned(catalog, peer);
-    var altered = select(request, assigned, (replica, found) -> found != null && replica.isAlteredIn(found));
-var missing = select(request, assigned, (replica, found) -> found == null || !replica.isIn(found) || replica.isAlteredIn(found));
+    var altered =
+        select(request, assigned, (replica, found) -> found != null && replica.isAlteredIn(found));
+    var missing =
+        select(
+            request,
+            assigned,
+            (replica, found) ->
+                found == null || !replica.isIn(found) || replica.isAlteredIn(found));
     boolean keepsReplicas = missing.size() < assigned.size();
     var objection =
         evicted.stream()
@@ -172,7 +181,13 @@ var missing = select(request, assigned, (replica, found) -> found == null || !re
             .filter(Assigned::isLastCopy)
             .map(replica -> replica.entry().replica(replica.shard()))
             .toList();
-    return new Admit(evicted, commands, entry(request, member), lost, altered.stream().map(replica -> replica.entry().replica(replica.shard())).toList(), keepsReplicas);
+    return new Admit(
+        evicted,
+        commands,
+        entry(request, member),
+        lost,
+        altered.stream().map(replica -> replica.entry().replica(replica.shard())).toList(),
+        keepsReplicas);
   }
 
   private static PeerRegistry.Peer entry(JoinRequest request, MemberId member) {
@@ -248,7 +263,10 @@ var missing = select(request, assigned, (replica, found) -> found == null || !re
   }
 
   /** Selects assigned replicas by their entries in the request. Release 0.4.0 sends no list. */
-  private static List<Assigned> select(JoinRequest request, List<Assigned> assigned, BiPredicate<Assigned, @Nullable StoredReplica> test) {
+  private static List<Assigned> select(
+      JoinRequest request,
+      List<Assigned> assigned,
+      BiPredicate<Assigned, @Nullable StoredReplica> test) {
     if (request.replicas() == null) {
       return List.of();
     }

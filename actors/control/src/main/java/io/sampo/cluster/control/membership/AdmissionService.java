@@ -148,7 +148,8 @@ public final class AdmissionService {
         dependencies.metadata().state().peers(),
         admit.keepsReplicas(),
         dependencies.lineage().ancestors(),
-        admit.lost(), admit.altered());
+        admit.lost(),
+        admit.altered());
   }
 
   /**

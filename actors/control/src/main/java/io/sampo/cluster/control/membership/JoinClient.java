@@ -48,7 +48,8 @@ public final class JoinClient {
       MemberId leader,
       Lineage lineage,
       PeerRegistry peers,
-      List<ReplicaId> lost, List<ReplicaId> altered,
+      List<ReplicaId> lost,
+      List<ReplicaId> altered,
       boolean keepsReplicas) {}
 
   /** Signals that a join was rejected or timed out. */
@@ -115,7 +116,8 @@ public final class JoinClient {
         new MemberId(reply.leader()),
         new Lineage(reply.cluster(), Objects.requireNonNullElse(reply.ancestors(), List.of())),
         reply.peers(),
-        Objects.requireNonNullElse(reply.lost(), List.of()), Objects.requireNonNullElse(reply.altered(), List.of()),
+        Objects.requireNonNullElse(reply.lost(), List.of()),
+        Objects.requireNonNullElse(reply.altered(), List.of()),
         Objects.requireNonNullElse(reply.hasReplicas(), true));
   }
 }

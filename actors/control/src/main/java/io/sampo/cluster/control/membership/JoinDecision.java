@@ -22,14 +22,16 @@ public sealed interface JoinDecision {
    * @param peer its entry in the registry
    * @param lost the replicas that it lacks, but that cannot become Dead because no other replica is
    *     in sync. It must not serve them as empty.
-   * @param altered the replicas that it has in another {@link StoredReplica.Layout}. It must move them aside, and they are rebuilt.
- * @param keepsReplicas true if any replica on its disk is assigned to it
+   * @param altered the replicas that it has in another {@link StoredReplica.Layout}. It must move
+   *     them aside, and they are rebuilt.
+   * @param keepsReplicas true if any replica on its disk is assigned to it
    */
   record Admit(
       List<PeerId> evicted,
       List<CatalogCommand> commands,
       PeerRegistry.Peer peer,
-      List<ReplicaId> lost, List<ReplicaId> altered,
+      List<ReplicaId> lost,
+      List<ReplicaId> altered,
       boolean keepsReplicas)
       implements JoinDecision {}
 }

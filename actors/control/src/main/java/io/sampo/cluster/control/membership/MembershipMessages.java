@@ -63,7 +63,7 @@ public final class MembershipMessages {
    *     only whether any is assigned, and older ones send null.
    * @param ancestors those of the cluster's {@link Lineage}; null from release 0.4.0
    * @param lost see {@link JoinDecision.Admit}; null from release 0.4.0
- * @param altered likewise; null before release 0.6.0
+   * @param altered likewise; null before release 0.6.0
    */
   record JoinReply(
       @Nullable String refusal,
@@ -73,7 +73,8 @@ public final class MembershipMessages {
       PeerRegistry peers,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean hasReplicas,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Lineage.Ancestor> ancestors,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ReplicaId> lost, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ReplicaId> altered) {
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ReplicaId> lost,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<ReplicaId> altered) {
     static JoinReply reject(String reason) {
       return new JoinReply(reason, 0, 0, new UUID(0, 0), PeerRegistry.NONE, null, null, null, null);
     }

@@ -61,7 +61,7 @@ public record MembershipStore(KeyValueStore store) {
                   .map(bytes -> RaftLogEntryCodec.read(bytes, Lineage.class))
                   .orElseGet(() -> Lineage.of(stored.cluster()));
           var history = RaftStoreInitializer.storedHistory(from, visible.applied());
-return new StoredMembership(stored.self(), lineage, visible.state(), history);
+          return new StoredMembership(stored.self(), lineage, visible.state(), history);
         });
   }
 

@@ -32,7 +32,8 @@ public final class MetadataRaftGroupFactory {
             store -> new MetadataStateMachine(store, metadata),
             transport,
             RaftThread.named("sampo-raft"),
-            new Random(start.self().value()), new SecureRandom()::nextLong,
+            new Random(start.self().value()),
+            new SecureRandom()::nextLong,
             listener));
   }
 }

@@ -179,8 +179,10 @@ public final class MetadataStore {
 
   /** Loads the state that this peer acts on, which hides entries from before its admission. */
   Stored loadVisible() {
-var stored = load(CatalogState.EMPTY);
-return admission().map(joined -> new Stored(stored.applied(), joined.visible(stored.state()))).orElse(stored);
+    var stored = load(CatalogState.EMPTY);
+    return admission()
+        .map(joined -> new Stored(stored.applied(), joined.visible(stored.state())))
+        .orElse(stored);
   }
 
   /** Durably replaces the stored state with the member id and peer list received on joining. */

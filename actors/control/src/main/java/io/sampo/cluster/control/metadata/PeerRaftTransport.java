@@ -59,12 +59,13 @@ public final class PeerRaftTransport implements RaftTransport {
   }
 
   /** An older member drops the requests from before its first connection, and Raft repeats them. */
-@Override
-public boolean readsHistory(MemberId member) {
-return network.announcedProtocol(member.value()).orElse(PeerProtocolVersions.CURRENT) >= PeerProtocolVersions.RELEASE_0_6;
-}
+  @Override
+  public boolean readsHistory(MemberId member) {
+    return network.announcedProtocol(member.value()).orElse(PeerProtocolVersions.CURRENT)
+        >= PeerProtocolVersions.RELEASE_0_6;
+  }
 
-@Override
+  @Override
   public boolean isReachable(MemberId member) {
     return liveness.heartbeat(member, nanoTime.getAsLong()).isPresent();
   }

@@ -9,11 +9,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** Which member of which cluster a peer is, and the metadata that it has applied. */
-public record StoredMembership(MemberId member, Lineage lineage, ClusterState state, LogHistory history) {
-/** Creates a membership whose history is unknown. */
-public StoredMembership(MemberId member, Lineage lineage, ClusterState state) {
-this(member, lineage, state, LogHistory.UNKNOWN);
-}
+public record StoredMembership(
+    MemberId member, Lineage lineage, ClusterState state, LogHistory history) {
+  /** Creates a membership whose history is unknown. */
+  public StoredMembership(MemberId member, Lineage lineage, ClusterState state) {
+    this(member, lineage, state, LogHistory.UNKNOWN);
+  }
 
   public UUID cluster() {
     return lineage.cluster();

@@ -35,7 +35,8 @@ public record PeerStanding(
     PeerRegistry.@Nullable Peer asker,
     @Nullable UUID askerRun,
     boolean askerRemoved,
-    List<Move> moves, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LogHistory history) {
+    List<Move> moves,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable LogHistory history) {
   /** A member that is heard at another address than the registered one. */
   public record Move(long member, String host, int port) {}
 

@@ -109,7 +109,8 @@ public final class PeerSurvey {
         listed.orElse(null),
         listed.flatMap(peer -> network.liveRunOf(peer.member())).orElse(null),
         peers.wasRemoved(asker) && !askerMayVote,
-        listed.isPresent() ? findMoves(peers) : List.of(), self.history());
+        listed.isPresent() ? findMoves(peers) : List.of(),
+        self.history());
   }
 
   private List<Move> findMoves(PeerRegistry peers) {
@@ -208,6 +209,7 @@ public final class PeerSurvey {
         report.knowsAsker() ? peers.of(self.member().peer()).orElse(null) : null,
         null,
         showsRemoval && !report.askerMayVote(),
-        List.of(), null);
+        List.of(),
+        null);
   }
 }

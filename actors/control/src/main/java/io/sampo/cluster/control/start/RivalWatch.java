@@ -37,7 +37,7 @@ public final class RivalWatch {
    *
    * @param uri this peer's own
    * @param leave stops this peer's part in its cluster
- * @param restart does the same, and has the node start again
+   * @param restart does the same, and has the node start again
    */
   public record Dependencies(
       RaftGroup group,
@@ -46,7 +46,8 @@ public final class RivalWatch {
       String uri,
       PeerSurvey survey,
       Scheduler scheduler,
-      Runnable leave, Runnable restart) {}
+      Runnable leave,
+      Runnable restart) {}
 
   private final Dependencies dependencies;
 
@@ -79,7 +80,11 @@ public final class RivalWatch {
       return;
     }
     var self =
-        new StoredMembership(view.self(), dependencies.lineage(), dependencies.metadata().state(), dependencies.group().history());
+        new StoredMembership(
+            view.self(),
+            dependencies.lineage(),
+            dependencies.metadata().state(),
+            dependencies.group().history());
     var evidence =
         StartEvidence.ofRunning(
             self, StartFlags.of(dependencies.uri(), Optional.empty()), dependencies.survey().run());
@@ -115,17 +120,22 @@ public final class RivalWatch {
 
   private void judge(StartEvidence evidence) {
     var rule = StartRules.decide(evidence.facts(true));
-    if (rule == StartRule.FOLLOW) {
-      LOG.warn(
-          "The cluster at {} has replaced this peer's, so it rejects requests. Restart it to join",
-          evidence.rivalAnswer().orElseThrow().uri());
-      dependencies.leave().run();
-    } else if (rule == StartRule.FORKED) {
-LOG.warn("The other peers have another history of the metadata. Restarting to take theirs");
-dependencies.restart().run();
-} else if (rule == StartRule.NEWER_THAN_RIVAL) {
-      LOG.error("Rejecting requests, because {}", StartAdvice.of(rule, evidence).orElseThrow());
-      dependencies.leave().run();
+    switch (rule) {
+      case FOLLOW -> {
+        LOG.warn(
+            "The cluster at {} has replaced this peer's, so it rejects requests. Restart it to join",
+            evidence.rivalAnswer().orElseThrow().uri());
+        dependencies.leave().run();
+      }
+      case FORKED -> {
+        LOG.warn("The other peers have another history of the metadata. Restarting to take theirs");
+        dependencies.restart().run();
+      }
+      case NEWER_THAN_RIVAL -> {
+        LOG.error("Rejecting requests, because {}", StartAdvice.of(rule, evidence).orElseThrow());
+        dependencies.leave().run();
+      }
+      default -> {}
     }
   }
 }

@@ -36,9 +36,10 @@ public final class StartAdvice {
               "The cluster at %s has replaced this peer's; joining it"
                   .formatted(uri(evidence.rivalAnswer()));
           case FORKED ->
-("The cluster at %s has another history of the metadata, as after a restore of older"
-+ " volumes. Taking its metadata, and keeping the shards that it does not know").formatted(uri(evidence.forkAnswer()));
-case CLUSTER_DISABLED ->
+              ("The cluster at %s has another history of the metadata, as after a restore of older"
+                      + " volumes. Taking its metadata, and keeping the shards that it does not know")
+                  .formatted(uri(evidence.forkAnswer()));
+          case CLUSTER_DISABLED ->
               ("this peer is a member of the cluster at %s, and would split it by starting"
                       + " standalone. Set cluster.enabled to true")
                   .formatted(uri(evidence.newestMember()));

@@ -71,7 +71,8 @@ public record StartEvidence(
     return volume == Volume.MEMBER
         && !flags.reinit()
         && knowsLeader()
-        && members().noneMatch(this::hearsTwin) && members().noneMatch(this::conflicts);
+        && members().noneMatch(this::hearsTwin)
+        && members().noneMatch(this::conflicts);
   }
 
   /** Returns true if a member that lists this peer has a leader. */
@@ -123,9 +124,9 @@ public record StartEvidence(
       return OwnCluster.HEARS_TWIN;
     }
     if (forkAnswer().isPresent()) {
-return OwnCluster.FORKED;
-}
-// A peer of 0.4.0 reports a removal also after it has parted from the cluster.
+      return OwnCluster.FORKED;
+    }
+    // A peer of 0.4.0 reports a removal also after it has parted from the cluster.
     if (members().anyMatch(PeerStanding::askerRemoved) && !knowsLeader()) {
       return OwnCluster.REMOVED;
     }
@@ -151,26 +152,29 @@ return OwnCluster.FORKED;
   }
 
   /**
- * Returns the answer of a member with a leader, if a majority runs on a history that conflicts with this peer's, and has not removed this peer. A leader alone proves nothing: it may be the one that the majority has left behind.
- */
-public Optional<Answer> forkAnswer() {
-return memberAnswers()
-.filter(answer -> answer.standing().hasLeader() && conflicts(answer.standing()))
-.filter(answer -> !answer.standing().askerRemoved() || answer.standing().asker() != null)
-.findFirst()
-.filter(_ -> isMajority(self.cluster(), other -> other.isRunning() && conflicts(other), Set.of()));
-}
+   * Returns the answer of a member with a leader, if a majority runs on a history that conflicts
+   * with this peer's, and has not removed this peer. A leader alone proves nothing: it may be the
+   * one that the majority has left behind.
+   */
+  public Optional<Answer> forkAnswer() {
+    return memberAnswers()
+        .filter(answer -> answer.standing().hasLeader() && conflicts(answer.standing()))
+        .filter(answer -> !answer.standing().askerRemoved() || answer.standing().asker() != null)
+        .findFirst()
+        .filter(_ ->
+            isMajority(self.cluster(), other -> other.isRunning() && conflicts(other), Set.of()));
+  }
 
-/** Returns true if any member has applied other Raft entries than this peer. */
-boolean showsConflict() {
-return members().anyMatch(this::conflicts);
-}
+  /** Returns true if any member has applied other Raft entries than this peer. */
+  boolean showsConflict() {
+    return members().anyMatch(this::conflicts);
+  }
 
-private boolean conflicts(PeerStanding other) {
-return other.history() != null && other.history().conflictsWith(self.history());
-}
+  private boolean conflicts(PeerStanding other) {
+    return other.history() != null && other.history().conflictsWith(self.history());
+  }
 
-private boolean lists(PeerStanding standing) {
+  private boolean lists(PeerStanding standing) {
     return standing.asker() != null && standing.asker().memberId().equals(self.member());
   }
 

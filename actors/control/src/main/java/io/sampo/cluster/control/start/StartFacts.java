@@ -59,8 +59,8 @@ public record StartFacts(
     /** A member hears another process as this member. That may have ended a moment ago. */
     HEARS_TWIN,
     /** A majority has applied other Raft entries than this member, and has a leader. */
-FORKED,
-/** This member was removed. */
+    FORKED,
+    /** This member was removed. */
     REMOVED,
     /** A majority of the voters answers. */
     WORKING,

@@ -19,8 +19,8 @@ public enum StartRule {
   JOIN(Action.JOIN),
   FOLLOW(Action.FOLLOW),
   REFILL(Action.REFILL),
-/** The majority has committed other Raft entries than this peer has applied. */
-FORKED(Action.REJOIN),
+  /** The majority has committed other Raft entries than this peer has applied. */
+  FORKED(Action.REJOIN),
   WAIT(Action.WAIT),
   NO_METADATA(Action.REFUSE),
   /** A member was started standalone while its cluster runs. */
@@ -58,8 +58,8 @@ FORKED(Action.REJOIN),
     /** It becomes a new member of the cluster that {@link Refill} finds. */
     REFILL,
     /** It becomes a new member of its own cluster. */
-REJOIN,
-/** It asks the other peers again. */
+    REJOIN,
+    /** It asks the other peers again. */
     WAIT,
     /** It exits, and changes nothing. */
     REFUSE

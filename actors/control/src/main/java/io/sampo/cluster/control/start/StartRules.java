@@ -75,11 +75,11 @@ public final class StartRules {
   }
 
   private static StartRule checkHistory(StartFacts facts, StartRule rule) {
-boolean resumes = rule.action() == Action.RESUME && facts.isClustered();
-return resumes && facts.own() == OwnCluster.FORKED ? StartRule.FORKED : rule;
-}
+    boolean resumes = rule.action() == Action.RESUME && facts.isClustered();
+    return resumes && facts.own() == OwnCluster.FORKED ? StartRule.FORKED : rule;
+  }
 
-private static boolean parts(Action action) {
+  private static boolean parts(Action action) {
     return action == Action.REINIT || action == Action.DETACH || action == Action.STAY_DETACHED;
   }
 
@@ -175,9 +175,9 @@ private static boolean parts(Action action) {
       return StartRule.JOIN;
     }
     if (facts.own() == OwnCluster.FORKED) {
-return StartRule.FORKED;
-}
-var rule = joinUnlessNewer(facts);
+      return StartRule.FORKED;
+    }
+    var rule = joinUnlessNewer(facts);
     if (facts.own() == OwnCluster.NEEDS_VOTE) {
       return StartRule.NEEDLESS_REINIT; // without its vote, no leader could admit it
     }

@@ -106,7 +106,8 @@ class CoordinatorTest {
               }
             },
             RaftThread.named("raft"),
-            new Random(1), () -> 1,
+            new Random(1),
+            () -> 1,
             RaftListener.NONE));
   }
 

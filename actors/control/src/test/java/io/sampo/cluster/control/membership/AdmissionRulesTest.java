@@ -132,20 +132,27 @@ class AdmissionRulesTest {
   }
 
   @Test
-void aReplicaThatALostHistoryHasAlteredIsRebuiltUnlessItIsTheLast() {
-create("same", 1, 3);
-create("altered", 1, 3);
-create("last", 3);
-var resharded = new StoredReplica.Layout(0, 40, 40, 0);
+  void aReplicaThatALostHistoryHasAlteredIsRebuiltUnlessItIsTheLast() {
+    create("same", 1, 3);
+    create("altered", 1, 3);
+    create("last", 3);
+    var resharded = new StoredReplica.Layout(0, 40, 40, 0);
 
-var admit = (Admit) join(3, uri(3), stored("same").withLayoutIn(state.catalog()), new StoredReplica("altered", uuid("altered"), 0, 0, resharded), new StoredReplica("last", uuid("last"), 0, 0, resharded));
+    var admit =
+        (Admit)
+            join(
+                3,
+                uri(3),
+                stored("same").withLayoutIn(state.catalog()),
+                new StoredReplica("altered", uuid("altered"), 0, 0, resharded),
+                new StoredReplica("last", uuid("last"), 0, 0, resharded));
 
-assertThat(admit.commands()).containsExactly(dead("altered"));
-assertThat(admit.altered()).containsExactly(state.catalog().require("altered").replica(SHARD));
-assertThat(admit.lost()).isEmpty();
-}
+    assertThat(admit.commands()).containsExactly(dead("altered"));
+    assertThat(admit.altered()).containsExactly(state.catalog().require("altered").replica(SHARD));
+    assertThat(admit.lost()).isEmpty();
+  }
 
-@Test
+  @Test
   void anEmptyVolumeCannotTakeTheIdOrAddressOfALastReplica() {
     create("c", 3);
 

@@ -113,7 +113,8 @@ class MetadataStateMachineTest {
 
     fill();
 
-    assertThat(new MetadataStore(store).loadVisible().state().peers()).isEqualTo(metadata.state().peers());
+    assertThat(new MetadataStore(store).loadVisible().state().peers())
+        .isEqualTo(metadata.state().peers());
   }
 
   @Test

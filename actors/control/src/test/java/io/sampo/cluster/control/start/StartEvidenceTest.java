@@ -52,7 +52,8 @@ class StartEvidenceTest {
     return new Answer(
         uri(peer),
         new PeerStanding(
-            run, peer, lineage, 0, phase, hasLeader, VOTERS, entry(1), askerRun, false, List.of(), null));
+            run, peer, lineage, 0, phase, hasLeader, VOTERS, entry(1), askerRun, false, List.of(),
+            null));
   }
 
   private static Answer answer(long peer, Phase phase) {
@@ -69,7 +70,8 @@ class StartEvidenceTest {
     members.forEach(peer -> known.put(peer, entry(peer)));
     VOTERS.forEach(peer -> lives.put(peer, 0));
     var self =
-        new StoredMembership(new MemberId(1), own, ClusterState.of(new PeerRegistry(known, lives)), history(1));
+        new StoredMembership(
+            new MemberId(1), own, ClusterState.of(new PeerRegistry(known, lives)), history(1));
     var flags = new StartFlags(Optional.of(uri), Optional.empty(), reinit, false);
     return StartEvidence.ofRunning(self, flags, RUN).with(List.of(answers));
   }
@@ -92,28 +94,54 @@ class StartEvidenceTest {
   }
 
   private static LogHistory history(long tenure) {
-return new LogHistory(List.of(new LogHistory.Tenure(1, 1, tenure)), 5);
-}
+    return new LogHistory(List.of(new LogHistory.Tenure(1, 1, tenure)), 5);
+  }
 
-private static Answer follower(long peer, long tenure) {
-return new Answer(uri(peer), new PeerStanding(new UUID(8, peer), peer, OLD, 0, Phase.RUNNING, true, VOTERS, entry(1), null, false, List.of(), history(tenure)));
-}
+  private static Answer follower(long peer, long tenure) {
+    return new Answer(
+        uri(peer),
+        new PeerStanding(
+            new UUID(8, peer),
+            peer,
+            OLD,
+            0,
+            Phase.RUNNING,
+            true,
+            VOTERS,
+            entry(1),
+            null,
+            false,
+            List.of(),
+            history(tenure)));
+  }
 
-@Test
-void onlyAMajorityWithAnotherHistoryReplacesAMember() {
-assertThat(evidence(follower(2, 7)).isConclusive()).isFalse();
-assertThat(decide(follower(2, 7), follower(3, 7), follower(4, 1), leader(5, OLD))).isEqualTo(StartRule.RESUME);
-assertThat(decide(follower(2, 7), follower(3, 7), follower(4, 7))).isEqualTo(StartRule.FORKED);
+  @Test
+  void onlyAMajorityWithAnotherHistoryReplacesAMember() {
+    assertThat(evidence(follower(2, 7)).isConclusive()).isFalse();
+    assertThat(decide(follower(2, 7), follower(3, 7), follower(4, 1), leader(5, OLD)))
+        .isEqualTo(StartRule.RESUME);
+    assertThat(decide(follower(2, 7), follower(3, 7), follower(4, 7))).isEqualTo(StartRule.FORKED);
 
-reinit = true;
-assertThat(decide(follower(2, 7), follower(3, 7), follower(4, 7))).isEqualTo(StartRule.FORKED);
-}
+    reinit = true;
+    assertThat(decide(follower(2, 7), follower(3, 7), follower(4, 7))).isEqualTo(StartRule.FORKED);
+  }
 
-@Test
+  @Test
   void aRemovedPeerIsNotRefilled() {
     var standing =
         new PeerStanding(
-            new UUID(8, 2), 2, OLD, 0, Phase.RUNNING, true, VOTERS, null, null, true, List.of(), null);
+            new UUID(8, 2),
+            2,
+            OLD,
+            0,
+            Phase.RUNNING,
+            true,
+            VOTERS,
+            null,
+            null,
+            true,
+            List.of(),
+            null);
 
     assertThat(Refill.decide(evidence(new Answer(uri(2), standing)), true))
         .isInstanceOf(Refill.Refuse.class);

@@ -51,16 +51,18 @@ public final class StoredReplicas {
   }
 
   /** Moves the folders of these replicas to {@code orphans/}, for good. */
-public void moveAside(Set<ReplicaId> replicas) {
-owners.stored().forEach((folder, id) -> {
-if (replicas.contains(id)) {
-markers.remember(id);
-owners.moveAside(folder, id.collection(), false);
-}
-});
-}
+  public void moveAside(Set<ReplicaId> replicas) {
+    owners
+        .stored()
+        .forEach((folder, id) -> {
+          if (replicas.contains(id)) {
+            markers.remember(id);
+            owners.moveAside(folder, id.collection(), false);
+          }
+        });
+  }
 
-/** Records that these replicas have lost their files, so that they do not open as empty ones. */
+  /** Records that these replicas have lost their files, so that they do not open as empty ones. */
   public void markLost(List<ReplicaId> lost) {
     lost.forEach(markers::remember);
   }

@@ -313,7 +313,8 @@ class MembershipServiceTest {
             CLUSTER,
             metadata.state().peers(),
             false,
-            null, null,
+            null,
+            null,
             null);
     here.network()
         .onRequest(
