@@ -55,8 +55,9 @@ enum FileKind {
   PEER_PROTOCOLS(Part.NODE, Size.SECTOR, "storage/peer_protocols"),
   CLOCK_HISTORY(Part.NODE, Size.SECTOR, "storage/clock_history"),
   SCRUB_PROGRESS(Part.NODE, Size.SECTOR, "storage/scrub"),
-  COLLECTION_NAME(Part.NODE, Size.SECTOR, "(storage/collections|snapshots)/[^/]+/name.txt"),
+  
   REPLICA_MARKER(Part.NODE, Size.EMPTY, "storage/replicas/[^/]+"),
+ARRIVAL_MARKER(Part.NODE, Size.EMPTY, "storage/arrivals/[^/]+"),
   LOCK(Part.NODE, Size.EMPTY, "storage/(.*/)?(.lock|lock|LOCK)"),
   /** Files that a node writes for operators, or to test its disk. */
   NOTE(
@@ -123,7 +124,7 @@ enum FileKind {
   /** Returns true if enough peers of a layout have such files. */
   boolean existsIn(Damage.Layout layout) {
     return switch (layout) {
-      case SINGLE -> !EnumSet.of(PEER_ID, MEMBERS, PEER_PROTOCOLS).contains(this);
+      case SINGLE -> !EnumSet.of(PEER_ID, MEMBERS, PEER_PROTOCOLS, ARRIVAL_MARKER).contains(this);
       case ONE_PEER -> true;
       case TWO_PEERS -> this != ARCHIVE_RANGE && this != ARCHIVE_CHUNK;
     };

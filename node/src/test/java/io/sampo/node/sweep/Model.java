@@ -1,7 +1,6 @@
 package io.sampo.node.sweep;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -45,10 +44,7 @@ final class Model {
     return "/collections/" + name;
   }
 
-  /** Returns true for a folder with the plain or hashed name of the collection. */
-  boolean ownsFolder(Path folder) {
-    return String.valueOf(folder.getFileName()).matches("(?i)" + name + "(~.*)?");
-  }
+  
 
   Model copy() {
     return copyAs(name);

@@ -62,11 +62,7 @@ record StoredCopies(Model content, List<String> backups, List<String> snapshots)
 
   /** Restores a snapshot under another name, with its listed checksum, and compares that. */
   static void checkSnapshot(Client client, String snapshot, Model expected) {
-    var folder =
-        Folders.children(client.site().home(client.peer()).resolve("snapshots")).stream()
-            .filter(expected::ownsFolder)
-            .findFirst()
-            .orElseThrow();
+    var folder = client.site().home(client.peer()).resolve("snapshots", expected.name());
     var source =
         Client.JSON
             .createObjectNode()

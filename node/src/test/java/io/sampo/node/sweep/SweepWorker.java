@@ -27,7 +27,10 @@ final class SweepWorker {
 
   private static final int MAX_MESSAGE_CHARS = 900;
 
-  private SweepWorker() {}
+  /** A stopped node leaves some memory behind, so a new process takes over after this many. */
+private static final int MAX_RUNS = 220;
+
+private SweepWorker() {}
 
   public static void main(String[] arguments) throws IOException {
     var _ =
@@ -45,7 +48,8 @@ final class SweepWorker {
     var templates = new Template.Pool(templateFolder);
     try (var lanes = Executors.newFixedThreadPool(options.parallel)) {
       IntStream.range(Integer.parseInt(arguments[1]), runs.size())
-          .forEach(number -> lanes.execute(() -> run(number, runs.get(number), folder, templates)));
+          .limit(MAX_RUNS)
+.forEach(number -> lanes.execute(() -> run(number, runs.get(number), folder, templates)));
     }
     LocalDisk.INSTANCE.delete(templateFolder);
     System.exit(0);

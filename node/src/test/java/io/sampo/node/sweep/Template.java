@@ -6,7 +6,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -29,28 +28,36 @@ record Template(Shape shape, Site site, List<Model> collections, Map<String, Sto
     }
   }
 
-  /** Lends each template to one round at a time, because its ports are in its files. */
+  /** Builds templates. A cluster's serves one round at a time, because it has fixed ports. */
   static final class Pool {
     private final Path folder;
-    private final AtomicInteger built = new AtomicInteger();
+    
     private final Queue<Template> free = new ConcurrentLinkedQueue<>();
 
-    Pool(Path folder) {
+    private int built;
+
+Pool(Path folder) {
       this.folder = folder;
     }
 
-    Template take(Shape shape) {
+    synchronized Template take(Shape shape) {
       for (var template : List.copyOf(free)) {
-        if (template.shape.covers(shape) && free.remove(template)) {
+        if (template.shape.covers(shape) && (shape.peers == 1 || free.remove(template))) {
           return template;
         }
       }
-      return build(shape, folder.resolve("template-" + built.incrementAndGet()));
+      var template = build(shape, folder.resolve("template-" + built++));
+if (shape.peers == 1) {
+free.add(template);
+}
+return template;
     }
 
     void giveBack(Template template) {
-      free.add(template);
-    }
+if (template.shape.peers > 1) {
+free.add(template);
+}
+}
   }
 
   Site copyTo(Path folder) {
@@ -59,16 +66,17 @@ record Template(Shape shape, Site site, List<Model> collections, Map<String, Sto
   }
 
   private static Template build(Shape shape, Path folder) {
-    // A capital letter gives a collection's folder a hashed name, and a file with the real one.
+    
     var collections =
         IntStream.range(0, shape.collections)
-            .mapToObj(i -> new Model((shape.wholeNode ? "C" : "c") + i))
+            .mapToObj(i -> new Model("c" + i))
             .toList();
     var copies = new ConcurrentHashMap<String, StoredCopies>();
     try (var site =
         shape.peers == 1 ? Site.standalone(folder) : Site.cluster(folder, shape.peers)) {
       site.set("STORAGE__RESIDENCY__IDLE_SEC", shape.wholeNode ? 0 : 2);
-      site.start();
+      site.set("STORAGE__SCRUB_MB_PER_SEC", 1); // so that it stores its schedule
+site.start();
       Patience.inParallel(
           collections,
           model -> {
@@ -115,9 +123,7 @@ record Template(Shape shape, Site site, List<Model> collections, Map<String, Sto
     Patience.retry(() ->
         Violation.unless(
             site.peers().stream()
-                    .flatMap(peer ->
-                        Folders.children(site.home(peer).resolve("storage/collections")).stream())
-                    .filter(model::ownsFolder)
+                    .map(peer -> site.home(peer).resolve("storage/collections", model.name()))
                     .filter(folder ->
                         Folders.files(folder).stream().anyMatch(file -> file.endsWith(name)))
                     .count()
