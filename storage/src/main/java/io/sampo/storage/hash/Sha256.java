@@ -44,10 +44,14 @@ public final class Sha256 {
     return new DigestInputStream(in, digest());
   }
 
-  /** Drains the stream and returns the checksum of everything read. */
+  /** Drains the stream and returns the checksum of everything read. It can be repeated. */
   public static String rest(DigestInputStream in) throws IOException {
     var chunk = new byte[CHUNK];
     while (in.read(chunk) >= 0) {} // reading updates the digest
-    return hex(in.getMessageDigest());
+    try {
+return hex((MessageDigest) in.getMessageDigest().clone()); // a digest resets when it is read
+} catch (CloneNotSupportedException e) {
+throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
+}
   }
 }
