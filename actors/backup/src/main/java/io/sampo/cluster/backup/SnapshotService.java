@@ -37,6 +37,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.NamedInputStream;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -382,7 +383,7 @@ final class SnapshotService implements SnapshotsApi {
                   .staged()
                   .readQdrant(scope, file, file.startsWith(temporary.root()), recovery));
     } else {
-      restore(scope, UnpackedSnapshot.open(file), recovery);
+      restore(scope, new NamedInputStream(file, UnpackedSnapshot.open(file)), recovery);
     }
   }
 

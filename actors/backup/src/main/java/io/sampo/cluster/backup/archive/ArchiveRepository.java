@@ -246,13 +246,7 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
     }
   }
 
-  static byte[] bytes(String name, InputStream content) {
-    try (content) {
-      return content.readAllBytes();
-    } catch (IOException e) {
-      throw StorageException.of(Path.of(name), e);
-    }
-  }
+  
 
   /** Deletes a chain with all its chunks. */
   void remove(Chain chain) {

@@ -165,7 +165,7 @@ final class ChunkRepository {
 
   private Chunk decode(StoredChunk chunk) {
     try {
-      var bytes = ArchiveRepository.bytes(chunk.path(), store.read(chunk.path()));
+      var bytes = store.drain(chunk.path(), store.read(chunk.path()));
       var decoded = ChunkCodec.read(bytes);
       if (ChunkCodec.checksum(bytes) != chunk.name().checksum()) {
         throw new BadSnapshotException("it has the content of another chunk");
@@ -187,11 +187,11 @@ final class ChunkRepository {
     }
   }
 
-  private byte[] readStart(StoredChunk chunk, long maxBytes) {
-    long length = Math.min(maxBytes, chunk.sizeBytes());
+  private byte[] readStart(StoredChunk chunk, long maxBytes) throws BadSnapshotException {
+long length = Math.min(maxBytes, chunk.sizeBytes());
     return length == 0
         ? new byte[0]
-        : ArchiveRepository.bytes(chunk.path(), store.read(chunk.path(), 0, length));
+        : store.drain(chunk.path(), store.read(chunk.path(), 0, length));
   }
 
   /**

@@ -55,8 +55,13 @@ public interface SnapshotStore {
    * @throws BadSnapshotException if a local file opens but cannot be read, as with a bad sector
    */
   default byte[] readDescriptor(String name) throws BadSnapshotException {
-    try (var in = read(name)) {
-      return in.readAllBytes();
+    return drain(name, read(name));
+}
+
+/** Reads and closes a stream of a file. It fails like {@link #readDescriptor}. */
+default byte[] drain(String name, InputStream in) throws BadSnapshotException {
+try (in) {
+return in.readAllBytes();
     } catch (IOException e) {
       if (localPath(name).isPresent() && !(e instanceof ClosedChannelException)) {
         throw new BadSnapshotException(name + " cannot be read: " + e.getMessage());

@@ -9,7 +9,9 @@ import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,6 +58,20 @@ class ArchiveRepositoryTest {
   }
 
   @Test
+void marksAnUnreadableChunkAsDamaged() throws IOException {
+var chunks = new ArchiveRepository(FolderSnapshotStore.open(folder), MemoryBudget.unlimited(), () -> 0).chunks();
+var chunk = new Chunk("", List.of(), List.of());
+try (var buffer = new ChunkBuffer()) {
+var stored = chunks.add(CHAIN, chunk, sum -> chunk.name(0, 1, 0, sum, null), buffer);
+Files.delete(folder.resolve(stored.path()));
+Files.createDirectory(folder.resolve(stored.path())); // it opens, but a read fails
+
+assertThatThrownBy(() -> chunks.readHeader(stored)).hasMessageContaining(stored.path());
+assertThat(folder.resolve(stored.path() + ".damaged")).exists();
+}
+}
+
+@Test
   void findsTheChainsOfACollectionWithoutListingTheOthers() {
     var store = FolderSnapshotStore.open(folder);
     var listed = new AtomicInteger();
