@@ -17,6 +17,10 @@ import java.util.List;
 record Client(Site site, int peer, Collection<String> damaged) {
   static final ObjectMapper JSON = new ObjectMapper();
 
+  /** These have the status 500, as in Qdrant. */
+  private static final List<String> CONSENSUS_TIMEOUTS =
+      List.of("Waiting for consensus operation commit failed", "leader is not established");
+
   Client(Site site, int peer) {
     this(site, peer, List.of());
   }
@@ -29,7 +33,7 @@ record Client(Site site, int peer, Collection<String> damaged) {
   JsonNode call(String route, String body) {
     var patience = new Patience();
     try {
-      while (true) {
+      for (boolean repeated = false; ; repeated = true) {
         var response =
             site.node(peer)
                 .send(route, body.replace('\'', '"'), "content-type", "application/json");
@@ -39,11 +43,15 @@ record Client(Site site, int peer, Collection<String> damaged) {
               ? JSON.readTree(response.body()).path("result")
               : JSON.missingNode();
         }
+        if (status == 409 && repeated) {
+          return JSON.missingNode(); // an earlier attempt has created the collection
+        }
         var refusal =
             new Violation.Refusal(
                 "%s on peer %d: %d %s"
                     .formatted(route, peer, status, new String(response.body(), UTF_8)));
-        if ((status != 503 && status != 408) || refusal.names(damaged)) {
+        boolean isTransient = status == 503 || status == 408 || refusal.names(CONSENSUS_TIMEOUTS);
+        if (!isTransient || refusal.names(damaged)) {
           throw refusal;
         }
         patience.pauseOrThrow(refusal);

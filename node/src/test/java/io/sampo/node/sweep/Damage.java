@@ -8,7 +8,7 @@ import java.util.List;
 /** A fault of one file, or of one on each of two peers. */
 record Damage(Layout layout, Moment moment, FileKind kind, Fault fault, Fault.Place place)
     implements Combination {
-  /** The three places of a file of this size are in different pages. */
+  /** In a larger file, a whole page lies between opposite places, so no record has both. */
   private static final int THREE_PAGES_BYTES = 3 * 4096;
 
   enum Layout {
@@ -78,7 +78,9 @@ record Damage(Layout layout, Moment moment, FileKind kind, Fault fault, Fault.Pl
       if (!files.isEmpty()) {
         targets.add(
             new Target(
-                peer, files.get(choice % files.size()), targets.isEmpty() ? place : place.next()));
+                peer,
+                files.get(choice % files.size()),
+                targets.isEmpty() ? place : place.opposite()));
       }
       if (targets.size() == (layout == Layout.TWO_PEERS ? 2 : 1)) {
         return targets;
@@ -93,7 +95,7 @@ record Damage(Layout layout, Moment moment, FileKind kind, Fault fault, Fault.Pl
    */
   private FileKind secondKind(Path first) throws IOException {
     if ((kind.part != FileKind.Part.POINTS && kind.part != FileKind.Part.SHARD)
-        || (fault.isLocal() && Folders.content(first).length >= THREE_PAGES_BYTES)) {
+        || (fault.isLocal() && Folders.content(first).length > THREE_PAGES_BYTES)) {
       return kind;
     }
     return FileKind.isSealed(first) ? FileKind.GROWING_PAYLOADS : FileKind.SEALED_PAYLOADS;

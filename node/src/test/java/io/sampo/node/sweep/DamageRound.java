@@ -16,7 +16,8 @@ import java.util.function.Consumer;
  * most one combination for each part of a node.
  */
 record DamageRound(List<Damage> combinations) implements Round {
-  private static final int MAX_COLLECTIONS = 12;
+  private static final int MAX_COLLECTIONS = 24;
+  private static final int COLLECTIONS_PER_LANE = 8;
 
   static List<DamageRound> pack(List<Damage> damages) {
     var rounds = new ArrayList<DamageRound>();
@@ -40,6 +41,11 @@ record DamageRound(List<Damage> combinations) implements Round {
         && (damagesShards()
             ? combinations.size() < MAX_COLLECTIONS
             : combinations.stream().noneMatch(other -> other.kind().part == part));
+  }
+
+  @Override
+  public int lanes() {
+    return Math.ceilDiv(shape().collections(), COLLECTIONS_PER_LANE);
   }
 
   private boolean damagesShards() {

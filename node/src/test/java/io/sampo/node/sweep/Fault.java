@@ -32,12 +32,9 @@ enum Fault {
       };
     }
 
-    Place next() {
-      return switch (this) {
-        case START -> MIDDLE;
-        case MIDDLE -> END;
-        case END -> START;
-      };
+    /** Returns the place for a second replica. */
+    Place opposite() {
+      return this == END ? START : END;
     }
   }
 

@@ -55,9 +55,9 @@ enum FileKind {
   PEER_PROTOCOLS(Part.NODE, Size.SECTOR, "storage/peer_protocols"),
   CLOCK_HISTORY(Part.NODE, Size.SECTOR, "storage/clock_history"),
   SCRUB_PROGRESS(Part.NODE, Size.SECTOR, "storage/scrub"),
-  
+
   REPLICA_MARKER(Part.NODE, Size.EMPTY, "storage/replicas/[^/]+"),
-ARRIVAL_MARKER(Part.NODE, Size.EMPTY, "storage/arrivals/[^/]+"),
+  ARRIVAL_MARKER(Part.NODE, Size.EMPTY, "storage/arrivals/[^/]+"),
   LOCK(Part.NODE, Size.EMPTY, "storage/(.*/)?(.lock|lock|LOCK)"),
   /** Files that a node writes for operators, or to test its disk. */
   NOTE(
@@ -79,6 +79,7 @@ ARRIVAL_MARKER(Part.NODE, Size.EMPTY, "storage/arrivals/[^/]+"),
               "|",
               ".*\\.(new|dbtmp)",
               "snapshots/(tmp|backups/damaged)/.*",
+              "snapshots/.*\\.chunk.damaged",
               "shard/(damaged|incoming/.*)",
               "storage/(disk_reserve|(frozen|replaced|salvaged)/.*)",
               "storage/raft[./](damaged|unfinished|discarded)/.*"));

@@ -32,7 +32,7 @@ final class Health {
         .toList();
   }
 
-  /** Waits until a collection is green, with all its replicas and without an issue. */
+  /** Waits until a collection has all its replicas, and no issue. */
   static void await(Site site, Model collection, int replicas) {
     Patience.retry(() -> {
       for (int peer : site.peers()) {
@@ -50,6 +50,12 @@ final class Health {
             "the replicas do not recover: %s",
             shards);
       }
+    });
+  }
+
+  /** Waits until a collection has all its indexes. */
+  static void awaitGreen(Site site, Model collection) {
+    Patience.retry(() -> {
       var info = new Client(site, 0).call("GET " + collection.path());
       Violation.unless(
           info.path("status").asText().equals("green"),

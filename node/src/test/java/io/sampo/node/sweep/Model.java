@@ -44,8 +44,6 @@ final class Model {
     return "/collections/" + name;
   }
 
-  
-
   Model copy() {
     return copyAs(name);
   }
@@ -67,12 +65,15 @@ final class Model {
          'vectors': {
            'dense': {'size': %d, 'distance': 'Dot'},
            'multi': {'size': %d, 'distance': 'Dot', 'multivector_config': {'comparator': 'max_sim'},
-                     'hnsw_config': {'payload_m': 0}, 'quantization_config': {'binary': {}}}},
+                     'hnsw_config': {'payload_m': 2}, 'quantization_config': {'binary': {}}}},
          'sparse_vectors': {'sparse': {}},
-         'hnsw_config': {'m': 2, 'ef_construct': 4, 'payload_m': 2, 'full_scan_threshold': 10},
+         'hnsw_config': {'m': 2, 'ef_construct': 4, 'full_scan_threshold': 10},
          'optimizers_config': {'indexing_threshold': 12}}
         """
             .formatted(replicas, Point.DENSE_SIZE, Point.MULTI_SIZE));
+  }
+
+  void createIndexes(Client client) {
     var index = "PUT " + path() + "/index?wait=true";
     client.call(
         index, "{'field_name': 'tenant', 'field_schema': {'type': 'keyword', 'is_tenant': true}}");
@@ -205,7 +206,7 @@ final class Model {
     var search = "{'using': '%s', 'query': %s, 'limit': 5, 'params': {'hnsw_ef': 5}, %s}";
     var searches = new ArrayList<String>();
     vectors.forEachEntry((using, query) -> searches.add(search.formatted(using, query, WHOLE)));
-    searches.add(search.formatted("dense", vectors.path("dense"), WHOLE + ", " + tenant("large")));
+    searches.add(search.formatted("multi", vectors.path("multi"), WHOLE + ", " + tenant("small")));
     client
         .call("POST " + path() + "/points/query/batch", "{'searches': %s}".formatted(searches))
         .forEach(result -> checkEach("a search", result.path("points")));

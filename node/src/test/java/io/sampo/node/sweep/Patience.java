@@ -12,7 +12,7 @@ final class Patience {
   static final String PROPERTY = "sweep.patience";
   static final int DEFAULT_SECONDS = 120;
 
-  private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
+  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LIMIT =
       Duration.ofSeconds(Integer.getInteger(PROPERTY, DEFAULT_SECONDS));
 

@@ -20,7 +20,7 @@ record Point(int id, int version, int rank) {
 
   private static final Map<Point, ObjectNode> JSON = new ConcurrentHashMap<>();
 
-  /** Most points have one tenant, which is then large enough for a graph of its own. */
+  /** Only the small tenant has multivectors, which keeps their graphs cheap to build. */
   String tenant() {
     return id % 8 == 0 ? "small" : "large";
   }
@@ -45,9 +45,11 @@ record Point(int id, int version, int rank) {
         .put("text", "This is version %d of the point with the id %d".formatted(version, id));
     var vectors = point.putObject("vector");
     fill(vectors.putArray("dense"), DENSE_SIZE, random);
-    var multi = vectors.putArray("multi");
-    for (int row = 0; row < (id % 10 == 0 ? 2 : 1); row++) {
-      fill(multi.addArray(), MULTI_SIZE, random);
+    if (tenant().equals("small")) {
+      var multi = vectors.putArray("multi");
+      for (int row = 0; row < 4 + id % 3 / 2; row++) {
+        fill(multi.addArray(), MULTI_SIZE, random);
+      }
     }
     var sparse = vectors.putObject("sparse");
     sparse.putArray("indices").add(id % 2).add(2 + id % 3);

@@ -57,12 +57,14 @@ record PowerCutRound(PowerCut.Layout layout, List<PowerCut> combinations) implem
     var outcomes = new ArrayList<Outcome>();
     try (site;
         var recorder = new SyncRecorder(site.folder())) {
+      recorder.keepCuts(moments(PowerCut.Change.FIRST_START) > 0);
       site.start();
       var client = new Client(site, 0);
       var before = settledView(client);
       var backup = "";
       for (var change :
           EnumSet.range(PowerCut.Change.FIRST_START, combinations.getLast().change())) {
+        recorder.keepCuts(moments(change) > 0);
         backup =
             client
                 .call(change.route.replace("$backup", backup), withPeers(client, change.body))
@@ -87,6 +89,9 @@ record PowerCutRound(PowerCut.Layout layout, List<PowerCut> combinations) implem
   }
 
   private int moments(PowerCut.Change change) {
+    if (!combinations.contains(new PowerCut(layout, change))) {
+      return 0;
+    }
     boolean isStart = change == PowerCut.Change.FIRST_START;
     if (layout == PowerCut.Layout.THREE_PEERS) {
       return isStart ? MOMENTS_PER_CHANGE : 0;

@@ -20,6 +20,14 @@ interface Round {
 
   List<? extends Combination> combinations();
 
+  /**
+   * Returns how many rounds it counts as among those that run at once. Closing a mapping pauses
+   * every thread of the JVM, so many busy nodes slow each other down.
+   */
+  default int lanes() {
+    return 1;
+  }
+
   /** Runs in a folder that does not exist yet. An exception fails all combinations. */
   void run(Path folder, Context context) throws IOException;
 

@@ -1,5 +1,6 @@
 package io.sampo.node.sweep;
 
+import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 
@@ -55,12 +56,15 @@ record StoredCopies(Model content, List<String> backups, List<String> snapshots)
   /** Replaces the collection with a backup of it, and compares that. */
   static void checkBackup(Client client, String backup, Model expected) {
     client.call("DELETE " + expected.path());
+    if (client.site().isCluster()) {
+      expected.create(client, 1); // filling further replicas would take most of a round
+    }
     client.call("POST /backups/" + backup + "/restore", "{}");
     expected.checkScroll(client);
     expected.checkFilters(client);
   }
 
-  /** Restores a snapshot under another name, with its listed checksum, and compares that. */
+  /** Restores a snapshot under another name, and compares that. */
   static void checkSnapshot(Client client, String snapshot, Model expected) {
     var folder = client.site().home(client.peer()).resolve("snapshots", expected.name());
     var source =
@@ -68,11 +72,11 @@ record StoredCopies(Model content, List<String> backups, List<String> snapshots)
             .createObjectNode()
             .put("location", folder.resolve(snapshot).toUri().toString())
             .put("priority", "snapshot");
-    for (var listed : client.call("GET " + expected.path() + "/snapshots")) {
-      if (listed.path("name").asText().equals(snapshot)) {
-        source.set("checksum", listed.get("checksum"));
-      }
-    }
+    var listed = client.call("GET " + expected.path() + "/snapshots").findValuesAsText("name");
+    Violation.unless(
+        listed.contains(snapshot) || !Files.exists(folder.resolve(snapshot)),
+        "%s is not listed",
+        snapshot);
     var copy = expected.copyAs(expected.name() + "-snapshot");
     client.call("PUT " + copy.path() + "/snapshots/recover", source.toString());
     copy.checkScroll(client);

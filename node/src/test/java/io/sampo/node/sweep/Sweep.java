@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  * process, the rounds in progress fail, and a new worker takes the rest.
  */
 final class Sweep {
-  private static final int ROUNDS_PER_PROGRESS_LINE = 25;
+  private static final int ROUNDS_PER_PROGRESS_LINE = 10;
+
+  /** The default of {@code JAVA_OPTS}, as in other tests. */
+  private static final String QUICK_JIT = "-XX:TieredStopAtLevel=1 -Dsampo.simd=false";
 
   private final Path folder;
   private final List<String> arguments;
@@ -81,26 +84,26 @@ final class Sweep {
     var command =
         new ArrayList<>(
             List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--add-modules=jdk.incubator.vector",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
-                "-XX:TieredStopAtLevel=1",
                 "-XX:ReservedCodeCacheSize=160m",
                 "-XX:+UseSerialGC",
+                "-XX:ActiveProcessorCount=2",
                 "-Xms1g",
                 "-Xmn512m",
                 "-XX:MetaspaceSize=256m",
                 "-Xmx3g",
                 "-XX:-CreateCoredumpOnCrash",
                 "-XX:ErrorFile=" + folder.resolve("crash-%p.log"),
-                "-Dsampo.simd=false",
                 "-D" + Patience.PROPERTY + "=" + options.patienceSeconds,
                 "-cp",
                 classPath(),
                 SweepWorker.class.getName(),
                 folder.toString(),
                 Integer.toString(firstRun)));
+    command.addAll(0, List.of(System.getenv().getOrDefault("JAVA_OPTS", QUICK_JIT).split(" +")));
+    command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(arguments);
     var worker =
         new ProcessBuilder(command)

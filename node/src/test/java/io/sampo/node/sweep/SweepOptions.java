@@ -28,8 +28,12 @@ final class SweepOptions {
   @Option(names = "--seeds")
   int seeds = 1;
 
+  /** The rounds to skip, to continue an interrupted sweep. */
+  @Option(names = "--skip")
+  int skip;
+
   @Option(names = "--parallel")
-  int parallel = 6;
+  int parallel = 4;
 
   @Option(names = "--patience")
   int patienceSeconds = Patience.DEFAULT_SECONDS;
@@ -55,7 +59,7 @@ final class SweepOptions {
         runs.add(new Run(round, each));
       }
     }
-    return runs;
+    return runs.stream().skip(skip).toList();
   }
 
   private List<Combination> select(long drawSeed) {

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.slf4j.LoggerFactory;
@@ -28,9 +28,9 @@ final class SweepWorker {
   private static final int MAX_MESSAGE_CHARS = 900;
 
   /** A stopped node leaves some memory behind, so a new process takes over after this many. */
-private static final int MAX_RUNS = 220;
+  private static final int MAX_RUNS = 220;
 
-private SweepWorker() {}
+  private SweepWorker() {}
 
   public static void main(String[] arguments) throws IOException {
     var _ =
@@ -39,6 +39,9 @@ private SweepWorker() {}
             .orElseThrow()
             .onExit()
             .thenRun(() -> Runtime.getRuntime().halt(1));
+    // Merges would starve among so many nodes. They keep the normal priority if the process's first
+    // thread, which only waits, has another scheduling policy.
+    Folders.run("chrt", "--batch", "--pid", "0", Long.toString(ProcessHandle.current().pid()));
     var folder = Path.of(arguments[0]);
     var defaults = (ConfigLoadResult.Valid) ConfigLoader.load(folder, Map.of(), Optional.empty());
     Logging.configure(defaults.settings().config());
@@ -46,17 +49,27 @@ private SweepWorker() {}
     var runs = options.runs();
     var templateFolder = Files.createTempDirectory(folder, "templates");
     var templates = new Template.Pool(templateFolder);
-    try (var lanes = Executors.newFixedThreadPool(options.parallel)) {
-      IntStream.range(Integer.parseInt(arguments[1]), runs.size())
-          .limit(MAX_RUNS)
-.forEach(number -> lanes.execute(() -> run(number, runs.get(number), folder, templates)));
+    var lanes = new Semaphore(options.parallel);
+    int first = Integer.parseInt(arguments[1]);
+    for (int number : IntStream.range(first, runs.size()).limit(MAX_RUNS).toArray()) {
+      int taken = Math.min(options.parallel, runs.get(number).round().lanes());
+      lanes.acquireUninterruptibly(taken);
+      System.err.println(BEGIN + number);
+      Thread.ofPlatform()
+          .start(() -> {
+            try {
+              run(number, runs.get(number), folder, templates);
+            } finally {
+              lanes.release(taken);
+            }
+          });
     }
+    lanes.acquireUninterruptibly(options.parallel);
     LocalDisk.INSTANCE.delete(templateFolder);
     System.exit(0);
   }
 
   private static void run(int number, SweepOptions.Run run, Path parent, Template.Pool templates) {
-    System.err.println(BEGIN + number);
     var folder = parent.resolve("round-" + number);
     var context = new Reporter(run.seed(), templates, number, new AtomicInteger());
     try {

@@ -68,6 +68,7 @@ final class SyncRecorder implements AutoCloseable {
   private final Path root;
   private final Map<Object, Inode> inodes = new HashMap<>();
   private final Set<Image> passed = new LinkedHashSet<>();
+  private boolean keepsCuts;
 
   /** Starts to record. The entries of the root itself always count as synced. */
   SyncRecorder(Path root) {
@@ -75,12 +76,17 @@ final class SyncRecorder implements AutoCloseable {
     FailingDisk.listen(root, this::synced);
   }
 
+  /** Sets whether to keep the outcomes of a cut before each sync, which is slow. */
+  synchronized void keepCuts(boolean keep) {
+    keepsCuts = keep;
+  }
+
   /** Returns the outcomes of a cut now. */
   synchronized Set<Image> cut() {
     return new LinkedHashSet<>(List.of(image(true), image(false)));
   }
 
-  /** Returns the outcomes of a cut just before each sync since the last call. */
+  /** Returns the outcomes that were kept since the last call. */
   synchronized Set<Image> takeEarlierCuts() {
     var taken = new LinkedHashSet<>(passed);
     passed.clear();
@@ -91,7 +97,9 @@ final class SyncRecorder implements AutoCloseable {
     if (path.endsWith(".probe")) {
       return; // it changes all the time, and nothing reads it
     }
-    passed.addAll(cut());
+    if (keepsCuts) {
+      passed.addAll(cut());
+    }
     try {
       var inode = inode(path);
       if (inode.isFolder) {

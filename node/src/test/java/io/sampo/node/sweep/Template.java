@@ -31,12 +31,12 @@ record Template(Shape shape, Site site, List<Model> collections, Map<String, Sto
   /** Builds templates. A cluster's serves one round at a time, because it has fixed ports. */
   static final class Pool {
     private final Path folder;
-    
+
     private final Queue<Template> free = new ConcurrentLinkedQueue<>();
 
     private int built;
 
-Pool(Path folder) {
+    Pool(Path folder) {
       this.folder = folder;
     }
 
@@ -47,17 +47,17 @@ Pool(Path folder) {
         }
       }
       var template = build(shape, folder.resolve("template-" + built++));
-if (shape.peers == 1) {
-free.add(template);
-}
-return template;
+      if (shape.peers == 1) {
+        free.add(template);
+      }
+      return template;
     }
 
     void giveBack(Template template) {
-if (template.shape.peers > 1) {
-free.add(template);
-}
-}
+      if (template.shape.peers > 1) {
+        free.add(template);
+      }
+    }
   }
 
   Site copyTo(Path folder) {
@@ -66,17 +66,16 @@ free.add(template);
   }
 
   private static Template build(Shape shape, Path folder) {
-    
+
     var collections =
-        IntStream.range(0, shape.collections)
-            .mapToObj(i -> new Model("c" + i))
-            .toList();
+        IntStream.range(0, shape.collections).mapToObj(i -> new Model("c" + i)).toList();
     var copies = new ConcurrentHashMap<String, StoredCopies>();
     try (var site =
         shape.peers == 1 ? Site.standalone(folder) : Site.cluster(folder, shape.peers)) {
       site.set("STORAGE__RESIDENCY__IDLE_SEC", shape.wholeNode ? 0 : 2);
       site.set("STORAGE__SCRUB_MB_PER_SEC", 1); // so that it stores its schedule
-site.start();
+      site.start();
+      collections.forEach(model -> model.create(new Client(site, 0), shape.replicas));
       Patience.inParallel(
           collections,
           model -> {
@@ -110,10 +109,11 @@ site.start();
 
   private static void fill(Site site, Model model, int replicas) {
     var client = new Client(site, 0);
-    model.create(client, replicas);
+
+    model.createIndexes(client);
     model.upsert(client, IntStream.range(0, Model.SEALED_POINTS), 0);
     awaitFiles(site, model, "means-1", replicas);
-    Health.await(site, model, replicas);
+    Health.awaitGreen(site, model);
     model.upsert(client, IntStream.range(Model.SEALED_POINTS, Model.POINTS), 0);
     model.delete(client, Model.every(13, 3));
     model.setRank(client, Model.every(13, 4), 1000);

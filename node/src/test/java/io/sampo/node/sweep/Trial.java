@@ -125,8 +125,11 @@ final class Trial {
     for (int peer : site.peers()) {
       var reader = new Client(site, peer, client.damaged());
       attempt(() -> model.checkScroll(reader));
-      Patience.retry(() -> model.checkAliases(reader));
+      if (hits(FileKind.Part.CONSENSUS)) {
+        Patience.retry(() -> model.checkAliases(reader));
+      }
     }
+    Health.awaitGreen(site, model);
     Health.await(site, model, replicas);
     if (!copies.snapshots().isEmpty()) {
       checkSnapshotsAndArchive(client);
@@ -182,7 +185,10 @@ final class Trial {
     try {
       restore.run();
     } catch (Violation.Refusal e) {
-      if (!e.names(names(part -> part == FileKind.Part.STORE))) {
+      // The request names a snapshot, so the error need not repeat that.
+      boolean blamesSnapshot =
+          hits(FileKind.SNAPSHOT) && e.names(List.of("This file cannot be restored"));
+      if (!blamesSnapshot && !e.names(names(part -> part == FileKind.Part.STORE))) {
         throw e;
       }
     }

@@ -49,9 +49,9 @@ public final class Sha256 {
     var chunk = new byte[CHUNK];
     while (in.read(chunk) >= 0) {} // reading updates the digest
     try {
-return hex((MessageDigest) in.getMessageDigest().clone()); // a digest resets when it is read
-} catch (CloneNotSupportedException e) {
-throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
-}
+      return hex((MessageDigest) in.getMessageDigest().clone()); // a digest resets when it is read
+    } catch (CloneNotSupportedException e) {
+      throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
+    }
   }
 }

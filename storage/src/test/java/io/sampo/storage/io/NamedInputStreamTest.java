@@ -18,6 +18,8 @@ class NamedInputStreamTest {
 
     in.close();
 
-    assertThatThrownBy(in::readAllBytes).isInstanceOf(StorageException.class).hasMessageStartingWith(file.toString());
+    assertThatThrownBy(in::readAllBytes)
+        .isInstanceOf(StorageException.class)
+        .hasMessageStartingWith(file.toString());
   }
 }

@@ -9,10 +9,7 @@ import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -245,8 +242,6 @@ public record ArchiveRepository(SnapshotStore store, MemoryBudget memory, LongSu
           new Rejection.InsufficientStorage("the disk of storage.snapshots_path is nearly full"));
     }
   }
-
-  
 
   /** Deletes a chain with all its chunks. */
   void remove(Chain chain) {

@@ -188,7 +188,7 @@ final class ChunkRepository {
   }
 
   private byte[] readStart(StoredChunk chunk, long maxBytes) throws BadSnapshotException {
-long length = Math.min(maxBytes, chunk.sizeBytes());
+    long length = Math.min(maxBytes, chunk.sizeBytes());
     return length == 0
         ? new byte[0]
         : store.drain(chunk.path(), store.read(chunk.path(), 0, length));

@@ -56,12 +56,12 @@ public interface SnapshotStore {
    */
   default byte[] readDescriptor(String name) throws BadSnapshotException {
     return drain(name, read(name));
-}
+  }
 
-/** Reads and closes a stream of a file. It fails like {@link #readDescriptor}. */
-default byte[] drain(String name, InputStream in) throws BadSnapshotException {
-try (in) {
-return in.readAllBytes();
+  /** Reads and closes a stream of a file. It fails like {@link #readDescriptor}. */
+  default byte[] drain(String name, InputStream in) throws BadSnapshotException {
+    try (in) {
+      return in.readAllBytes();
     } catch (IOException e) {
       if (localPath(name).isPresent() && !(e instanceof ClosedChannelException)) {
         throw new BadSnapshotException(name + " cannot be read: " + e.getMessage());

@@ -58,20 +58,22 @@ class ArchiveRepositoryTest {
   }
 
   @Test
-void marksAnUnreadableChunkAsDamaged() throws IOException {
-var chunks = new ArchiveRepository(FolderSnapshotStore.open(folder), MemoryBudget.unlimited(), () -> 0).chunks();
-var chunk = new Chunk("", List.of(), List.of());
-try (var buffer = new ChunkBuffer()) {
-var stored = chunks.add(CHAIN, chunk, sum -> chunk.name(0, 1, 0, sum, null), buffer);
-Files.delete(folder.resolve(stored.path()));
-Files.createDirectory(folder.resolve(stored.path())); // it opens, but a read fails
+  void marksAnUnreadableChunkAsDamaged() throws IOException {
+    var chunks =
+        new ArchiveRepository(FolderSnapshotStore.open(folder), MemoryBudget.unlimited(), () -> 0)
+            .chunks();
+    var chunk = new Chunk("", List.of(), List.of());
+    try (var buffer = new ChunkBuffer()) {
+      var stored = chunks.add(CHAIN, chunk, sum -> chunk.name(0, 1, 0, sum, null), buffer);
+      Files.delete(folder.resolve(stored.path()));
+      Files.createDirectory(folder.resolve(stored.path())); // it opens, but a read fails
 
-assertThatThrownBy(() -> chunks.readHeader(stored)).hasMessageContaining(stored.path());
-assertThat(folder.resolve(stored.path() + ".damaged")).exists();
-}
-}
+      assertThatThrownBy(() -> chunks.readHeader(stored)).hasMessageContaining(stored.path());
+      assertThat(folder.resolve(stored.path() + ".damaged")).exists();
+    }
+  }
 
-@Test
+  @Test
   void findsTheChainsOfACollectionWithoutListingTheOthers() {
     var store = FolderSnapshotStore.open(folder);
     var listed = new AtomicInteger();
