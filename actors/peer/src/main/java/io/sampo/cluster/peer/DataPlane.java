@@ -401,7 +401,7 @@ final class DataPlane {
     replication.start();
     registry.onClosed(replication.sets()::evict); // after the listeners that fill this cache
     expiredPoints.start(executors.gathers());
-    catalog.listenToCollections(_ -> desired.publish(new CompletableFuture<>()));
+    desired.follow();
     catalog.listenToCollections(_ -> copies.refresh());
     catalog.listenToCollections(_ -> reporter.reportAll());
     registry.onOpened(_ -> reporter.reportAll());

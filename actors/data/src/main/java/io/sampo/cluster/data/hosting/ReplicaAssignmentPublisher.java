@@ -69,6 +69,22 @@ public final class ReplicaAssignmentPublisher {
     this.isOnDisk = isOnDisk;
   }
 
+  /** Publishes each later change of the catalog that concerns the local replicas. */
+  public void follow() {
+    catalog.listenToCollections(_ -> publish(new CompletableFuture<>()));
+    catalog.listen(this::publishIfLeaving);
+  }
+
+  /**
+   * A leaving replica needs every change. Its deletion waits for a peer with the same catalog
+   * index, which a change of a key or an alias raises too.
+   */
+  private synchronized void publishIfLeaving(CatalogState state) {
+    if (!leaving.isEmpty() && published != null && published.index() < state.index()) {
+      publish(new CompletableFuture<>());
+    }
+  }
+
   /**
    * Tells the local replica manager what has changed since the last call. Synchronized, so that the
    * changes arrive in order.

@@ -104,6 +104,19 @@ class ReplicaAssignmentPublisherTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aChangeOfAKeyIsPublishedOnlyWhileAReplicaLeaves(boolean isLeaving) {
+    var state = CatalogFixtures.with(List.of(Map.of(2L, ReplicaState.ACTIVE)), List.of());
+    var host = new Host(state, isLeaving);
+    host.publisher.follow();
+    host.sent.clear();
+
+    host.catalog.publish(CatalogFixtures.after(state, new CatalogCommand.SetKey("any", "1")));
+
+    assertThat(host.sent).hasSize(isLeaving ? 1 : 0);
+  }
+
   @Test
   void aChangeOnOtherPeersSendsNothingAndCompletesWithTheFirstList() {
     var state = ShardKeyFixtures.withTenants(3);
