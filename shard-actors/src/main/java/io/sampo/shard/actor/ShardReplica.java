@@ -278,7 +278,7 @@ public final class ShardReplica
     } else if (logged != state.lastOperation()) {
       onReplayFailed.accept(
           new IllegalStateException(
-              "its log ends at operation %d, its segments and log together at %d: one of them was removed or replaced"
+              "its log in journal/ ends at operation %d, its segments and log together at %d: one of them was removed or replaced"
                   .formatted(logged, state.lastOperation())));
     } else if (logic.mustReconcile()) {
       startWith(new Command.Reconcile());

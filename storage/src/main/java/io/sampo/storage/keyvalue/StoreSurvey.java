@@ -97,7 +97,8 @@ final class StoreSurvey {
 
   private Optional<StoreCopy> require(Path part, Optional<StoreCopy> copy, long sequence) {
     if (copy.isPresent() && copy.get().sequence() < sequence) {
-      damage.put(part, copy.get().end().damage("acknowledged writes are missing or unreadable"));
+      damage.put(
+          part, copy.get().end().damage("this copy of the store is incomplete or unreadable"));
       return Optional.empty();
     }
     return copy;

@@ -214,7 +214,7 @@ class LocalNodeTest {
     assertThatThrownBy(() -> count(null))
         .hasMessageContainingAll(
             "shard 0 is set aside",
-            "its log ends at operation 0, its segments and log together at 2: one of them was"
+            "its log in journal/ ends at operation 0, its segments and log together at 2: one of them was"
                 + " removed or replaced");
   }
 

@@ -102,7 +102,8 @@ final class BackupCommands {
   static final class ListAll extends ClientCommand {
     @Override
     CommandExitCode run(Session session) throws AdminException, InterruptedException {
-      var backups = new BackupClient(session.client()).list();
+      var warnings = new ArrayList<String>();
+      var backups = new BackupClient(session.client().withWarnings(warnings::add)).list();
       var table =
           new Table("NAME", "SIZE", "NEW", "SCHEDULE", "COLLECTIONS").alignRight("SIZE", "NEW");
       for (var backup : backups) {
@@ -114,7 +115,7 @@ final class BackupCommands {
                 backup.schedule(), backup.archive() == null ? "-" : "(archive)"),
             TerminalTextFormatter.list(backup.collections()));
       }
-      if (PeerWarning.checkPeers(session, "backups") && backups.isEmpty()) {
+      if (PeerWarning.checkPeers(session, "backups", warnings) && backups.isEmpty()) {
         session.terminal().note("No backups. " + WHERE_STORED);
       }
       session.result(backups.stream().map(Result::of).toList(), table.lines());

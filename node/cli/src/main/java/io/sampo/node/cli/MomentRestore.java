@@ -17,6 +17,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
@@ -37,8 +38,9 @@ record MomentRestore(Session session, LongOperationRunner operation) {
   CommandExitCode listRanges(@Nullable String collection)
       throws AdminException, InterruptedException {
     var target = collection == null ? null : Aliases.resolve(session.client(), collection);
+    var warnings = new ArrayList<String>();
     var archives =
-        new ArchiveClient(session.client())
+        new ArchiveClient(session.client().withWarnings(warnings::add))
             .list().stream()
                 .filter(archive ->
                     collection == null
@@ -61,7 +63,7 @@ record MomentRestore(Session session, LongOperationRunner operation) {
         table.add(archive.collection(), "-", "-", "no base backup", archive.id());
       }
     }
-    if (PeerWarning.checkPeers(session, "archives") && archives.isEmpty()) {
+    if (PeerWarning.checkPeers(session, "archives", warnings) && archives.isEmpty()) {
       session
           .terminal()
           .note(
