@@ -38,6 +38,7 @@ final class Site implements AutoCloseable {
     set("STORAGE__OPTIMIZERS__FLUSH_INTERVAL_SEC", 3600); // keeps writes in the WAL alone
     set("STORAGE__SNAPSHOTS_CONFIG__ARCHIVE_INTERVAL_SEC", 1);
     set("SERVICE__RECALL_CPU_PERCENT", 0);
+    set("CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC", Patience.DEFAULT_SECONDS);
   }
 
   static Site standalone(Path folder) {
