@@ -120,22 +120,19 @@ public final class RivalWatch {
 
   private void judge(StartEvidence evidence) {
     var rule = StartRules.decide(evidence.facts(true));
-    switch (rule) {
-      case FOLLOW -> {
-        LOG.warn(
-            "The cluster at {} has replaced this peer's, so it rejects requests. Restart it to join",
-            evidence.rivalAnswer().orElseThrow().uri());
-        dependencies.leave().run();
-      }
-      case FORKED -> {
-        LOG.warn("The other peers have another history of the metadata. Restarting to take theirs");
-        dependencies.restart().run();
-      }
-      case NEWER_THAN_RIVAL -> {
-        LOG.error("Rejecting requests, because {}", StartAdvice.of(rule, evidence).orElseThrow());
-        dependencies.leave().run();
-      }
-      default -> {}
+    if (rule == StartRule.FORKED) {
+      LOG.warn("The other peers have another history of the metadata. Restarting to take theirs");
+      dependencies.restart().run();
+      return;
+    }
+    if (rule == StartRule.FOLLOW) {
+      LOG.warn(
+          "The cluster at {} has replaced this peer's, so it rejects requests. Restart it to join",
+          evidence.rivalAnswer().orElseThrow().uri());
+      dependencies.leave().run();
+    } else if (rule == StartRule.NEWER_THAN_RIVAL) {
+      LOG.error("Rejecting requests, because {}", StartAdvice.of(rule, evidence).orElseThrow());
+      dependencies.leave().run();
     }
   }
 }
