@@ -105,10 +105,7 @@ final class Checksums {
 
   static StorageException damaged(Path file, int block) {
     return new StorageException(
-        new StorageFailure.Corrupt(
-            file,
-            (long) block * FileLengthAndChecksums.BLOCK,
-            "checksum mismatch in the block at this offset"));
+        StorageFailure.Corrupt.inBlock(file, block, "checksum mismatch"));
   }
 
   List<Integer> values() {

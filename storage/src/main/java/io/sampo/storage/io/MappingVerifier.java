@@ -164,9 +164,9 @@ final class MappingVerifier {
       }
       raisePendingFault();
     } catch (InternalError e) {
-      var detail = "the block at this offset is unreadable or ends early";
+      var detail = "unreadable or missing bytes";
       throw new StorageException(
-          new StorageFailure.Corrupt(file.path(), check.startBytes(), detail), e);
+          StorageFailure.Corrupt.inBlock(file.path(), block, detail), e);
     }
     if (!check.finish()) {
       throw Checksums.damaged(file.path(), block);

@@ -49,7 +49,7 @@ class VerifyingInputStreamTest {
 
     try (var in = VerifyingInputStream.open(file, extent)) {
       assertThatThrownBy(() -> in.readNBytes(content.length))
-          .hasMessageContaining("rows is damaged at byte " + block);
+          .hasMessageContaining("rows is damaged: checksum mismatch in its 16 MiB block number " + (block / BLOCK + 1));
     }
     VerifyingInputStream.verifyBlock(file, extent, BLOCK - block);
     assertThatThrownBy(() -> VerifyingInputStream.verifyBlock(file, extent, block + 50L))
