@@ -40,6 +40,16 @@ class PeerWarningTest {
     assertThat(list(command, true).assertExit(0).err()).contains(none).doesNotContain("respond");
   }
 
+  @ParameterizedTest
+  @CsvSource({"restore --ranges, /archives, No archives", "backup list, /backups, No backups"})
+  void aListPrintsTheWarningsOfTheServer(String command, String path, String none) throws Exception {
+    server.raw("GET " + path, 200, "{'result': [], 'warnings': ['b.json is damaged']}");
+
+    assertThat(list(command, true).assertExit(0).err())
+        .contains("b.json is damaged")
+        .doesNotContain(none);
+  }
+
   @Test
   void aNameWithoutAnArchiveSaysNothingAboutOthers() throws Exception {
     list("restore nosuch --ranges", true).assertExit(0, "No archives of 'nosuch'");
