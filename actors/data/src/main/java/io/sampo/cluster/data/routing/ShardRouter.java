@@ -297,6 +297,9 @@ public final class ShardRouter {
     if (!(view instanceof LocalShardReader) || !dependencies.sets().hasOthers(id)) {
       return view;
     }
+    if (pin != null && pin.avoids(dependencies.sets().self())) {
+      return view; // no other replica can be asked, so the client must learn of the damage
+    }
     Supplier<ShardReader> any = () -> view(options, null, false);
     return pin == null
         ? new LocalFirstReader(view, retrying(any, any, options))
