@@ -91,6 +91,8 @@ class DamageFaultTest {
       assertThat(call(server, "GET", "/issues"))
           .contains("SHARD_SET_ASIDE/kept/0", "SHARD_SET_ASIDE/flipped/0", "manifest.json")
           .doesNotContain("SHARD_SET_ASIDE/healthy");
+      assertThat(call(server, "GET", "/cluster/overview"))
+          .contains("\"collection\":\"kept\",\"shard_id\":0", "no_manifest/0/manifest.json");
       assertThat(vectors("flipped")).hasBinaryContent(flipped);
 
       Files.write(manifest, savedManifest);

@@ -738,6 +738,7 @@ public final class LocalNode {
             resources,
             apis.routes()::readLatencies,
             data::unusedData,
+upkeep.issues()::damage,
             positions,
             settings.nanoTime(),
             executors.management()));

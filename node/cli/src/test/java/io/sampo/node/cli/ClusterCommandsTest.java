@@ -136,6 +136,46 @@ class ClusterCommandsTest {
     assertThat(run("status c").out()).doesNotContain("/s/orphans", "/s/former");
   }
 
+  @ParameterizedTest
+  @CsvSource({"1:Active 2:Active, 7", "1:Dead 2:Active, 8"})
+  void statusNamesTheDamageOfOtherPeers(String replicas, int exit) throws Exception {
+    cluster("123", replicas);
+    server.results(
+        "GET /cluster/overview",
+        "{'peers': [{'peer_id': 2, 'damage': [{'reason': 'torn', 'collection': 'c', 'shard_id': 0}]},"
+            + "{'peer_id': 3, 'damage': [{'reason': '/s/raft/mirror is damaged'}]}]}");
+
+    var out = run("status").assertExit(exit).out();
+
+    assertThat(out)
+        .contains(
+            "Shard 0 of 'c' does not serve on peer 2: torn",
+            "Peer 3 has found damage: /s/raft/mirror is damaged");
+    assertThat(out.contains("Run 'sampo salvage c 0'")).as(out).isEqualTo(exit == 8);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1:Active 2:Dead, Run 'sampo salvage c 0'", "1:Active 3:Active, Bring the replicas", "1:Dead 3:Active, Bring the replicas"})
+  void statusAdvisesASalvageOnlyForTheLastInSyncReplica(String replicas, String advice)
+      throws Exception {
+    cluster("12", replicas);
+    server.replace("GET /issues", "{'issues': [{'id': 'SHARD_SET_ASIDE/c/0'}]}");
+
+    assertThat(run("status").assertExit(8).out()).contains("shards.\n  " + advice);
+  }
+
+  @Test
+  void statusOfACollectionLeavesOutTheShardsOfOthers() throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.replace("GET /issues", "{'issues': [{'id': 'SHARD_SET_ASIDE/d/0', 'description': 'zeroed', 'related_collection': 'd'}]}");
+    server.results(
+        "GET /cluster/overview",
+        "{'peers': [{'peer_id': 2, 'damage': [{'reason': 'torn', 'collection': 'd', 'shard_id': 0}]}]}");
+
+    assertThat(run("status").out()).contains("zeroed", "torn");
+    assertThat(run("status c").assertExit(0).out()).doesNotContain("zeroed", "torn");
+  }
+
   @Test
   void statusMarksClosedReplicas() throws Exception {
     cluster("123", "1:Active 3:Active");

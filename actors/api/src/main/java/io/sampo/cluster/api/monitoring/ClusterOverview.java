@@ -44,11 +44,17 @@ public record ClusterOverview(
       @Nullable Double readLatencySec,
       boolean slow,
       @Nullable Resources resources,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<UnusedData> unusedData) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<UnusedData> unusedData,
+@JsonInclude(JsonInclude.Include.NON_EMPTY) List<Damage> damage) {
     public Peer {
       unusedData = unusedData == null ? List.of() : List.copyOf(unusedData);
+damage = damage == null ? List.of() : List.copyOf(damage);
     }
   }
+
+  /** A replica that is set aside or, without a collection and shard, a file found damaged lately. */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Damage(String reason, @Nullable String collection, @Nullable Integer shardId) {}
 
   /** The resource usage of a peer. A size is 0 if it is unknown. */
   public record Resources(

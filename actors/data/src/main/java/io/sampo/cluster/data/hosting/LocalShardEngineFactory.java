@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.hosting;
 
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.ClosedShard;
@@ -60,9 +62,15 @@ public final class LocalShardEngineFactory implements EngineFactory {
     return markers.renew(id, folder);
   }
 
+  /** Also reports the damage, since no engine opens that would. */
   @Override
   public boolean hasVanished(ReplicaId id, Path folder) {
-    return markers.hasVanished(id, folder);
+    boolean hasVanished = markers.hasVanished(id, folder);
+    if (hasVanished) {
+      var manifest = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
+      settings.damage().accept(new StorageFailure.Lost(manifest, "the file is missing"));
+    }
+    return hasVanished;
   }
 
   @Override

@@ -19,7 +19,7 @@ public final class DamagedFiles {
   static final int MAX_FILES = 100;
 
   private final InstantSource clock;
-  private final SequencedMap<String, Issue> byFile = new LinkedHashMap<>();
+  private final SequencedMap<String, Issue.DamagedFile> byFile = new LinkedHashMap<>();
 
   public DamagedFiles(InstantSource clock) {
     this.clock = clock;
@@ -33,7 +33,7 @@ public final class DamagedFiles {
     }
   }
 
-  synchronized List<Issue> list() {
+  synchronized List<Issue.DamagedFile> list() {
     var oldest = clock.instant().minus(RETENTION);
     byFile.values().removeIf(issue -> issue.seen().isBefore(oldest));
     return List.copyOf(byFile.values());

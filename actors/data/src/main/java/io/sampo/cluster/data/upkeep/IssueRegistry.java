@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.upkeep;
 
+import io.sampo.cluster.api.monitoring.ClusterOverview.Damage;
 import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.api.upkeep.Issue.DivergedReplicas;
 import io.sampo.cluster.api.upkeep.Issue.FailedIndex;
@@ -52,6 +53,9 @@ public final class IssueRegistry {
 
   /** Limit on unindexed-field issues, since clients can name arbitrary fields. */
   private static final int MAX_FIELD_ISSUES = 1000;
+
+  /** Bounds the message to the peer that builds the cluster overview. */
+  private static final int MAX_DAMAGE_REPORTS = 1000;
 
   private final Map<Field, UnindexedField> fields = new ConcurrentHashMap<>();
   private final Map<Pair, DivergedReplicas> differing = new ConcurrentHashMap<>();
@@ -195,6 +199,19 @@ public final class IssueRegistry {
       all.add(new TooManyCollections(collections, clock.instant()));
     }
     return all;
+  }
+
+  /** Returns this peer's damaged files and the replicas that it has set aside. */
+  public List<Damage> damage() {
+    var found = new ArrayList<Damage>();
+    damagedFiles.list().forEach(file -> found.add(new Damage(file.reason(), null, null)));
+    for (var entry : catalog.get().collections().values()) {
+      for (var shard : entry.shardIds()) {
+        replicas.apply(entry.replica(shard)).flatMap(ReplicaHandle::damage)
+            .ifPresent(reason -> found.add(new Damage(reason, entry.name(), shard.value())));
+      }
+    }
+    return found.stream().limit(MAX_DAMAGE_REPORTS).toList();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.overview;
 
+import io.sampo.cluster.api.monitoring.ClusterOverview;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
@@ -28,10 +29,12 @@ record PeerStatsReport(
     List<PeerReadLatencyReport> reads,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Unused> unused,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean ready,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListenerLag> listenerLags) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListenerLag> listenerLags,
+@JsonInclude(JsonInclude.Include.NON_EMPTY) List<Damage> damage) {
   PeerStatsReport {
     unused = unused == null ? List.of() : unused; // a peer of 0.4.0 reports none
     listenerLags = listenerLags == null ? List.of() : listenerLags;
+    damage = damage == null ? List.of() : damage; // a peer of 0.5.0 reports none
   }
 
   /** The operations of a shard that a listener lacks. */
@@ -49,6 +52,17 @@ record PeerStatsReport(
         .stream()
         .reduce(Long::sum)
         .orElse(null);
+  }
+
+  /** The wire form of {@link ClusterOverview.Damage}. */
+  record Damage(String reason, @Nullable String collection, @Nullable Integer shard) {
+    static Damage of(ClusterOverview.Damage damage) {
+      return new Damage(damage.reason(), damage.collection(), damage.shardId());
+    }
+
+    ClusterOverview.Damage describe() {
+      return new ClusterOverview.Damage(reason, collection, shard);
+    }
   }
 
   /** The wire form of {@link UnusedData}. */

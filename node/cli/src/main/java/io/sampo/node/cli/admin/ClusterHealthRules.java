@@ -1,5 +1,6 @@
 package io.sampo.node.cli.admin;
 
+import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
@@ -145,6 +146,19 @@ final class ClusterHealthRules {
     };
   }
 
+  /** Reports the damage of another peer. Its effect on the health shows in the collection. */
+  static Problem damage(long peer, ClusterOverview.Damage damage) {
+    return damage.collection() == null
+        ? new Problem(
+            Health.HEALTHY,
+            "Peer %s has found damage: %s".formatted(peer, damage.reason()),
+            "Check the disk. The repair is automatic, unless a shard stays set aside")
+        : new Problem(
+            Health.HEALTHY,
+            "Shard %s of '%s' does not serve on peer %s: %s".formatted(damage.shardId(), damage.collection(), peer, damage.reason()),
+            "It is recovered automatically if another peer has a healthy replica");
+  }
+
   /**
    * Returns the problem if a shard has no reachable replica that serves reads.
    *
@@ -154,6 +168,7 @@ final class ClusterHealthRules {
       String name,
       CollectionReplicaPlacement layout,
       Predicate<Replica> reachable,
+      Predicate<Replica> setAside,
       Set<Integer> kept) {
     var available =
         shards(layout)
@@ -167,9 +182,28 @@ final class ClusterHealthRules {
     }
     var stranded =
         layout.replicas().stream().filter(one -> !available.contains(one.shardId())).toList();
+    var keptOnly = kept.stream().filter(shard -> !available.contains(shard)).toList();
+    return Optional.of(
+        new Problem(
+            Health.UNAVAILABLE,
+            "Collection '%s' has no active replica for %s of %s shards"
+                .formatted(name, layout.shardCount() - available.size(), layout.shardCount()),
+            salvageAdvice(name, layout, setAside).orElseGet(() -> recoveryAdvice(name, stranded, reachable, keptOnly))));
+  }
+
+  /** Returns the advice for the first shard whose in-sync replicas are all set aside. */
+  private static Optional<String> salvageAdvice(String name, CollectionReplicaPlacement layout, Predicate<Replica> setAside) {
+    return shards(layout)
+        .map(shard -> shard.stream().filter(Replica::servesReads).toList())
+        .filter(inSync -> !inSync.isEmpty() && inSync.stream().allMatch(setAside))
+        .map(inSync -> inSync.getFirst().shardId())
+        .min(Comparator.naturalOrder())
+        .map(shard -> "Run 'sampo salvage %s %s', which first shows what it would lose. Otherwise remove the cause and restart the peer, or restore the collection from a backup".formatted(name, shard));
+  }
+
+  private static String recoveryAdvice(String name, List<Replica> stranded, Predicate<Replica> reachable, List<Integer> kept) {
     var promotable =
         Stream.concat(stranded.stream().filter(reachable).map(Replica::shardId), kept.stream())
-            .filter(shard -> !available.contains(shard))
             .min(Comparator.naturalOrder());
     var restore =
         stranded.stream().anyMatch(Replica::servesReads)
@@ -181,14 +215,9 @@ final class ClusterHealthRules {
                 "run 'sampo promote-replica %s %s', which shows what it would lose, or %s"
                     .formatted(name, shard, restore))
             .orElse(restore);
-    return Optional.of(
-        new Problem(
-            Health.UNAVAILABLE,
-            "Collection '%s' has no active replica for %s of %s shards"
-                .formatted(name, layout.shardCount() - available.size(), layout.shardCount()),
-            stranded.stream().allMatch(reachable)
+    return stranded.stream().allMatch(reachable)
                 ? "No replica is in sync, so " + otherwise
-                : "Bring the replicas back. Otherwise " + otherwise));
+                : "Bring the replicas back. Otherwise " + otherwise;
   }
 
   /**

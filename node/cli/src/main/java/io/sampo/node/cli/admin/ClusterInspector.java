@@ -1,5 +1,7 @@
 package io.sampo.node.cli.admin;
 
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
@@ -144,13 +146,22 @@ public final class ClusterInspector {
           .filter(data ->
               named.isEmpty() || (data.collection() != null && named.contains(data.collection())))
           .forEach(data -> problems.add(ClusterHealthRules.unusedData(peer.peerId(), data)));
+      if (cluster.enabled() && peer.peerId() != cluster.self()) { // its own damage is an issue
+        peer.damage().stream().filter(damage -> isShown(damage.collection(), named)).forEach(damage -> problems.add(ClusterHealthRules.damage(peer.peerId(), damage)));
+      }
     }
     issues
         .valueStream()
         .filter(issue -> !PeerFaults.isFault(issue))
-        .forEach(issue -> problems.add(problemOf(issue, named)));
+.filter(issue -> isShown(issue.path("related_collection").textValue(), named))
+        .forEach(issue -> problems.add(problemOf(issue)));
     return new ClusterReport(
         Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
+  }
+
+  /** A problem without a collection, such as a failing disk, concerns all. */
+  private static boolean isShown(@Nullable String collection, List<String> named) {
+    return collection == null || named.isEmpty() || named.contains(collection);
   }
 
   private ClusterReport.Peer peer(
@@ -182,10 +193,18 @@ public final class ClusterInspector {
   }
 
   private boolean isReachable(String collection, long self, Replica replica) {
-    boolean local = replica.peerId() == self;
-    return local
-        ? !issueIds.contains("SHARD_SET_ASIDE/" + collection + "/" + replica.shardId())
-        : faults.isUp(replica.peerId());
+    return (replica.peerId() == self || faults.isUp(replica.peerId()))
+        && !isSetAside(collection, self, replica);
+  }
+
+  /** The asked peer's own issues also tell if it runs a release before 0.6.0. */
+  private boolean isSetAside(String collection, long self, Replica replica) {
+    return replica.peerId() == self
+        ? issueIds.contains("SHARD_SET_ASIDE/" + collection + "/" + replica.shardId())
+        : overview.stream()
+            .filter(peer -> peer.peerId() == replica.peerId())
+            .flatMap(peer -> peer.damage().stream())
+            .anyMatch(damage -> collection.equals(damage.collection()) && Objects.equals(damage.shardId(), replica.shardId()));
   }
 
   private CollectionReport collection(String name) throws AdminException, InterruptedException {
@@ -193,7 +212,7 @@ public final class ClusterInspector {
     long self = cluster.enabled() ? cluster.self() : layout.self();
     Predicate<Replica> reachable = replica -> isReachable(name, self, replica);
     var found = new ArrayList<Problem>();
-    ClusterHealthRules.unavailableShards(name, layout, reachable, keptShards(name))
+    ClusterHealthRules.unavailableShards(name, layout, reachable, replica -> isSetAside(name, self, replica), keptShards(name))
         .ifPresent(found::add);
     Long points = null;
     // Collection info is available only if every shard responds.
@@ -261,11 +280,10 @@ public final class ClusterInspector {
         "Check the logs of its peers");
   }
 
-  /** An issue is only a recommendation, unless a listener lacks shards of a reported collection. */
-  private static Problem problemOf(JsonNode issue, List<String> named) {
+  /** An issue is only a recommendation, unless a listener lacks shards. */
+  private static Problem problemOf(JsonNode issue) {
     boolean degrades =
-        issue.path("id").asText().startsWith("INCOMPLETE_LISTENER/")
-            && (named.isEmpty() || named.contains(issue.path("related_collection").asText()));
+        issue.path("id").asText().startsWith("INCOMPLETE_LISTENER/");
     return new Problem(
         degrades ? Health.DEGRADED : Health.HEALTHY,
         issue.path("description").asText(),
