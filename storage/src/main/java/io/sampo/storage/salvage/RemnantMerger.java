@@ -119,7 +119,7 @@ public final class RemnantMerger {
   public Losses merge(Sink sink) {
     var run = new Run(sink);
     offersById().forEach(run::decide);
-    return new Losses(run.saved, run.lost.toIds(), run.uncertain.toIds(), run.unnamed());
+    return new Losses(run.saved, run.lost.toIds(), run.uncertain.toIds(), run.unnamed(), run.sourcesAgree());
   }
 
   private static final class IdCounter {
@@ -229,19 +229,20 @@ public final class RemnantMerger {
       }
     }
 
-    /** Two sources without a count that list the same points are taken to be complete. */
-    OptionalLong unnamed() {
+    boolean sourcesAgree() {
       long agreeing =
           sources.stream()
               .filter(source -> source.holes().rows() == 0 && !unlisted.containsKey(source))
               .count();
-      var counted =
-          current.stream()
-              .filter(source -> source.holes().isCounted())
-              .mapToLong(
-                  source -> Math.max(0, source.holes().rows() - unlisted.getOrDefault(source, 0L)))
-              .min();
-      return counted.isEmpty() && agreeing > 1 && saved > 0 ? OptionalLong.of(0) : counted;
+      return current.size() == sources.size() && agreeing > 1 && saved > 0;
+    }
+
+    OptionalLong unnamed() {
+      return current.stream()
+          .filter(source -> source.holes().isCounted())
+          .mapToLong(
+              source -> Math.max(0, source.holes().rows() - unlisted.getOrDefault(source, 0L)))
+          .min();
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.storage.salvage;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.engine.EngineHarness;
@@ -247,8 +248,11 @@ class RemainsTest {
         length > 3 * SectorChecksums.SECTOR
             ? damaged(file, FileDamage.ZEROED_SECTOR, 2 * SectorChecksums.SECTOR)
             : damaged("segment-0/vectors-0", FileDamage.ZEROED_SECTOR, 4096);
-    assertThat(salvage(first, second)).matches(Losses::isEmpty);
-    assertThat(salvage(second, first)).matches(Losses::isEmpty);
+    for (var losses : List.of(salvage(first, second), salvage(second, first))) {
+      assertThat(losses.saved()).isEqualTo(expected.size());
+      assertThat(losses.lost().count() + losses.uncertain().count()).isZero();
+      assertThat(losses).matches(file.equals(Manifest.NAME) ? Losses::sourcesAgree : Losses::isEmpty);
+    }
   }
 
   @Test
@@ -275,6 +279,30 @@ class RemainsTest {
     assertThat(salvage(vectors, stale).lost().first()).isEqualTo(ids(3, 21, 3));
     var rows = withoutTombstones(damaged("segment-0/rows", FileDamage.ZEROED_SECTOR, 0));
     assertThat(salvage(rows, stale).uncertain().first()).contains(PointId.num(2), PointId.num(7));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"segment-0", "segment-1"})
+  void replicasWithoutManifestsDoNotProveEachOtherComplete(String segment) {
+    var shard = replica();
+    DISK.delete(shard.resolve(Manifest.NAME));
+    DISK.delete(shard.resolve(segment));
+
+    try (var first = Remains.open(DISK, shard, CONFIG);
+        var second = Remains.open(DISK, shard, CONFIG)) {
+      var sources = List.of(RemnantMerger.Source.of(first), RemnantMerger.Source.of(second));
+      assertThat(new RemnantMerger(sources, _ -> false).merge(_ -> {}).unnamed()).isEmpty();
+    }
+  }
+
+  @Test
+  void sourcesDoNotAgreeIfOneIsStale() {
+    var stale = folder.resolve("stale");
+    copy(originals.resolve("shard"), stale);
+    var shard = damaged(Manifest.NAME, FileDamage.ZEROED_SECTOR, 0);
+
+    assertThat(salvage(shard, stale).sourcesAgree()).isFalse();
+    assertThat(salvage(shard, shard, stale).sourcesAgree()).isFalse();
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.storage.io.ImmutableFileOperations;
+import io.sampo.storage.salvage.RemnantMerger;
+import io.sampo.storage.salvage.Remains;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -183,16 +186,89 @@ class SalvageTest {
     zero(1, VECTORS, 2);
     zero(2, VECTORS, 3);
     restart(1, 2);
-    awaitSetAside(1);
-    awaitSetAside(2);
-    Polling.await(() -> entry().holders(SHARD, ReplicaState::isActive).count() == 1);
-    Polling.await(() -> peer(2).node().catalog().index() == peer(1).node().catalog().index());
+    awaitKeeper();
 
+    for (int id : List.of(1, 2)) {
+      assertThatThrownBy(() -> points(id)).hasMessageContaining(VECTORS + " is damaged");
+      assertThat(peer(id).node().upkeep().issues().damage()).anyMatch(damage -> damage.reason().contains(VECTORS));
+    }
     assertThat(salvage(1, FOR_REAL).lostPoints()).isEqualTo(64);
 
     LongStream.range(64, 128).mapToObj(PointId::num).forEach(model::remove);
     awaitWhole();
     assertThat(entry().epochsOf(SHARD).incarnation()).isPositive();
+  }
+
+  @Test
+  @Tag("extended")
+  void aSalvageWithLossesKeepsTheFilesOfAStaleReplica() throws IOException {
+    start(3);
+    execute(new CatalogCommand.DropReplica(entry().uuid(), SHARD, peer(2).id()));
+    Polling.await(() -> !Files.exists(storage(2).resolve("collections/c/0")));
+    stop(3);
+    upsert(2, 4, 2);
+    stop(1);
+    LocalDisk.INSTANCE.delete(storage(1).resolve("collections/c/0/manifest.json"));
+    LocalDisk.INSTANCE.delete(storage(1).resolve("collections/c/0/segment-0"));
+    LocalDisk.INSTANCE.delete(storage(1).resolve("journal"));
+    restart(1, 3);
+    awaitSetAside(1);
+    Polling.await(() -> replicas().stream().anyMatch(one -> one.peerId() == 3 && one.isOpen()));
+
+    assertThat(salvage(1, FOR_REAL).uncertainPoints()).isEqualTo(299);
+    model.clear();
+    awaitWhole();
+
+    var kept = ShardFolders.subfolders(storage(3).resolve("salvaged"));
+    assertThat(kept).hasSize(1);
+    assertThat(kept.getFirst().resolve("config.json")).exists();
+    try (var remains =
+        Remains.open(LocalDisk.INSTANCE, kept.getFirst().resolve("0"), entry().config())) {
+      assertThat(new RemnantMerger(List.of(RemnantMerger.Source.of(remains)), _ -> false).merge(_ -> {}).saved())
+          .isEqualTo(299);
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void replicasThatHaveOnlyLostTheirManifestsRepairEachOther() throws IOException {
+    start(2);
+    stopAll();
+    LocalDisk.INSTANCE.delete(storage(1).resolve("collections/c/0/manifest.json"));
+    LocalDisk.INSTANCE.delete(storage(2).resolve("collections/c/0/manifest.json"));
+    restart(1, 2);
+
+    awaitWhole();
+    assertThat(peer(1).node().upkeep().issues().damage()).singleElement().asString().contains("c/0/manifest.json");
+  }
+
+  @Test
+  @Tag("extended")
+  void replicasWithoutManifestsThatLackTheSameWritesWaitForTheOperator() throws IOException {
+    start(2);
+    stopAll();
+    for (int id : List.of(1, 2)) {
+      var old = Files.createDirectory(folder.resolve("old-" + id));
+      var shard = storage(id).resolve("collections/c/0");
+      var segment = Inventory.readManifest(LocalDisk.INSTANCE, shard).orElseThrow().segments().getFirst();
+      segment.files().extents().forEach((name, extent) ->
+          ImmutableFileOperations.copy(shard.resolve("segment-0/" + name), extent.lengthBytes(), old.resolve(name)));
+    }
+    restart(1, 2);
+    awaitWhole();
+    upsertAndAwaitFlush(300);
+    upsertAndAwaitFlush(301); // so the first flush has truncated the WAL
+    stopAll();
+    for (int id : List.of(1, 2)) {
+      var shard = storage(id).resolve("collections/c/0");
+      LocalDisk.INSTANCE.delete(shard.resolve("manifest.json"));
+      ShardFolders.subfolders(shard).forEach(LocalDisk.INSTANCE::delete);
+      Files.move(folder.resolve("old-" + id), shard.resolve("segment-0"));
+    }
+    restart(1, 2);
+    awaitKeeper();
+
+    assertThat(salvage(1, FOR_REAL).unnamedPoints()).isNull();
   }
 
   @Test
@@ -330,6 +406,14 @@ class SalvageTest {
         () -> replicas().stream().anyMatch(one -> one.peerId() == id && one.error() != null));
   }
 
+  /** Waits until both replicas are set aside, and both peers know which one stays in sync. */
+  private void awaitKeeper() {
+    awaitSetAside(1);
+    awaitSetAside(2);
+    Polling.await(() -> entry().holders(SHARD, ReplicaState::isActive).count() == 1);
+    Polling.await(() -> peer(2).node().catalog().index() == peer(1).node().catalog().index());
+  }
+
   /** Waits until all replicas serve and no copy is kept, and compares them with the model. */
   private void awaitWhole() {
     Polling.await(
@@ -368,6 +452,18 @@ class SalvageTest {
               Payload.EMPTY));
     }
     update(new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null));
+  }
+
+  private void upsertAndAwaitFlush(int point) {
+    upsert(point, point + 1, 2);
+    for (int id = 1; id <= peers.size(); id++) {
+      var shard = storage(id).resolve("collections/c/0");
+      Polling.await(() -> {
+        try (var remains = Remains.open(LocalDisk.INSTANCE, shard, entry().config())) {
+          return remains.remnants().anyMatch(one -> one.point().id().equals(PointId.num(point)));
+        }
+      });
+    }
   }
 
   private void delete(int id) {

@@ -60,6 +60,11 @@ final class Donor {
         .flatMap(batch -> OperationBatches.decode(batch).stream());
   }
 
+  /** Has the peer keep these remains in {@code salvaged/}. */
+  void keep() {
+    context.ask(peer, SalvageCalls.KEEP, id);
+  }
+
   Stream<Remnant> remnants() {
     return IntStream.iterate(0, index -> index + 1)
         .mapToObj(

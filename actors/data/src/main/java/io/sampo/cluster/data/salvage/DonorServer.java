@@ -40,8 +40,9 @@ final class DonorServer {
 
   void start() {
     context.serve(SalvageCalls.OPEN, this::open);
-    context.serve(SalvageCalls.REMNANTS, part -> donation(part).page(part.index()));
-    context.serve(SalvageCalls.OPERATIONS, part -> donation(part).batches.read(part.index()));
+    context.serve(SalvageCalls.REMNANTS, part -> donation(part.id()).page(part.index()));
+    context.serve(SalvageCalls.OPERATIONS, part -> donation(part.id()).batches.read(part.index()));
+    context.serve(SalvageCalls.KEEP, this::keep);
     context.serve(SalvageCalls.CLOSE, this::close);
     context.serve(SalvageCalls.VERIFY, this::verify);
   }
@@ -86,9 +87,21 @@ final class DonorServer {
     return Optional.of(ReplicaCopies.shardIn(scratch, id));
   }
 
-  private Donation donation(SalvageCalls.Part part) {
-    return Optional.ofNullable(open.get(part.id()))
+  private Donation donation(ReplicaId id) {
+    return Optional.ofNullable(open.get(id))
         .orElseThrow(() -> unavailable("a peer has restarted during the salvage"));
+  }
+
+  private boolean keep(ReplicaId id) {
+    var copies = context.copies();
+    var scratch = copies.newScratch();
+    try {
+      copies.duplicate(id, donation(id).batches.copy(), context.folder(id), scratch);
+      copies.archive(id, scratch, context.catalog().get().index());
+      return true;
+    } finally {
+      disk.delete(scratch);
+    }
   }
 
   private boolean close(ReplicaId id) {

@@ -56,6 +56,10 @@ final class Donors implements AutoCloseable {
         .toList();
   }
 
+  boolean haveAllResponded() {
+    return silent.isEmpty();
+  }
+
   /** Fails unless every peer with a replica of the shard has responded. */
   void requireAll() {
     if (!silent.isEmpty()) {

@@ -100,6 +100,13 @@ public final class ReplicaCopies {
     ShardFolders.describe(disk, folder, copy);
   }
 
+  /** Copies {@code shard}, which is in an earlier copy of the replica in {@code folder}. */
+  void duplicate(ReplicaId id, Path shard, Path folder, Path copy) {
+    link(shard, shardIn(copy, id), _ -> false);
+    ShardFolders.describe(disk, shard, copy); // a dropped replica has no configuration left
+    ShardFolders.describe(disk, folder, copy);
+  }
+
   /** Leaves out the indexes, which no salvage reads, and the downloads of a transfer. */
   private void link(Path from, Path to, Predicate<StorageException> isIgnored) {
     disk.createFolder(to);

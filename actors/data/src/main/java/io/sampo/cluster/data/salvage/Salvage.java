@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
 /// 2. {@link #survey} has the {@link RemnantMerger} choose each point, and counts the losses.
 /// 3. {@link #rebuild} writes these points to a scratch shard, and replays the operations that any
 ///    current source lacks. That is harmless for the other points, since operations are idempotent.
-/// 4. If an operator has asked for the salvage, the damaged files get links in `salvaged/`.
+/// 4. If an operator has asked for the salvage, the damaged files get links in `salvaged/`. After a
+///    loss so do those of each donor, which may have the only copy of an uncertain point.
 /// 5. One replacement of the manifest installs the new files, which cover the whole WAL.
 ///
 /// The donors then recover from the keeper like any Dead replica.
@@ -64,23 +65,23 @@ final class Salvage {
   private final CollectionEntry entry;
   private final Remains remains;
   private final List<Donor> donors;
+  private final boolean hasAllDonors;
   private final WalRemains wal;
   private final WalScan scan;
   private final SalvagePlan.Keeper keeper;
   private final SalvagePlan plan;
   private final RemnantMerger merger;
 
-  Salvage(
-      SalvageContext context,
-      CollectionEntry entry,
-      ShardId shard,
-      Remains remains,
-      List<Donor> donors) {
+  /** True once the survey has found the {@link FlushedWrites} in sources without a manifest. */
+  private boolean hasFlushedWrites;
+
+  Salvage(SalvageContext context, Remains remains, Donors others) {
     this.context = context;
-    this.entry = entry;
     this.remains = remains;
-    this.donors = donors;
-    id = entry.replica(shard);
+    id = others.id();
+    entry = others.entry();
+    donors = others.read();
+    hasAllDonors = others.haveAllResponded();
     wal = context.copies().walOf(id, context.folder(id));
     scan = new WalScan(wal);
     keeper = scan.toKeeper(!donors.isEmpty());
@@ -109,6 +110,9 @@ final class Salvage {
   /** Reads all sources, and changes nothing. */
   SalvageCalls.Outcome survey() {
     var losses = merger.merge(_ -> {});
+    if (losses.unnamed().isEmpty() && losses.sourcesAgree()) {
+      hasFlushedWrites = FlushedWrites.areIn(merger, wal, scan::overwrites);
+    }
     return outcome(losses, losses.saved(), null);
   }
 
@@ -133,6 +137,9 @@ final class Salvage {
       }
       if (!outcome(losses, losses.saved(), null).equals(surveyed) || !isStillWanted()) {
         throw changed();
+      }
+      if (!surveyed.losesNothing()) {
+        donors.forEach(Donor::keep);
       }
       Path keptIn = null;
       if (keepsFiles) {
@@ -243,11 +250,21 @@ final class Salvage {
         points,
         losses.lost().count(),
         losses.lost().first().stream().map(PointId::toString).toList(),
-        orNull(losses.unnamed()),
+        orNull(unnamed(losses)),
         losses.uncertain().count(),
         losses.uncertain().first().stream().map(PointId::toString).toList(),
         orNull(plan.lostRecords()),
         keptIn == null ? null : keptIn.toAbsolutePath().normalize().toString());
+  }
+
+  /** Without a manifest, sources that agree count as complete if no peer or WAL may know better. */
+  private OptionalLong unnamed(Losses losses) {
+    boolean seemsComplete =
+        losses.unnamed().isEmpty()
+            && losses.sourcesAgree()
+            && hasAllDonors
+            && hasFlushedWrites;
+    return seemsComplete ? OptionalLong.of(0) : losses.unnamed();
   }
 
   private static @Nullable Long orNull(OptionalLong value) {

@@ -36,6 +36,9 @@ final class SalvageCalls {
   /** Reads one of the {@link OperationBatches}. */
   static final PeerCall<Part, byte[]> OPERATIONS = call("operations", Part.class, byte[].class);
 
+  /** Has a peer keep its open remains for the operator. */
+  static final PeerCall<ReplicaId, Boolean> KEEP = call("keep", ReplicaId.class, Boolean.class);
+
   static final PeerCall<ReplicaId, Boolean> CLOSE = call("close", ReplicaId.class, Boolean.class);
 
   /** Has an in-sync replica verify its files. Returns their replica state, or fails. */

@@ -57,7 +57,8 @@ final class SalvagePlan {
     this.keeper = keeper;
     this.donors = List.copyOf(donors);
     var own = keeper.holding();
-    int shared = donors.stream().mapToInt(this::lastShared).max().orElse(-1);
+    // Only a manifest tells all operations up to the shared one.
+    int shared = donors.stream().filter(donor -> donor.flushed().isPresent()).mapToInt(this::lastShared).max().orElse(-1);
     var known = donors.stream().map(Holding::known).reduce(own.known(), VersionVector::with);
     all = own.flushed().isPresent() || shared < 0 ? known : with(known, historyAfter(shared));
     var logged = donors.stream().map(Holding::logged).reduce(own.logged(), VersionVector::with);

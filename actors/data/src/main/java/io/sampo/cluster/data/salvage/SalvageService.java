@@ -184,7 +184,7 @@ public final class SalvageService implements SalvageApi {
     Futures.join(held);
     try (var remains =
         Remains.open(context.copies().disk(), context.folder(id), donors.entry().config())) {
-      return work.apply(new Salvage(context, donors.entry(), id.shard(), remains, donors.read()));
+      return work.apply(new Salvage(context, remains, donors));
     } catch (StorageException e) {
       throw new RejectedException(e.failure().rejection());
     } finally {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.salvage;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.salvage.SalvagePlan.Holding;
@@ -33,6 +34,16 @@ class SalvagePlanTest {
         ? new Holding(
             Optional.empty(), operations(logged), stamps(flushed.substring(1)).stream().findAny())
         : new Holding(Optional.of(operations(flushed)), operations(logged), Optional.empty());
+  }
+
+  @Test
+  void aDonorWithoutAManifestDoesNotHideWhatAStaleOneLacks() {
+    var keeper = new Keeper(holding("?", ""), stamps("234"), OptionalLong.of(0), false);
+
+    var plan = new SalvagePlan(keeper, List.of(holding("?4", ""), holding("12", "")));
+
+    assertThat(plan.target()).isEqualTo(operations("1234"));
+    assertThat(stamps("1234").stream().filter(plan::needs)).isEqualTo(stamps("34"));
   }
 
   @ParameterizedTest(name = "{0}")
