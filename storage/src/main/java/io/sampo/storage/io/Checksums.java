@@ -104,8 +104,7 @@ final class Checksums {
   }
 
   static StorageException damaged(Path file, int block) {
-    return new StorageException(
-        StorageFailure.Corrupt.inBlock(file, block, "checksum mismatch"));
+    return new StorageException(StorageFailure.Corrupt.inBlock(file, block, "checksum mismatch"));
   }
 
   List<Integer> values() {

@@ -165,8 +165,7 @@ final class MappingVerifier {
       raisePendingFault();
     } catch (InternalError e) {
       var detail = "unreadable or missing bytes";
-      throw new StorageException(
-          StorageFailure.Corrupt.inBlock(file.path(), block, detail), e);
+      throw new StorageException(StorageFailure.Corrupt.inBlock(file.path(), block, detail), e);
     }
     if (!check.finish()) {
       throw Checksums.damaged(file.path(), block);

@@ -13,7 +13,9 @@ public sealed interface StorageFailure {
     /** Returns the failure for damage at an unknown place in the block with this index. */
     static Corrupt inBlock(Path file, int block, String defect) {
       long blockBytes = FileLengthAndChecksums.BLOCK;
-      return new Corrupt(file, block * blockBytes,
+      return new Corrupt(
+          file,
+          block * blockBytes,
           "%s in its %d MiB block number %d".formatted(defect, blockBytes >> 20, block + 1));
     }
   }
@@ -37,7 +39,9 @@ public sealed interface StorageFailure {
   default String describe() {
     return switch (this) {
       case Corrupt(var file, var offset, var detail) ->
-          offset % FileLengthAndChecksums.BLOCK == 0 ? "%s is damaged: %s".formatted(file, detail) : "%s is damaged at byte %d: %s".formatted(file, offset, detail);
+          offset % FileLengthAndChecksums.BLOCK == 0
+              ? "%s is damaged: %s".formatted(file, detail)
+              : "%s is damaged at byte %d: %s".formatted(file, offset, detail);
       case DiskFull(var file, var free) ->
           "no space left to write %s (%d bytes free)".formatted(file, free);
       case Lost(var file, var detail) -> "%s cannot be read or written: %s".formatted(file, detail);

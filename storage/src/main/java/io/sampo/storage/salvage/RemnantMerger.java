@@ -119,7 +119,8 @@ public final class RemnantMerger {
   public Losses merge(Sink sink) {
     var run = new Run(sink);
     offersById().forEach(run::decide);
-    return new Losses(run.saved, run.lost.toIds(), run.uncertain.toIds(), run.unnamed(), run.sourcesAgree());
+    return new Losses(
+        run.saved, run.lost.toIds(), run.uncertain.toIds(), run.unnamed(), run.sourcesAgree());
   }
 
   private static final class IdCounter {

@@ -207,7 +207,7 @@ public final class ManifestCodec {
     }
     var body = Arrays.copyOfRange(content, BODY_AT, end);
     if (!Arrays.equals(before(body), Arrays.copyOf(content, BODY_AT))) {
-      throw corrupt(file, BODY_AT, "the checksum differs");
+      throw corrupt(file, 0, "the checksum differs");
     }
     return parse(file, body);
   }

@@ -49,7 +49,9 @@ class VerifyingInputStreamTest {
 
     try (var in = VerifyingInputStream.open(file, extent)) {
       assertThatThrownBy(() -> in.readNBytes(content.length))
-          .hasMessageContaining("rows is damaged: checksum mismatch in its 16 MiB block number " + (block / BLOCK + 1));
+          .hasMessageContaining(
+              "rows is damaged: checksum mismatch in its 16 MiB block number "
+                  + (block / BLOCK + 1));
     }
     VerifyingInputStream.verifyBlock(file, extent, BLOCK - block);
     assertThatThrownBy(() -> VerifyingInputStream.verifyBlock(file, extent, block + 50L))

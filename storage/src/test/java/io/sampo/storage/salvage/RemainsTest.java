@@ -1,6 +1,5 @@
 package io.sampo.storage.salvage;
 
-import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.engine.EngineHarness;
@@ -51,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages each file of a shard that has every kind, and compares the salvage with the original. */
 class RemainsTest {
@@ -251,7 +251,8 @@ class RemainsTest {
     for (var losses : List.of(salvage(first, second), salvage(second, first))) {
       assertThat(losses.saved()).isEqualTo(expected.size());
       assertThat(losses.lost().count() + losses.uncertain().count()).isZero();
-      assertThat(losses).matches(file.equals(Manifest.NAME) ? Losses::sourcesAgree : Losses::isEmpty);
+      assertThat(losses)
+          .matches(file.equals(Manifest.NAME) ? Losses::sourcesAgree : Losses::isEmpty);
     }
   }
 

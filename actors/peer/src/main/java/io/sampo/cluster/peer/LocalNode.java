@@ -738,7 +738,7 @@ public final class LocalNode {
             resources,
             apis.routes()::readLatencies,
             data::unusedData,
-upkeep.issues()::damage,
+            upkeep.issues()::damage,
             positions,
             settings.nanoTime(),
             executors.management()));

@@ -1,8 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.salvage.RemnantMerger;
-import io.sampo.storage.salvage.Remains;
 import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +14,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.SectorChecksums;
 import io.sampo.storage.model.Filter;
@@ -30,6 +28,8 @@ import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.salvage.Inventory;
+import io.sampo.storage.salvage.Remains;
+import io.sampo.storage.salvage.RemnantMerger;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.transfer.model.TransferMethod;
@@ -190,7 +190,8 @@ class SalvageTest {
 
     for (int id : List.of(1, 2)) {
       assertThatThrownBy(() -> points(id)).hasMessageContaining(VECTORS + " is damaged");
-      assertThat(peer(id).node().upkeep().issues().damage()).anyMatch(damage -> damage.reason().contains(VECTORS));
+      assertThat(peer(id).node().upkeep().issues().damage())
+          .anyMatch(damage -> damage.reason().contains(VECTORS));
     }
     assertThat(salvage(1, FOR_REAL).lostPoints()).isEqualTo(64);
 
@@ -224,7 +225,10 @@ class SalvageTest {
     assertThat(kept.getFirst().resolve("config.json")).exists();
     try (var remains =
         Remains.open(LocalDisk.INSTANCE, kept.getFirst().resolve("0"), entry().config())) {
-      assertThat(new RemnantMerger(List.of(RemnantMerger.Source.of(remains)), _ -> false).merge(_ -> {}).saved())
+      assertThat(
+              new RemnantMerger(List.of(RemnantMerger.Source.of(remains)), _ -> false)
+                  .merge(_ -> {})
+                  .saved())
           .isEqualTo(299);
     }
   }
@@ -239,7 +243,10 @@ class SalvageTest {
     restart(1, 2);
 
     awaitWhole();
-    assertThat(peer(1).node().upkeep().issues().damage()).singleElement().asString().contains("c/0/manifest.json");
+    assertThat(peer(1).node().upkeep().issues().damage())
+        .singleElement()
+        .asString()
+        .contains("c/0/manifest.json");
   }
 
   @Test
@@ -250,9 +257,14 @@ class SalvageTest {
     for (int id : List.of(1, 2)) {
       var old = Files.createDirectory(folder.resolve("old-" + id));
       var shard = storage(id).resolve("collections/c/0");
-      var segment = Inventory.readManifest(LocalDisk.INSTANCE, shard).orElseThrow().segments().getFirst();
-      segment.files().extents().forEach((name, extent) ->
-          ImmutableFileOperations.copy(shard.resolve("segment-0/" + name), extent.lengthBytes(), old.resolve(name)));
+      var segment =
+          Inventory.readManifest(LocalDisk.INSTANCE, shard).orElseThrow().segments().getFirst();
+      segment
+          .files()
+          .extents()
+          .forEach((name, extent) ->
+              ImmutableFileOperations.copy(
+                  shard.resolve("segment-0/" + name), extent.lengthBytes(), old.resolve(name)));
     }
     restart(1, 2);
     awaitWhole();

@@ -155,7 +155,11 @@ class ClusterCommandsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1:Active 2:Dead, Run 'sampo salvage c 0'", "1:Active 3:Active, Bring the replicas", "1:Dead 3:Active, Bring the replicas"})
+  @CsvSource({
+    "1:Active 2:Dead, Run 'sampo salvage c 0'",
+    "1:Active 3:Active, Bring the replicas",
+    "1:Dead 3:Active, Bring the replicas"
+  })
   void statusAdvisesASalvageOnlyForTheLastInSyncReplica(String replicas, String advice)
       throws Exception {
     cluster("12", replicas);
@@ -167,7 +171,9 @@ class ClusterCommandsTest {
   @Test
   void statusOfACollectionLeavesOutTheShardsOfOthers() throws Exception {
     cluster("123", "1:Active 2:Active");
-    server.replace("GET /issues", "{'issues': [{'id': 'SHARD_SET_ASIDE/d/0', 'description': 'zeroed', 'related_collection': 'd'}]}");
+    server.replace(
+        "GET /issues",
+        "{'issues': [{'id': 'SHARD_SET_ASIDE/d/0', 'description': 'zeroed', 'related_collection': 'd'}]}");
     server.results(
         "GET /cluster/overview",
         "{'peers': [{'peer_id': 2, 'damage': [{'reason': 'torn', 'collection': 'd', 'shard_id': 0}]}]}");

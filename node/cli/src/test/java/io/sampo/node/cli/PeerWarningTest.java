@@ -42,7 +42,8 @@ class PeerWarningTest {
 
   @ParameterizedTest
   @CsvSource({"restore --ranges, /archives, No archives", "backup list, /backups, No backups"})
-  void aListPrintsTheWarningsOfTheServer(String command, String path, String none) throws Exception {
+  void aListPrintsTheWarningsOfTheServer(String command, String path, String none)
+      throws Exception {
     server.raw("GET " + path, 200, "{'result': [], 'warnings': ['b.json is damaged']}");
 
     assertThat(list(command, true).assertExit(0).err())

@@ -45,14 +45,16 @@ public record ClusterOverview(
       boolean slow,
       @Nullable Resources resources,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) List<UnusedData> unusedData,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) List<Damage> damage) {
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Damage> damage) {
     public Peer {
       unusedData = unusedData == null ? List.of() : List.copyOf(unusedData);
-damage = damage == null ? List.of() : List.copyOf(damage);
+      damage = damage == null ? List.of() : List.copyOf(damage);
     }
   }
 
-  /** A replica that is set aside or, without a collection and shard, a file found damaged lately. */
+  /**
+   * A replica that is set aside or, without a collection and shard, a file found damaged lately.
+   */
   @JsonInclude(JsonInclude.Include.NON_NULL)
   public record Damage(String reason, @Nullable String collection, @Nullable Integer shardId) {}
 

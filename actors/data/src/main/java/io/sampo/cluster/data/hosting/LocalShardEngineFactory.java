@@ -1,14 +1,14 @@
 package io.sampo.cluster.data.hosting;
 
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.engine.SegmentedShard;
+import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;

@@ -1,14 +1,15 @@
 package io.sampo.cluster.data.salvage;
 
+import io.sampo.shard.model.ReplicaEvent;
+import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.Stamp;
-import java.util.function.Predicate;
-import java.util.SequencedMap;
-import java.util.LinkedHashMap;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.salvage.RemnantMerger;
-import io.sampo.storage.model.ReplicatedPoint;
-import io.sampo.storage.model.PointId;
-import io.sampo.shard.model.ReplicaEvent;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+
 /**
  * The last upserts and deletions that a replica has flushed, according to its WAL. Where no
  * manifest is left, only they can show that a file is missing or short. Not thread-safe.

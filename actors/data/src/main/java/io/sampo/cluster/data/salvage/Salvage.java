@@ -12,7 +12,6 @@ import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ShardId;
 import io.sampo.storage.salvage.Holes;
 import io.sampo.storage.salvage.Inventory;
 import io.sampo.storage.salvage.Losses;
@@ -260,10 +259,7 @@ final class Salvage {
   /** Without a manifest, sources that agree count as complete if no peer or WAL may know better. */
   private OptionalLong unnamed(Losses losses) {
     boolean seemsComplete =
-        losses.unnamed().isEmpty()
-            && losses.sourcesAgree()
-            && hasAllDonors
-            && hasFlushedWrites;
+        losses.unnamed().isEmpty() && losses.sourcesAgree() && hasAllDonors && hasFlushedWrites;
     return seemsComplete ? OptionalLong.of(0) : losses.unnamed();
   }
 

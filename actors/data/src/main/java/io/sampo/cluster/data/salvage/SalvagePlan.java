@@ -58,7 +58,12 @@ final class SalvagePlan {
     this.donors = List.copyOf(donors);
     var own = keeper.holding();
     // Only a manifest tells all operations up to the shared one.
-    int shared = donors.stream().filter(donor -> donor.flushed().isPresent()).mapToInt(this::lastShared).max().orElse(-1);
+    int shared =
+        donors.stream()
+            .filter(donor -> donor.flushed().isPresent())
+            .mapToInt(this::lastShared)
+            .max()
+            .orElse(-1);
     var known = donors.stream().map(Holding::known).reduce(own.known(), VersionVector::with);
     all = own.flushed().isPresent() || shared < 0 ? known : with(known, historyAfter(shared));
     var logged = donors.stream().map(Holding::logged).reduce(own.logged(), VersionVector::with);

@@ -207,7 +207,9 @@ public final class IssueRegistry {
     damagedFiles.list().forEach(file -> found.add(new Damage(file.reason(), null, null)));
     for (var entry : catalog.get().collections().values()) {
       for (var shard : entry.shardIds()) {
-        replicas.apply(entry.replica(shard)).flatMap(ReplicaHandle::damage)
+        replicas
+            .apply(entry.replica(shard))
+            .flatMap(ReplicaHandle::damage)
             .ifPresent(reason -> found.add(new Damage(reason, entry.name(), shard.value())));
       }
     }

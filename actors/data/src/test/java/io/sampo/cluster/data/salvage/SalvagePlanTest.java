@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.salvage;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.data.salvage.SalvagePlan.Holding;
@@ -11,6 +10,7 @@ import io.sampo.storage.model.Stamp;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

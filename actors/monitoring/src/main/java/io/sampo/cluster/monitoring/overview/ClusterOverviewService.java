@@ -88,7 +88,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
       Supplier<PeerResources> resources,
       Supplier<List<PeerReadLatencyReport>> readLatencies,
       Supplier<List<UnusedData>> unusedData,
-Supplier<List<ClusterOverview.Damage>> damage,
+      Supplier<List<ClusterOverview.Damage>> damage,
       ReplicaLagTracker lags,
       LongSupplier nanoTime,
       Executor executor) {}
@@ -153,7 +153,9 @@ Supplier<List<ClusterOverview.Damage>> damage,
                     dependencies.unusedData().get().stream()
                         .map(PeerStatsReport.Unused::of)
                         .toList(),
-                    isReady, lags, dependencies.damage().get().stream().map(PeerStatsReport.Damage::of).toList()),
+                    isReady,
+                    lags,
+                    dependencies.damage().get().stream().map(PeerStatsReport.Damage::of).toList()),
             dependencies.executor());
   }
 
@@ -255,7 +257,10 @@ Supplier<List<ClusterOverview.Damage>> damage,
               report == null ? null : report.resources().describe(),
               report == null
                   ? List.of()
-                  : report.unused().stream().map(PeerStatsReport.Unused::describe).toList(), report == null ? List.of() : report.damage().stream().map(PeerStatsReport.Damage::describe).toList()));
+                  : report.unused().stream().map(PeerStatsReport.Unused::describe).toList(),
+              report == null
+                  ? List.of()
+                  : report.damage().stream().map(PeerStatsReport.Damage::describe).toList()));
     }
     return peers;
   }

@@ -1,7 +1,7 @@
 package io.sampo.cluster.monitoring.overview;
 
-import io.sampo.cluster.api.monitoring.ClusterOverview;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.data.routing.read.PeerReadLatencyReport;
 import io.sampo.storage.model.PeerId;
@@ -30,7 +30,7 @@ record PeerStatsReport(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Unused> unused,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean ready,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListenerLag> listenerLags,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) List<Damage> damage) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Damage> damage) {
   PeerStatsReport {
     unused = unused == null ? List.of() : unused; // a peer of 0.4.0 reports none
     listenerLags = listenerLags == null ? List.of() : listenerLags;

@@ -51,7 +51,9 @@ class CollectionOverviewBuilderTest {
         Map.of(COLLECTION_ID, replicas),
         List.of(),
         List.of(),
-        true, List.of(), List.of());
+        true,
+        List.of(),
+        List.of());
   }
 
   private static ShardStatusAndSize total(Set<PeerId> alive, Map<PeerId, PeerStatsReport> reports) {

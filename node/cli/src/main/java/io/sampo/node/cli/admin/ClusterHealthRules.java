@@ -1,7 +1,7 @@
 package io.sampo.node.cli.admin;
 
-import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
@@ -155,7 +155,8 @@ final class ClusterHealthRules {
             "Check the disk. The repair is automatic, unless a shard stays set aside")
         : new Problem(
             Health.HEALTHY,
-            "Shard %s of '%s' does not serve on peer %s: %s".formatted(damage.shardId(), damage.collection(), peer, damage.reason()),
+            "Shard %s of '%s' does not serve on peer %s: %s"
+                .formatted(damage.shardId(), damage.collection(), peer, damage.reason()),
             "It is recovered automatically if another peer has a healthy replica");
   }
 
@@ -188,20 +189,25 @@ final class ClusterHealthRules {
             Health.UNAVAILABLE,
             "Collection '%s' has no active replica for %s of %s shards"
                 .formatted(name, layout.shardCount() - available.size(), layout.shardCount()),
-            salvageAdvice(name, layout, setAside).orElseGet(() -> recoveryAdvice(name, stranded, reachable, keptOnly))));
+            salvageAdvice(name, layout, setAside)
+                .orElseGet(() -> recoveryAdvice(name, stranded, reachable, keptOnly))));
   }
 
   /** Returns the advice for the first shard whose in-sync replicas are all set aside. */
-  private static Optional<String> salvageAdvice(String name, CollectionReplicaPlacement layout, Predicate<Replica> setAside) {
+  private static Optional<String> salvageAdvice(
+      String name, CollectionReplicaPlacement layout, Predicate<Replica> setAside) {
     return shards(layout)
         .map(shard -> shard.stream().filter(Replica::servesReads).toList())
         .filter(inSync -> !inSync.isEmpty() && inSync.stream().allMatch(setAside))
         .map(inSync -> inSync.getFirst().shardId())
         .min(Comparator.naturalOrder())
-        .map(shard -> "Run 'sampo salvage %s %s', which first shows what it would lose. Otherwise remove the cause and restart the peer, or restore the collection from a backup".formatted(name, shard));
+        .map(shard ->
+            "Run 'sampo salvage %s %s', which first shows what it would lose. Otherwise remove the cause and restart the peer, or restore the collection from a backup"
+                .formatted(name, shard));
   }
 
-  private static String recoveryAdvice(String name, List<Replica> stranded, Predicate<Replica> reachable, List<Integer> kept) {
+  private static String recoveryAdvice(
+      String name, List<Replica> stranded, Predicate<Replica> reachable, List<Integer> kept) {
     var promotable =
         Stream.concat(stranded.stream().filter(reachable).map(Replica::shardId), kept.stream())
             .min(Comparator.naturalOrder());
@@ -216,8 +222,8 @@ final class ClusterHealthRules {
                     .formatted(name, shard, restore))
             .orElse(restore);
     return stranded.stream().allMatch(reachable)
-                ? "No replica is in sync, so " + otherwise
-                : "Bring the replicas back. Otherwise " + otherwise;
+        ? "No replica is in sync, so " + otherwise
+        : "Bring the replicas back. Otherwise " + otherwise;
   }
 
   /**

@@ -1,7 +1,5 @@
 package io.sampo.node.cli.admin;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
@@ -14,11 +12,13 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Collects a {@link ClusterReport} from one node. A read-only API key is enough. */
 public final class ClusterInspector {
@@ -147,13 +147,15 @@ public final class ClusterInspector {
               named.isEmpty() || (data.collection() != null && named.contains(data.collection())))
           .forEach(data -> problems.add(ClusterHealthRules.unusedData(peer.peerId(), data)));
       if (cluster.enabled() && peer.peerId() != cluster.self()) { // its own damage is an issue
-        peer.damage().stream().filter(damage -> isShown(damage.collection(), named)).forEach(damage -> problems.add(ClusterHealthRules.damage(peer.peerId(), damage)));
+        peer.damage().stream()
+            .filter(damage -> isShown(damage.collection(), named))
+            .forEach(damage -> problems.add(ClusterHealthRules.damage(peer.peerId(), damage)));
       }
     }
     issues
         .valueStream()
         .filter(issue -> !PeerFaults.isFault(issue))
-.filter(issue -> isShown(issue.path("related_collection").textValue(), named))
+        .filter(issue -> isShown(issue.path("related_collection").textValue(), named))
         .forEach(issue -> problems.add(problemOf(issue)));
     return new ClusterReport(
         Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
@@ -204,7 +206,9 @@ public final class ClusterInspector {
         : overview.stream()
             .filter(peer -> peer.peerId() == replica.peerId())
             .flatMap(peer -> peer.damage().stream())
-            .anyMatch(damage -> collection.equals(damage.collection()) && Objects.equals(damage.shardId(), replica.shardId()));
+            .anyMatch(damage ->
+                collection.equals(damage.collection())
+                    && Objects.equals(damage.shardId(), replica.shardId()));
   }
 
   private CollectionReport collection(String name) throws AdminException, InterruptedException {
@@ -212,7 +216,8 @@ public final class ClusterInspector {
     long self = cluster.enabled() ? cluster.self() : layout.self();
     Predicate<Replica> reachable = replica -> isReachable(name, self, replica);
     var found = new ArrayList<Problem>();
-    ClusterHealthRules.unavailableShards(name, layout, reachable, replica -> isSetAside(name, self, replica), keptShards(name))
+    ClusterHealthRules.unavailableShards(
+            name, layout, reachable, replica -> isSetAside(name, self, replica), keptShards(name))
         .ifPresent(found::add);
     Long points = null;
     // Collection info is available only if every shard responds.
@@ -282,8 +287,7 @@ public final class ClusterInspector {
 
   /** An issue is only a recommendation, unless a listener lacks shards. */
   private static Problem problemOf(JsonNode issue) {
-    boolean degrades =
-        issue.path("id").asText().startsWith("INCOMPLETE_LISTENER/");
+    boolean degrades = issue.path("id").asText().startsWith("INCOMPLETE_LISTENER/");
     return new Problem(
         degrades ? Health.DEGRADED : Health.HEALTHY,
         issue.path("description").asText(),
