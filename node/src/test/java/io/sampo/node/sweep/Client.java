@@ -17,9 +17,12 @@ import java.util.List;
 record Client(Site site, int peer, Collection<String> damaged) {
   static final ObjectMapper JSON = new ObjectMapper();
 
-  /** These have the status 500, as in Qdrant. */
-  private static final List<String> CONSENSUS_TIMEOUTS =
-      List.of("Waiting for consensus operation commit failed", "leader is not established");
+  /** Timeouts that have the status 500. */
+  private static final List<String> TIMEOUTS =
+      List.of(
+          "Waiting for consensus operation commit failed",
+          "leader is not established",
+          "did not answer in time");
 
   Client(Site site, int peer) {
     this(site, peer, List.of());
@@ -50,7 +53,7 @@ record Client(Site site, int peer, Collection<String> damaged) {
             new Violation.Refusal(
                 "%s on peer %d: %d %s"
                     .formatted(route, peer, status, new String(response.body(), UTF_8)));
-        boolean isTransient = status == 503 || status == 408 || refusal.names(CONSENSUS_TIMEOUTS);
+        boolean isTransient = status == 503 || status == 408 || refusal.names(TIMEOUTS);
         if (!isTransient || refusal.names(damaged)) {
           throw refusal;
         }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -84,6 +85,7 @@ record DamageRound(List<Damage> combinations) implements Round {
       checkIsolation(trials);
       site.awaitReady();
       site.stop();
+      restore(site, trials, context);
       site.peers().forEach(peer -> FileKind.checkAllKnown(site.home(peer)));
       site.peers().forEach(peer -> FileKind.checkAllKnown(template.site().home(peer)));
     } finally {
@@ -136,6 +138,21 @@ record DamageRound(List<Damage> combinations) implements Round {
           new Trial(site, model, template, own, own.sequencedKeySet().getFirst().random(seed + 2)));
     }
     return trials;
+  }
+
+  /** Restores on new standalone nodes, as after the loss of the site. That is also much quicker. */
+  private static void restore(Site site, List<Trial> trials, Context context) {
+    var nodes = new ConcurrentHashMap<Integer, Site>();
+    try {
+      advance(
+          trials,
+          trial ->
+              trial.restore(
+                  peer -> new Client(nodes.computeIfAbsent(peer, site::startOnStoreOf), 0)),
+          context);
+    } finally {
+      Patience.inParallel(nodes.values(), Site::stop);
+    }
   }
 
   /** Takes a step of all trials at once, and drops those that fail. */

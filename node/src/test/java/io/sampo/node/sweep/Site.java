@@ -54,6 +54,14 @@ final class Site implements AutoCloseable {
     return new Site(copy, peerPorts);
   }
 
+  /** Starts an empty standalone node with a peer's backup store. */
+  Site startOnStoreOf(int peer) {
+    var node = standalone(folder.resolve("restored-" + peer));
+    node.set("STORAGE__SNAPSHOTS_PATH", home(peer).resolve("snapshots"));
+    node.start();
+    return node;
+  }
+
   /** Sets a configuration variable for later starts. */
   void set(String variable, Object value) {
     variables.put("QDRANT__" + variable, value.toString());

@@ -23,6 +23,10 @@ record StoredCopies(Model content, List<String> backups, List<String> snapshots)
             model.copy(),
             clients.stream().map(client -> backUp(client, model)).toList(),
             clients.stream().map(client -> snapshot(client, model)).toList());
+    if (site.isCluster()) { // only replicas that were copied have markers of arrivals
+      clients.getFirst().call("POST /backups/" + copies.backups.getFirst() + "/restore", "{}");
+      Health.await(site, model, clients.size());
+    }
     clients
         .getFirst()
         .call("PATCH " + model.path(), "{'metadata': {'sampo_changes': {'retain_sec': 86400}}}");
@@ -56,9 +60,7 @@ record StoredCopies(Model content, List<String> backups, List<String> snapshots)
   /** Replaces the collection with a backup of it, and compares that. */
   static void checkBackup(Client client, String backup, Model expected) {
     client.call("DELETE " + expected.path());
-    if (client.site().isCluster()) {
-      expected.create(client, 1); // filling further replicas would take most of a round
-    }
+
     client.call("POST /backups/" + backup + "/restore", "{}");
     expected.checkScroll(client);
     expected.checkFilters(client);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
@@ -34,23 +35,30 @@ record Template(Shape shape, Site site, List<Model> collections, Map<String, Sto
 
     private final Queue<Template> free = new ConcurrentLinkedQueue<>();
 
-    private int built;
+    private final AtomicInteger built = new AtomicInteger();
 
     Pool(Path folder) {
       this.folder = folder;
     }
 
-    synchronized Template take(Shape shape) {
+    Template take(Shape shape) {
+      if (shape.peers > 1) {
+        return takeOrBuild(shape);
+      }
+      synchronized (this) {
+        var shared = takeOrBuild(shape);
+        free.add(shared);
+        return shared;
+      }
+    }
+
+    private Template takeOrBuild(Shape shape) {
       for (var template : List.copyOf(free)) {
-        if (template.shape.covers(shape) && (shape.peers == 1 || free.remove(template))) {
+        if (template.shape.covers(shape) && free.remove(template)) {
           return template;
         }
       }
-      var template = build(shape, folder.resolve("template-" + built++));
-      if (shape.peers == 1) {
-        free.add(template);
-      }
-      return template;
+      return build(shape, folder.resolve("template-" + built.incrementAndGet()));
     }
 
     void giveBack(Template template) {

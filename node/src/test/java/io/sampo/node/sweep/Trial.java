@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,6 +44,8 @@ final class Trial {
   private final List<Client> clients;
 
   private boolean salvaged;
+  private String backup = "";
+  private Model backedUp;
 
   Trial(
       Site site,
@@ -52,6 +55,7 @@ final class Trial {
       Random random) {
     this.site = site;
     this.model = model.copy();
+    this.backedUp = model;
     this.copies = Objects.requireNonNull(template.copies().get(model.name()));
     this.replicas = template.shape().replicas();
     this.damages = damages;
@@ -116,11 +120,11 @@ final class Trial {
     }
   }
 
-  /** Backs up, waits for the repair, compares the replicas, and restores. */
+  /** Backs up, waits for the repair, and compares the replicas. */
   void finish() {
-    var client = hits(FileKind.Part.STORE) ? storeClients().getFirst() : clients.getFirst();
-    var backup = attempt(() -> StoredCopies.backUp(client, model));
-    var backedUp = model.copy();
+    var client = backupClient();
+    backup = attempt(() -> StoredCopies.backUp(client, model));
+    backedUp = model.copy();
     Health.await(site, model, replicas);
     for (int peer : site.peers()) {
       var reader = new Client(site, peer, client.damaged());
@@ -134,8 +138,34 @@ final class Trial {
     if (!copies.snapshots().isEmpty()) {
       checkSnapshotsAndArchive(client);
     }
-    StoredCopies.checkBackup(client, backup, backedUp);
-    checkEarlierBackups();
+  }
+
+  /**
+   * Restores the new backup, and checks those from before the damage.
+   *
+   * @param restorer gives the client of a new node that has a peer's store
+   */
+  void restore(Function<Integer, Client> restorer) {
+    StoredCopies.checkBackup(restorer.apply(backupClient().peer()), backup, backedUp);
+    if (hits(FileKind.BACKUP_DESCRIPTOR, FileKind.BACKUP_FILE)) {
+      for (var holder : storeClients()) {
+        fromDamagedStore(() ->
+            StoredCopies.checkBackup(
+                restorer.apply(holder.peer()),
+                copies.backups().get(holder.peer()),
+                copies.content()));
+      }
+    } else {
+      int holder = backupClient().peer() % copies.backups().size();
+      verify(
+          restorer.apply(holder),
+          copies.backups().get(holder),
+          "a backup was taken before the damage");
+    }
+  }
+
+  private Client backupClient() {
+    return hits(FileKind.Part.STORE) ? storeClients().getFirst() : clients.getFirst();
   }
 
   private void checkSnapshotsAndArchive(Client client) {
@@ -149,19 +179,6 @@ final class Trial {
     if (hits(
         FileKind.ARCHIVE_CHUNK, FileKind.ARCHIVE_RANGE, FileKind.WAL, FileKind.BACKUP_DESCRIPTOR)) {
       fromDamagedStore(() -> StoredCopies.checkArchive(client, model));
-    }
-  }
-
-  private void checkEarlierBackups() {
-    if (!hits(FileKind.BACKUP_DESCRIPTOR, FileKind.BACKUP_FILE)) {
-      verify(
-          new Client(site, 0), copies.backups().getFirst(), "a backup was taken before the damage");
-      return;
-    }
-    for (var holder : storeClients()) {
-
-      fromDamagedStore(() ->
-          StoredCopies.checkBackup(holder, copies.backups().get(holder.peer()), copies.content()));
     }
   }
 
