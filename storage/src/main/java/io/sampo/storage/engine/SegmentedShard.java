@@ -331,6 +331,7 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public void retryIndexes() {
     settings.cache().pollInlineCopies();
+    damageHandler.expireVerifications();
     maintainer.startIfDue();
   }
 

@@ -7,6 +7,9 @@ import io.sampo.storage.search.ReadRecovery;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.SegmentFiles;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,10 @@ import java.util.stream.Stream;
  * other file makes the shard fail. Thread-safe.
  */
 final class ShardDamageHandler implements ReadRecovery {
+  /** A row that was just read stays in the page cache, where a bad sector cannot change it. */
+  static final Duration TRUST_TIME = Duration.ofMinutes(1);
+
+  private final InstantSource clock;
   private final ShardState state;
   private final ShardOptimizer optimizer;
   private final Runnable rebuildIndexes;
@@ -29,6 +36,7 @@ final class ShardDamageHandler implements ReadRecovery {
   private final CrashDiagnosis diagnosis = new CrashDiagnosis();
   private final Consumer<StorageFailure> findings;
   private volatile boolean isDamaged;
+  private volatile Instant lastExpiry = Instant.EPOCH;
 
   /** Guarded by the shard's lock. */
   private final List<Consumer<StorageFailure>> listeners = new ArrayList<>();
@@ -41,10 +49,19 @@ final class ShardDamageHandler implements ReadRecovery {
     this.state = state;
     this.optimizer = optimizer;
     this.rebuildIndexes = rebuildIndexes;
-
+    clock = settings.clock();
     findings = settings.damage();
     integrity = new ShardIntegrityChecker(settings.disk(), state.writer().folder());
     damagedIndexes = new DamagedIndexFiles(settings.disk(), state.writer().folder());
+  }
+
+  /** Has responses verify their rows again, once per {@link #TRUST_TIME}. Call it periodically. */
+  void expireVerifications() {
+    var now = clock.instant();
+    if (Duration.between(lastExpiry, now).abs().compareTo(TRUST_TIME) >= 0) {
+      lastExpiry = now;
+      state.segments().forEach(segment -> segment.rows().forgetReturned());
+    }
   }
 
   /** Adds a listener for damage that makes the shard fail, and calls it if that has happened. */

@@ -49,8 +49,11 @@ final class MappingVerifier {
 
   /** Verifies a range of at most one page, unless that was done before. */
   void verifyOnce(long offsetBytes, int lengthBytes) {
-    verifyOnce(offsetBytes >>> PAGE_SHIFT);
-    verifyOnce((offsetBytes + lengthBytes - 1) >>> PAGE_SHIFT);
+    long last = (offsetBytes + lengthBytes - 1) >>> PAGE_SHIFT;
+    verifyOnce(last);
+    if (offsetBytes >>> PAGE_SHIFT != last) {
+      verifyOnce(last - 1);
+    }
   }
 
   private void verifyOnce(long page) {

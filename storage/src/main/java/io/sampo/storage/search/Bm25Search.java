@@ -80,7 +80,7 @@ final class Bm25Search {
         long operation = view.version(row);
         points.add(
             new ScoredPoint(
-                view.verifiedId(row), operation, hits.score(i), null, null, null, null));
+                view.returnedId(row), operation, hits.score(i), null, null, null, null));
       }
     }
     return points;

@@ -217,7 +217,7 @@ final class ParallelTopKSearch {
         var row = hits.row(i);
         points.add(
             new ScoredPoint(
-                view.verifiedId(row), view.version(row), score, null, null, null, null));
+                view.returnedId(row), view.version(row), score, null, null, null, null));
       }
     }
     return points;

@@ -70,7 +70,7 @@ final class PointReader {
   }
 
   private Content content(SegmentView view, int row) {
-    view.segment().rows().verify(row);
+    view.segment().rows().verifyReturned(row);
     if (remainingBytes <= 0 || (payload.isNone() && vectors == null)) {
       return NO_CONTENT;
     }

@@ -111,7 +111,7 @@ final class RandomPointSampler {
     var matching = segments.get(segment).matching();
     var rows = matching.candidates();
     int row = rows == null ? (int) rest : rows.select((int) rest);
-    return row < view.bound() && matching.candidateMatches(row) ? view.verifiedId(row) : null;
+    return row < view.bound() && matching.candidateMatches(row) ? view.returnedId(row) : null;
   }
 
   /** Takes the keys from the ids. Tests the filter only on rows that would enter the sample. */
@@ -136,7 +136,7 @@ final class RandomPointSampler {
       } else {
         deadline.memory().grow(ResultHeapSizeEstimator.RANKED_HIT_BYTES);
       }
-      chosen.add(new Chosen(place, segment.view().verifiedId(row)));
+      chosen.add(new Chosen(place, segment.view().returnedId(row)));
     }
   }
 }

@@ -403,7 +403,6 @@ public record ShardSearcher(
     var meter = new AllocationTracker(deadline.memory());
     try (var tally = usage.tally()) {
       for (var view : segments) {
-
         new FilterMatchingRows(view, FilterPlan.of(filter, view, deadline), tally)
             .forEach(
                 deadline,

@@ -67,7 +67,13 @@ public record SegmentView(
     return row >= 0 && isAlive(row) ? row : -1;
   }
 
-  /** Returns the id of a row that goes into a response, and verifies the row anew. */
+  /** Returns the id of a row that goes into a response. */
+  public PointId returnedId(int row) {
+    segment.rows().verifyReturned(row);
+    return id(row);
+  }
+
+  /** Returns the id of a row on which a write or a repair depends, and verifies the row anew. */
   public PointId verifiedId(int row) {
     segment.rows().verify(row);
     return id(row);

@@ -280,7 +280,13 @@ class VerifiedRequestsTest {
           file,
           damage,
           0.4,
-          VerifiedRequestsTest::readAll,
+          rig -> {
+            readAll(rig);
+            if (file.endsWith(SegmentFiles.ROWS)) {
+              rig.pass(ShardDamageHandler.TRUST_TIME);
+              rig.engine().retryIndexes();
+            }
+          },
           rig -> assertReads(rig, reads().size() - 2));
     }
   }

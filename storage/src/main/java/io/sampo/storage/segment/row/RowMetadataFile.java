@@ -12,6 +12,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /// A segment's row metadata: one fixed-size, little-endian record per row. One writer thread, any
 /// number of readers. Every accessor verifies the row at its first use.
@@ -34,6 +35,11 @@ public final class RowMetadataFile {
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final ValueLayout.OfInt INT =
       ValueLayout.JAVA_INT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
+
+  private static final long[] NO_ROWS = {};
+
+  /** One bit per verified row. Threads race on it, because a lost bit only repeats the work. */
+  private volatile long[] returned = NO_ROWS;
 
   private final AppendFile file;
   private final int flagWords;
@@ -76,7 +82,24 @@ public final class RowMetadataFile {
     return file;
   }
 
-  /** Verifies a row even if it was used before, because it is returned, copied or overwritten. */
+  /** Verifies a row for a response, unless that was done since {@link #forgetReturned}. */
+  public void verifyReturned(int row) {
+    var known = returned;
+    if (row >>> 6 >= known.length) {
+      known = Arrays.copyOf(known, (rows() >>> 6) + 1);
+      returned = known;
+    }
+    if ((known[row >>> 6] & (1L << row)) == 0) {
+      verify(row);
+      known[row >>> 6] |= 1L << row;
+    }
+  }
+
+  public void forgetReturned() {
+    returned = NO_ROWS;
+  }
+
+  /** Verifies a row even if it was used before, because it is copied or decides a write. */
   public void verify(int row) {
     file.verify((long) row * strideBytes, strideBytes);
   }
