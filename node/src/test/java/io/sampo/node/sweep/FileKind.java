@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -125,7 +124,7 @@ enum FileKind {
   /** Returns true if enough peers of a layout have such files. */
   boolean existsIn(Damage.Layout layout) {
     return switch (layout) {
-      case SINGLE -> !EnumSet.of(PEER_ID, MEMBERS, PEER_PROTOCOLS, ARRIVAL_MARKER).contains(this);
+      case SINGLE -> this != PEER_PROTOCOLS && this != ARRIVAL_MARKER;
       case ONE_PEER -> true;
       case TWO_PEERS -> this != ARCHIVE_RANGE && this != ARCHIVE_CHUNK;
     };

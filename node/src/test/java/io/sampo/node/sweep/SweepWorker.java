@@ -27,8 +27,14 @@ final class SweepWorker {
 
   private static final int MAX_MESSAGE_CHARS = 900;
 
-  /** A stopped node leaves some memory behind, so a new process takes over after this many. */
-  private static final int MAX_RUNS = 220;
+  /**
+   * A stopped node leaves heap and direct memory behind, so a new process takes over after this
+   * many.
+   */
+  private static final int MAX_RUNS = 40;
+
+  /** It also leaves mappings, of which Linux allows 65,530 by default. */
+  private static final int MAX_MAPPINGS = 35_000;
 
   private SweepWorker() {}
 
@@ -52,6 +58,9 @@ final class SweepWorker {
     var lanes = new Semaphore(options.parallel);
     int first = Integer.parseInt(arguments[1]);
     for (int number : IntStream.range(first, runs.size()).limit(MAX_RUNS).toArray()) {
+      if (Files.readAllLines(Path.of("/proc/self/maps")).size() > MAX_MAPPINGS) {
+        break;
+      }
       int taken = Math.min(options.parallel, runs.get(number).round().lanes());
       lanes.acquireUninterruptibly(taken);
       System.err.println(BEGIN + number);

@@ -15,10 +15,10 @@ import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.TestBucket;
-import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.model.PeerId;
@@ -113,17 +113,18 @@ class DamagedReplicaCopyTest extends CopyFixture {
   }
 
   @Test
-void aSnapshotIsWorthARetryWhileTheIntactReplicaIsUnavailable() throws IOException {
-var node = start(1, 2);
-fill();
-peers.removeLast().close();
-Polling.await(() -> !node.node().metadataPlane().peers().allows(PeerUse.WORK, new PeerId(2)));
-Fault.FLIPPED.apply(live(node, VECTORS));
+  void aSnapshotIsWorthARetryWhileTheIntactReplicaIsUnavailable() throws IOException {
+    var node = start(1, 2);
+    fill();
+    peers.removeLast().close();
+    Polling.await(() -> !node.node().metadataPlane().peers().allows(PeerUse.WORK, new PeerId(2)));
+    Fault.FLIPPED.apply(live(node, VECTORS));
 
-assertThatThrownBy(() -> get(node.node().snapshots().create(COLLECTION))).hasMessageContaining("temporarily unavailable");
-}
+    assertThatThrownBy(() -> get(node.node().snapshots().create(COLLECTION)))
+        .hasMessageContaining("temporarily unavailable");
+  }
 
-@Test
+  @Test
   void aForkRecoversTheReplicaWhoseSourceIsDamaged() throws IOException {
     var node = start(1, 2);
     var before = fill();

@@ -75,7 +75,7 @@ public record ReplicaFilePinner(
     for (var entry : entries) {
       for (var shard : ReadableShards.of(entry)) {
         var peers = entry.holders(shard, ReplicaState::isActive).toList();
-holding.add(
+        holding.add(
             hold(entry, shard, peers, suspects.getOrDefault(entry.replica(shard), List.of()))
                 .thenApply(files -> new PinnedShard(entry, shard, files))
                 .toCompletableFuture());
@@ -91,24 +91,26 @@ holding.add(
 
   /**
    * Fills a folder with the verified files of another replica, in place of this peer's damaged one.
-   * Throws {@code damage} if there is none, but an error worth a retry if one is only unavailable. Blocks.
+   * Throws {@code damage} if there is none, but an error worth a retry if one is only unavailable.
+   * Blocks.
    */
   FrozenReplica substitute(CollectionEntry entry, DamagedReplicaException damage, Path folder) {
     var shard = damage.replica().shard();
-var peers = entry.holders(shard, ReplicaState::isActive).filter(peer -> !peer.equals(self)).toList();
-var suspects = new ArrayList<PeerId>();
-while (!peers.isEmpty() && suspects.size() < MAX_DAMAGED_ATTEMPTS) {
-try (var pinned = Futures.join(hold(entry, shard, peers, suspects))) {
+    var peers =
+        entry.holders(shard, ReplicaState::isActive).filter(peer -> !peer.equals(self)).toList();
+    var suspects = new ArrayList<PeerId>();
+    while (!peers.isEmpty() && suspects.size() < MAX_DAMAGED_ATTEMPTS) {
+      try (var pinned = Futures.join(hold(entry, shard, peers, suspects))) {
         suspects.add(pinned.peer());
         download(pinned, folder);
         return new FrozenReplica(damage.replica(), Optional.empty(), folder);
       } catch (DamagedReplicaException _) {
         // That peer is a suspect now.
       } catch (CompletionException e) {
-if (!(Futures.cause(e) instanceof DamagedReplicaException)) {
-throw e;
-}
-break;
+        if (!(Futures.cause(e) instanceof DamagedReplicaException)) {
+          throw e;
+        }
+        break;
       }
     }
     throw damage;
@@ -131,7 +133,7 @@ break;
   /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */
   private CompletionStage<PinnedReplicaFiles> hold(
       CollectionEntry entry, ShardId shard, List<PeerId> holders, List<PeerId> suspects) {
-var peers = new ArrayList<>(holders);
+    var peers = new ArrayList<>(holders);
     Collections.rotate(peers, shard.value());
     peers.sort(Comparator.comparingInt(suspects::lastIndexOf));
     var byLiveness = peers.stream().collect(Collectors.partitioningBy(canWork));
