@@ -106,10 +106,12 @@ public final class ValidationErrors {
           "value \"%s\" invalid, must be from 1 to %d characters"
               .formatted(name, MAX_COLLECTION_NAME));
     }
-    name.chars()
-        .filter(c -> forbidden.indexOf(c) >= 0)
-        .findFirst()
-        .ifPresent(c -> add(path, "collection name cannot contain \"" + (char) c + "\" char"));
+    for (int i = 0; i < name.length(); i++) {
+      if (forbidden.indexOf(name.charAt(i)) >= 0) {
+        add(path, "collection name cannot contain \"" + name.charAt(i) + "\" char");
+        return;
+      }
+    }
   }
 
   /** Validates the name of a vector that is being added or dropped. */

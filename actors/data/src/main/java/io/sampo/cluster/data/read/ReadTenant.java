@@ -70,16 +70,7 @@ public final class ReadTenant {
 
   /** Returns a hash of the values that a read asks of tenant fields, or 0 if there are none. */
   public static long hashValues(Map<String, FieldSchema> indexes, PointRead<?> request) {
-    var fields = new HashSet<JsonPath>();
-    indexes.forEach((field, schema) -> {
-      if (Boolean.TRUE.equals(schema.params().isTenant())) {
-        fields.add(JsonPath.of(field).each());
-      }
-    });
-    if (fields.isEmpty()) {
-      return 0;
-    }
-    var values = new Values(fields, new HashSet<>());
+    var values = new Values(indexes);
     switch (request) {
       case PointRead.Retrieve _ -> {}
       case PointRead.Scroll scroll -> values.add(scroll.filter());
@@ -89,11 +80,33 @@ public final class ReadTenant {
       case PointRead.Search<?> search ->
           search.queries().forEach(query -> values.add(query.root()));
     }
-    return values.hashes().stream().mapToLong(Long::longValue).sum();
+    return values.hashes.isEmpty() ? 0 : values.hashes.stream().mapToLong(Long::longValue).sum();
   }
 
-  /** Collects the hashes of the values that filters ask of the tenant {@code fields}. */
-  private record Values(Set<JsonPath> fields, Set<Long> hashes) {
+  /** Collects the hashes of the values that filters ask of tenant fields. */
+  private static final class Values {
+    private final Map<String, FieldSchema> indexes;
+    private final Set<Long> hashes = new HashSet<>();
+    private @Nullable Set<JsonPath> fields;
+
+    Values(Map<String, FieldSchema> indexes) {
+      this.indexes = indexes;
+    }
+
+    /** Parses the tenant fields at the first match, since many reads have none. */
+    private Set<JsonPath> fields() {
+      if (fields == null) {
+        var parsed = new HashSet<JsonPath>();
+        indexes.forEach((field, schema) -> {
+          if (Boolean.TRUE.equals(schema.params().isTenant())) {
+            parsed.add(JsonPath.of(field).each());
+          }
+        });
+        fields = parsed;
+      }
+      return fields;
+    }
+
     void add(Prefetch stage) {
       add(stage.filter());
       stage.prefetch().forEach(this::add);
@@ -112,7 +125,8 @@ public final class ReadTenant {
       if (condition instanceof Condition.Sub(var inner)) {
         add(inner);
       } else if (condition instanceof Condition.Field field
-          && fields.contains(field.key().each())) {
+          && field.match() != null
+          && fields().contains(field.key().each())) {
         add(field.match());
       }
     }

@@ -308,8 +308,12 @@ public final class ShardRouter {
 
   /** Returns true if a replica serves reads, or will as soon as it has been created. */
   private static boolean servesOrIsNew(ReplicaSet set) {
-    return set.states().values().stream()
-        .anyMatch(state -> state.servesReads() || state == ReplicaState.INITIALIZING);
+    for (var state : set.states().values()) {
+      if (state.servesReads() || state == ReplicaState.INITIALIZING) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the local replica's data, even if its state forbids ordinary reads. */
