@@ -34,14 +34,12 @@ final class Restores {
 
   /** Waits until the collection has no running restore, and returns its last one, if any. */
   static JsonNode awaitEnd(Life life, String target) {
-    Waits.until(
+    return Waits.until(
         "a restore has ended",
-        () -> {
-          var restore = last(life, target);
-          return Waits.unless(
-              restore.path("stage").asText().matches("|finished|failed|aborted"), restore);
-        });
-    return last(life, target);
+        () -> last(life, target),
+        restore ->
+            Waits.unless(
+                restore.path("stage").asText().matches("|finished|failed|aborted"), restore));
   }
 
   private static JsonNode last(Life life, String target) {
