@@ -13,8 +13,6 @@ import java.util.Set;
 
 /** What must hold during a fault, and what must hold once the cluster is healthy again. */
 final class Checks {
-  private static final String KEYS = "/cluster/metadata/keys";
-
   private final Deployment deployment;
   private final Clients clients;
   private final Cli cli;
@@ -55,6 +53,7 @@ final class Checks {
   void afterRecovery() {
     Patience.LONG.require(Kind.STUCK, "the metadata cannot be changed", this::mark);
     requireOneCluster();
+    requireSameMetadata();
     clients.setWriting(false);
     for (var machine : deployment.machines()) {
       for (var target : Target.values()) {
@@ -82,6 +81,54 @@ final class Checks {
     requireOneCluster();
   }
 
+  /** Changes the metadata, and returns whether these machines soon have the change. */
+  boolean bringUpToDate(List<Machine> machines) {
+    return Patience.SHORT.allows(this::mark)
+        && Patience.SHORT.allows(
+            () -> machines.stream().allMatch(it -> missingMarks(it).isEmpty()));
+  }
+
+  private Set<String> missingMarks(Machine machine) {
+    var missing = new HashSet<>(marks);
+    machine
+        .ask("GET", Metadata.KEYS, "")
+        .ifPresent(keys -> keys.forEach(key -> missing.remove(key.asText())));
+    return missing;
+  }
+
+  /** Requires that all peers come to show the same metadata. Every collection must be available. */
+  void requireSameMetadata() {
+    Patience.LONG.requireNo(Kind.SPLIT, () -> Metadata.differenceAmong(deployment.machines()));
+  }
+
+  /** Requires that a text of deleted payloads leaves every file of every volume. */
+  void requireErased(String text) {
+    Patience.LONG.requireNo(Kind.NOT_ERASED, () -> tracesOf(text).or(() -> tracesOf(text)));
+  }
+
+  /** One search can miss a file that is renamed meanwhile, so the caller makes two. */
+  private Optional<String> tracesOf(String text) {
+    var traces = new ArrayList<String>();
+    for (var machine : deployment.machines()) {
+      var files = machine.volume().filesWith(text);
+      if (!files.isEmpty()) {
+        traces.add("%s has them in %s".formatted(machine, files));
+      }
+    }
+    return Optional.of("the payloads with %s were deleted, but %s".formatted(text, traces))
+        .filter(_ -> !traces.isEmpty());
+  }
+
+  /** Returns the acknowledged metadata keys so far. */
+  Set<String> marks() {
+    return Set.copyOf(marks);
+  }
+
+  /** Exempts the metadata since {@link #marks}, after most voters were rolled back. */
+  void forfeitMetadataExcept(Set<String> earlier) {
+    marks.retainAll(earlier);
+  }
+
   /** Exempts the metadata so far, for a flag that is documented to discard it. */
   void forfeitMetadata() {
     marks.clear();
@@ -95,7 +142,7 @@ final class Checks {
   private boolean mark(Machine through) {
     var key = "mark-" + attempts++;
     return through.view().filter(view -> view.leader() != 0).isPresent()
-        && through.send("PUT", KEYS + "/" + key + "?wait=true&timeout=3", "true").isOk()
+        && through.send("PUT", Metadata.KEYS + "/" + key + "?wait=true&timeout=3", "true").isOk()
         && marks.add(key);
   }
 
@@ -114,10 +161,7 @@ final class Checks {
             if (twin != null) {
               return Optional.of("%s and %s are ready with one peer id".formatted(twin, machine));
             }
-            var missing = new HashSet<>(marks);
-            machine
-                .ask("GET", KEYS, "")
-                .ifPresent(keys -> keys.forEach(key -> missing.remove(key.asText())));
+            var missing = missingMarks(machine);
             if (!missing.isEmpty()) {
               return Optional.of(
                   "%s is ready without the acknowledged metadata %s".formatted(machine, missing));

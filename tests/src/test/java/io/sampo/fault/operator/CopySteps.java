@@ -1,6 +1,7 @@
 package io.sampo.fault.operator;
 
 import io.sampo.fault.operator.Violation.Kind;
+import java.net.URI;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -8,8 +9,8 @@ import java.util.stream.IntStream;
 
 /** The steps about where copies are kept. Each works on a collection of its own, and deletes it. */
 final class CopySteps {
-  private static final String NAME = "copies";
-  private static final String PATH = "/collections/" + NAME;
+  static final String NAME = "copies";
+  static final String PATH = "/collections/" + NAME;
   private static final String KEY = "\"shard_key\": \"site\"";
   private static final int POINTS = 60;
 
@@ -46,12 +47,12 @@ final class CopySteps {
       scene.start(listener);
     }
     awaitListenerReplicas(scene, id, shards);
-    restoreFrom(scene, List.of(listener));
+    restore(scene, takeSnapshots(scene, List.of(listener)));
     deployment.call("DELETE", PATH, "");
     MemberSteps.drain(scene, listener);
   }
 
-  private static Machine addListener(Scene scene) {
+  static Machine addListener(Scene scene) {
     var deployment = scene.deployment();
     var normal = scene.anyMachine();
     var listener = deployment.add();
@@ -81,7 +82,7 @@ final class CopySteps {
             .formatted(source.shard(), source.peer(), peer));
   }
 
-  private static void awaitListenerReplicas(Scene scene, long peer, int shards) {
+  static void awaitListenerReplicas(Scene scene, long peer, int shards) {
     awaitLayout(
         scene,
         Kind.LOST,
@@ -116,12 +117,12 @@ final class CopySteps {
   static void restoreSnapshots(Scene scene) {
     createWithKey(scene, "\"shards_number\": " + scene.deployment().size());
     fill(scene, 0);
-    restoreFrom(scene, scene.dice().shuffled(scene.deployment().machines()));
+    restore(scene, takeSnapshots(scene, scene.dice().shuffled(scene.deployment().machines())));
     scene.deployment().call("DELETE", PATH, "");
   }
 
   /** Drops a key first, so that a restored copy of the collection has other shard ids. */
-  private static void createWithKey(Scene scene, String settings) {
+  static void createWithKey(Scene scene, String settings) {
     var deployment = scene.deployment();
     deployment.call(
         "PUT",
@@ -132,7 +133,7 @@ final class CopySteps {
     deployment.call("PUT", PATH + "/shards?timeout=50", "{%s, %s}".formatted(KEY, settings));
   }
 
-  private static void fill(Scene scene, int firstId) {
+  static void fill(Scene scene, int firstId) {
     var points =
         IntStream.range(firstId, firstId + POINTS)
             .mapToObj("{\"id\": %d, \"vector\": [1, 2]}"::formatted)
@@ -160,15 +161,18 @@ final class CopySteps {
         layout -> !layout.isChanging() && layout.shards() == shards);
   }
 
-  /** Restores the snapshots into a new collection, and then again over later points. */
-  private static void restoreFrom(Scene scene, List<Machine> sources) {
+  static List<URI> takeSnapshots(Scene scene, List<Machine> sources) {
     var deployment = scene.deployment();
-    var locations =
-        sources.stream()
-            .map(source ->
-                deployment.call(source, "POST", PATH + "/snapshots", "").path("name").asText())
-            .map(name -> deployment.snapshots().resolve(NAME).resolve(name).toUri())
-            .toList();
+    return sources.stream()
+        .map(source ->
+            deployment.call(source, "POST", PATH + "/snapshots", "").path("name").asText())
+        .map(name -> deployment.snapshots().resolve(NAME).resolve(name).toUri())
+        .toList();
+  }
+
+  /** Restores the snapshots into a new collection, and then again over later points. */
+  static void restore(Scene scene, List<URI> locations) {
+    var deployment = scene.deployment();
     deployment.call("DELETE", PATH, "");
     for (int pass = 0; pass < 2; pass++) {
       if (pass > 0) {
@@ -185,15 +189,14 @@ final class CopySteps {
     }
   }
 
-  private static void requireAllPoints(Scene scene) {
+  static void requireAllPoints(Scene scene) {
     var count = scene.deployment().call("POST", PATH + "/points/count", "{\"exact\": true}");
     if (count.path("count").asInt() != POINTS) {
       throw new Violation(Kind.LOST, "%s has %s instead of %d".formatted(NAME, count, POINTS));
     }
   }
 
-  private static void awaitLayout(
-      Scene scene, Kind kind, String otherwise, Predicate<Layout> condition) {
+  static void awaitLayout(Scene scene, Kind kind, String otherwise, Predicate<Layout> condition) {
     Patience.LONG.requireNo(
         kind,
         () ->

@@ -161,7 +161,7 @@ final class Deployment implements AutoCloseable {
   /**
    * Waits until a start has an outcome. Staying unready is one, because a peer may wait for others.
    */
-  private void awaitOutcome(Machine machine) {
+  void awaitOutcome(Machine machine) {
     awaitListening(machine);
     Patience.SHORT.allows(() ->
         !machine.isRunning()

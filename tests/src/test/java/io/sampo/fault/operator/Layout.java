@@ -5,6 +5,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -56,6 +57,16 @@ record Layout(int shards, List<Replica> replicas, List<JsonNode> transfers, bool
   boolean survivesLossOf(Collection<Long> peers) {
     return hasEveryShard(
         replicas.stream().filter(Replica::isInSync).filter(one -> !peers.contains(one.peer())));
+  }
+
+  /** Returns whether one shard has an in-sync replica on a peer other than these. */
+  boolean survivesLossOf(Collection<Long> peers, int shard) {
+    return replicas.stream()
+        .anyMatch(one -> one.shard() == shard && one.isInSync() && !peers.contains(one.peer()));
+  }
+
+  Set<Long> peers() {
+    return replicas.stream().map(Replica::peer).collect(Collectors.toSet());
   }
 
   boolean hasShardWithoutReplica() {

@@ -2,6 +2,7 @@ package io.sampo.fault.operator;
 
 import io.sampo.fault.operator.Violation.Kind;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -30,12 +31,18 @@ final class Losses {
   /** Prepares for the loss of these machines' volumes. The cluster must be healthy. */
   void expect(List<Machine> victims) {
     var ids = victims.stream().map(victim -> victim.id().orElseThrow()).toList();
-    for (var collection : Target.COLLECTIONS) {
-      if (!Layout.of(deployment.call("GET", Layout.path(collection), "")).survivesLossOf(ids)) {
-        exposed.add(collection);
-      }
-    }
-    journal.note("%s have the only replica of a shard of %s", victims, exposed);
+    var collections =
+        Target.COLLECTIONS.stream()
+            .filter(name ->
+                !Layout.of(deployment.call("GET", Layout.path(name), "")).survivesLossOf(ids))
+            .toList();
+    journal.note("%s have the only replica of a shard of %s", victims, collections);
+    expectLossOf(collections);
+  }
+
+  /** Prepares for the loss of a shard of each of these collections. The cluster must be healthy. */
+  void expectLossOf(Collection<String> collections) {
+    exposed.addAll(collections);
     if (!exposed.isEmpty()) {
       clients.update(ledger ->
           List.of(Target.values())

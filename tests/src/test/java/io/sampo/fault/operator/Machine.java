@@ -88,14 +88,33 @@ final class Machine {
 
   /** Takes a copy of a running machine's volume and settings, as a cloned virtual machine does. */
   void cloneFrom(Machine original) {
-    original.peer.pause();
-    try {
-      original.volume().copyTo(volume());
-    } finally {
-      original.peer.resume();
-    }
+    original.copyVolumeTo(volume());
     fixId(original.fixedId);
     id = original.id;
+  }
+
+  /** Keeps a copy of one instant of the running machine's volume, as a disk snapshot does. */
+  void takeImage() {
+    copyVolumeTo(image());
+  }
+
+  /** Puts the copy from {@link #takeImage} in the place of the stopped machine's volume. */
+  void restoreImage() {
+    volume().swapWith(image());
+    image().wipe();
+  }
+
+  private Volume image() {
+    return new Volume(peer.process().folder().resolve("image"));
+  }
+
+  private void copyVolumeTo(Volume copy) {
+    peer.pause();
+    try {
+      volume().copyTo(copy);
+    } finally {
+      peer.resume();
+    }
   }
 
   /** Exchanges the volumes, and with them any configured peer ids. */

@@ -34,7 +34,7 @@ class OperatorFaultTest {
 
   @Test
   @Tag("long")
-  @Timeout(3600)
+  @Timeout(5400)
   void fourPeersSurviveEveryStep() throws IOException {
     assertIsWell(RoundPlan.drawn(1).withPeers(4).withSteps(List.of(Step.values())));
   }

@@ -8,9 +8,11 @@ import java.util.function.Supplier;
 /** How long a round polls. The pauses grow, because some conditions start a JVM. */
 enum Patience {
   /** For what may rightly never happen, so that no verdict depends on it. */
-  SHORT(Duration.ofSeconds(20)),
+  SHORT(Duration.ofSeconds(20), true),
   /** For what must happen. Only a hang reaches it, even on a busy machine. */
-  LONG(Duration.ofMinutes(3));
+  LONG(Duration.ofMinutes(3), true),
+  /** Like {@link #LONG}, with pauses that stay short, for a moment that passes quickly. */
+  ALERT(Duration.ofMinutes(3), false);
 
   private static final long MIN_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -18,9 +20,11 @@ enum Patience {
   private static final int PAUSE_DIVISOR = 8;
 
   private final Duration limit;
+  private final boolean slowsDown;
 
-  Patience(Duration limit) {
+  Patience(Duration limit, boolean slowsDown) {
     this.limit = limit;
+    this.slowsDown = slowsDown;
   }
 
   /** Polls until the condition holds, and returns false if it did not in time. */
@@ -48,7 +52,7 @@ enum Patience {
       if (found.isEmpty() || waited > limit.toNanos()) {
         return found;
       }
-      pause(Duration.ofNanos(Math.max(MIN_PAUSE_NANOS, waited / PAUSE_DIVISOR)));
+      pause(Duration.ofNanos(Math.max(MIN_PAUSE_NANOS, slowsDown ? waited / PAUSE_DIVISOR : 0)));
     }
   }
 

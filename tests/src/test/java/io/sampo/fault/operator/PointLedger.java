@@ -51,6 +51,11 @@ final class PointLedger {
     acknowledged.put(target, (BitSet) ids.clone());
   }
 
+  /** Exempts all other points, after the volumes that had them were rolled back. */
+  void retain(BitSet ids) {
+    acknowledged.values().forEach(own -> own.and(ids));
+  }
+
   private BitSet of(Target target) {
     return acknowledged.computeIfAbsent(target, _ -> new BitSet());
   }

@@ -58,6 +58,18 @@ enum StatusAdvice {
       return asked.send("PUT", advice.group(1), advice.group(2)).isOk();
     }
   },
+  /** A rolled-back replica has nothing to salvage, so the operator takes the backup. */
+  RESTORE_SET_ASIDE(
+      "Collection '(\\w+)' has no active replica.*sampo salvage.*restore the collection from a backup") {
+    @Override
+    boolean follow(Scene scene, Machine asked, MatchResult advice) {
+      boolean isLost = scene.losses().mayLose(advice.group(1));
+      if (isLost) {
+        scene.losses().giveUp(advice.group(1), advice.group());
+      }
+      return isLost;
+    }
+  },
   RESTORE("Collection '(\\w+)' has no active replica.*restore the collection from a backup") {
     @Override
     boolean follow(Scene scene, Machine asked, MatchResult advice) {

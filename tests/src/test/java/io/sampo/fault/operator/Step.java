@@ -25,7 +25,14 @@ public enum Step implements RoundStep {
   LOSE_MAJORITY(2, MemberSteps::loseMajority),
   LISTEN(2, CopySteps::listen),
   PLACE_KEY(2, CopySteps::placeKey),
-  RESTORE_SNAPSHOTS(2, CopySteps::restoreSnapshots);
+  RESTORE_SNAPSHOTS(2, CopySteps::restoreSnapshots),
+  ROLL_BACK_ONE(2, Rollback::ofOne),
+  ROLL_BACK_SOME(3, Rollback::ofSome),
+  ROLL_BACK_ALL(1, Rollback::ofAll),
+  CRASH_LOOP(3, OutageSteps::crashInALoop),
+  DELETE_WHILE_DOWN(3, OutageSteps::deleteWhileDown),
+  REPLACE_PLACED_PEER(3, ReplacementSteps::replacePlacedPeer),
+  REPLACE_LISTENER(2, ReplacementSteps::replaceListener);
 
   private final int minPeers;
   private final Consumer<Scene> action;

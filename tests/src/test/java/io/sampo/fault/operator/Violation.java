@@ -9,7 +9,7 @@ final class Violation extends AssertionError {
     LOST,
     /** Requests fail, although a reachable replica could serve them. */
     UNAVAILABLE,
-    /** Ready peers are not one cluster. */
+    /** Ready peers are not one cluster, or have different metadata. */
     SPLIT,
     /** {@code sampo status} contradicts what the peers do. */
     FALSE_STATUS,
@@ -23,6 +23,8 @@ final class Violation extends AssertionError {
     BAD_ERROR,
     /** A shard key has left its placement, although a listed peer could hold it. */
     MISPLACED,
+    /** A volume keeps payloads that were deleted. */
+    NOT_ERASED,
     /** A procedure does not end, or following the advice does not make the cluster healthy. */
     STUCK
   }

@@ -1,0 +1,54 @@
+package io.sampo.fault.operator;
+
+import io.sampo.fault.operator.Violation.Kind;
+import java.util.List;
+import java.util.Optional;
+
+/** Moves replicas of the clients' collections. */
+final class Moves {
+  private Moves() {}
+
+  /** Asks once for a move, and does not wait for its end. */
+  static void start(Scene scene, String collection, Layout.Replica replica, Machine target) {
+    var outcome =
+        target.send(
+            "POST",
+            Layout.path(collection),
+            "{\"move_shard\": {\"shard_id\": %d, \"from_peer_id\": %d, \"to_peer_id\": %d}}"
+                .formatted(replica.shard(), replica.peer(), target.id().orElseThrow()));
+    scene.journal().note("move %s of %s to %s: %s", replica, collection, target, outcome);
+  }
+
+  /** Waits until every peer sees all replicas in sync and no transfer, and returns that layout. */
+  static Layout awaitRest(Scene scene, String collection) {
+    Patience.LONG.requireNo(
+        Kind.STUCK,
+        () ->
+            scene.deployment().machines().stream()
+                .map(machine -> Layout.read(machine, collection))
+                .filter(layout -> layout.filter(Layout::isSettled).isEmpty())
+                .map(layout -> "%s does not come to rest: %s".formatted(collection, layout))
+                .findFirst());
+    return Layout.of(scene.deployment().call("GET", Layout.path(collection), ""));
+  }
+
+  /** Moves away the shards of which a machine has the only replica. */
+  static void evacuate(Scene scene, Machine machine) {
+    var ids = List.of(machine.id().orElseThrow());
+    var target = scene.anyOther(machine);
+    for (var collection : Target.COLLECTIONS) {
+      Patience.LONG.requireNo(
+          Kind.STUCK,
+          () -> {
+            var layout = awaitRest(scene, collection);
+            var sole =
+                layout.replicas().stream()
+                    .filter(replica -> !layout.survivesLossOf(ids, replica.shard()))
+                    .toList();
+            sole.forEach(replica -> start(scene, collection, replica, target));
+            return Optional.of("%s of %s do not move".formatted(sole, collection))
+                .filter(_ -> !sole.isEmpty());
+          });
+    }
+  }
+}
