@@ -44,10 +44,10 @@ record Secret(String text, boolean isKey) {
           PATH + "/index?wait=true",
           "{\"field_name\": \"card\", \"field_schema\": \"keyword\"}");
     }
-    var point = "{\"id\": %d, \"vector\": [1, 2], \"payload\": {\"card\": \"%s\"}}";
+    var payload = "\"payload\": {\"card\": \"%s\"}".formatted(text);
     var points =
         IntStream.range(0, POINTS)
-            .mapToObj(id -> point.formatted(id, text))
+            .mapToObj(id -> "{\"id\": %d, \"vector\": [1, 2], %s}".formatted(id, payload))
             .collect(Collectors.joining(", "));
     deployment.call(
         "PUT",
