@@ -17,6 +17,9 @@ final class CommitGroup {
   /** The latest WAL truncation of each replica in this group commit. */
   final Map<String, WalIndexUpdate.Delete> deletions = new HashMap<>();
 
+  /** The replicas whose events this group commit deletes for good. */
+  final List<String> removed = new ArrayList<>();
+
   boolean isRetry;
   long freeBytes;
   int writes;

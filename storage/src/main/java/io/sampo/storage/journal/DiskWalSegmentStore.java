@@ -14,6 +14,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 /** WAL segment files in a local directory, which is locked against other journals while open. */
 final class DiskWalSegmentStore implements WalSegmentStore {
   private static final Pattern NAME = Pattern.compile("(\\d{10})\\.log");
+  private static final String DRAFT = "draft.tmp";
 
   /** The alignment of uncached reads, and the limit of the JDK's native buffer for other reads. */
   private static final int CHUNK_BYTES = 1 << 20;
@@ -138,6 +140,26 @@ final class DiskWalSegmentStore implements WalSegmentStore {
   @Override
   public void delete(int segment) throws IOException {
     Files.deleteIfExists(path(segment));
+  }
+
+  @Override
+  public WalSegmentFile createDraft() throws IOException {
+    deleteDraft();
+    return new DiskLogFile(
+        FileChannel.open(
+            folder.resolve(DRAFT), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+  }
+
+  @Override
+  public void replaceWithDraft(int segment) throws IOException {
+    var draft = folder.resolve(DRAFT);
+    Files.setLastModifiedTime(draft, Files.getLastModifiedTime(path(segment)));
+    Files.move(draft, path(segment), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  @Override
+  public void deleteDraft() throws IOException {
+    Files.deleteIfExists(folder.resolve(DRAFT));
   }
 
   @Override

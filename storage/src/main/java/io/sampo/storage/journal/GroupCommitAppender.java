@@ -87,6 +87,9 @@ final class GroupCommitAppender {
     boolean keeps =
         (settings.historyBytes() > 0 && request.upTo() != DELETE_ALL) || holds.covers(pid);
     long keptFrom = keeps ? before.keptFrom() : upTo + 1;
+    if (request.upTo() == DELETE_ALL) {
+      group.removed.add(pid); // even without a new record: evicted events may still be in the files
+    }
     if (upTo > before.upTo() || (upTo == before.upTo() && keptFrom > before.keptFrom())) {
       try {
         appendDeletion(pid, upTo, keptFrom, group);

@@ -100,6 +100,7 @@ final class Journal implements AutoCloseable {
       HistoryHolds holds,
       WalOwner owner) {
     try {
+      files.deleteDraft();
       LocalizedNameMigration.run(settings.folder(), files);
       var recovered = WalRecovery.atStart(files, settings, owner);
       try {
@@ -140,7 +141,7 @@ final class Journal implements AutoCloseable {
   /**
    * Truncates one replica's WAL events up to a sequence number, without resetting its numbering.
    * The events stay readable for catch-up while space allows, unless {@code upTo} is {@link
-   * Long#MAX_VALUE} and nothing holds them.
+   * Long#MAX_VALUE} and nothing holds them. They are then {@linkplain WalEraser erased} too.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
     var response = new CompletableFuture<Void>();

@@ -356,6 +356,12 @@ final class LogIndex implements AutoCloseable {
   private void delete(WalIndexWriteBatch pending, WalIndexUpdate.Delete delete) {
     var state = stateFor(pending, delete.persistenceId());
     long from = state.deletedTo + 1;
+    long keptFrom = Math.min(delete.keptFrom(), delete.upTo() + 1);
+    if (state.trimmedTo >= state.highest && keptFrom > delete.upTo()) {
+      // The replica has no entries. A rebuild meets such a deletion for each erased event.
+      state.trimmedTo = Math.max(state.trimmedTo, delete.upTo());
+      from = keptFrom;
+    }
     while (from <= delete.upTo()) {
       var chunk = entriesOf(state.number, from, delete.upTo(), CHUNK);
       if (chunk.isEmpty()) {
@@ -367,7 +373,7 @@ final class LogIndex implements AutoCloseable {
       }
       from = chunk.getLast().sequenceNumber() + 1;
     }
-    evictBelow(pending, state, Math.min(delete.keptFrom(), delete.upTo() + 1), Integer.MAX_VALUE);
+    evictBelow(pending, state, keptFrom, Integer.MAX_VALUE);
     raise(state, Math.max(delete.highest(), delete.upTo()), delete.upTo());
     state.deletionSegment = Math.max(state.deletionSegment, delete.segment());
     pending.touch(state);
@@ -449,7 +455,9 @@ final class LogIndex implements AutoCloseable {
   List<Entry> kept(String persistenceId, long from, long to, int max) {
     return guarded(() -> {
       var state = pids.get(persistenceId);
-      return state == null ? List.of() : entriesOf(state.number, from, to, max);
+      return state == null
+          ? List.of()
+          : entriesOf(state.number, Math.max(from, state.keptFrom), to, max);
     });
   }
 

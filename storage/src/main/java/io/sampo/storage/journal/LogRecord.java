@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A deletion's body is the first sequence number (8 bytes) retained as history; without a body
- * nothing is retained.
+ * nothing is retained. Zeros follow it if the record has replaced an event.
  *
  * <p>The record's own location and durable offset distinguish a torn write from corruption: bytes
  * below any later record's durable offset had been fsynced.

@@ -80,6 +80,27 @@ final class RecordWriter {
     return seal(out, place, start);
   }
 
+  /**
+   * Turns the event at {@code start} into a deletion record of the same length, which says that the
+   * replica's events up to this one are gone. Only its persistence id and its header remain.
+   */
+  static void erase(ByteBuffer bytes, int start, int length) {
+    var event = LogRecord.at(bytes, start);
+    long number = event.sequenceNumber();
+    int idBytes = Short.toUnsignedInt(bytes.getShort(start + LogRecord.AT_TEXTS));
+    int body = start + LogRecord.HEADER_BYTES + idBytes;
+    bytes.put(body, new byte[start + length - body]);
+    if (start + length - body >= Long.BYTES) {
+      bytes.putLong(body, number + 1);
+    }
+    bytes.put(start + LogRecord.AT_KIND, (byte) LogRecord.KIND_DELETION);
+    bytes.put(start + LogRecord.AT_FLAGS, (byte) (event.isCopy() ? LogRecord.FLAG_COPY : 0));
+    bytes.putInt(start + LogRecord.AT_SERIALIZER, 0);
+    bytes.putLong(start + LogRecord.AT_TIME, number);
+    bytes.putLong(start + LogRecord.AT_TEXTS, idBytes); // the other three strings become empty
+    bytes.putInt(start + LogRecord.AT_CRC, LogRecord.checksum(bytes, start, length));
+  }
+
   private static int begin(ByteBuffer out) {
     int start = out.position();
     if (out.remaining() < LogRecord.HEADER_BYTES) {

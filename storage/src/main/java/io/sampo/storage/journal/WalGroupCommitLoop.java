@@ -35,6 +35,7 @@ final class WalGroupCommitLoop {
   private final WalWriter log;
   private final WalIndexHolder indexes;
   private final LogCleaner reclaimer;
+  private final WalEraser eraser;
   private final GroupCommitAppender appender;
   private final Consumer<WalHole> damage;
 
@@ -77,6 +78,7 @@ final class WalGroupCommitLoop {
     this.log = log;
     this.indexes = indexes;
     this.reclaimer = new LogCleaner(files, settings, log, holds, damage);
+    this.eraser = new WalEraser(files, settings, log, nanoTime, damage);
     this.appender = new GroupCommitAppender(settings, log, indexes, holds);
     this.mayResume = settings.fsync() == JournalSettings.Fsync.ALWAYS;
     this.lastForceNanos = nanoTime.getAsLong();
@@ -123,9 +125,9 @@ final class WalGroupCommitLoop {
     if (reclaimer.hasWork()) {
       return 0;
     }
-    long pause = Long.MAX_VALUE;
+    long pause = eraser.nanosUntilWork();
     if (settings.fsync() == JournalSettings.Fsync.INTERVAL && log.isDirty()) {
-      pause = nanosUntilForce();
+      pause = Math.min(pause, nanosUntilForce());
     }
     if (!indexIsBroken && reclaimer.oldestEvictableSegment(indexes.current()) != 0) {
       pause = Math.min(pause, nanosUntilCheck());
@@ -144,7 +146,8 @@ final class WalGroupCommitLoop {
   private void whenIdle() {
     forceWhenDue();
     boolean looks = !indexIsBroken && nanosUntilCheck() <= 0;
-    if (stopped != null || !(reclaimer.hasWork() || looks)) {
+    boolean erases = eraser.nanosUntilWork() <= 0;
+    if (stopped != null || !(reclaimer.hasWork() || looks || erases)) {
       return;
     }
     ChainedExecutor.releaseFollowUp();
@@ -162,13 +165,28 @@ final class WalGroupCommitLoop {
         settle(group, reclaimer.isDropping() || settings.fsync() == JournalSettings.Fsync.ALWAYS);
         reclaimer.settled(indexes.current());
       }
+      if (erases && eraser.step(indexes.current())) {
+        replaceSegment();
+      }
     } catch (IOException e) {
-      reclaimer.pause();
+      pauseBackgroundWork();
       abandon(group, log.failure(e));
     } catch (StorageException e) {
-      reclaimer.pause();
+      pauseBackgroundWork();
       abandon(group, e);
     }
+  }
+
+  /** Syncs first, or the index could locate an event at its erased record after a power cut. */
+  private void replaceSegment() throws IOException {
+    log.force();
+    changingIndex(() -> indexes.current().apply(List.of(), log.checkpoint(), true));
+    eraser.replace();
+  }
+
+  private void pauseBackgroundWork() {
+    reclaimer.pause();
+    eraser.postpone();
   }
 
   private void commit(CommitRequest first) {
@@ -183,6 +201,7 @@ final class WalGroupCommitLoop {
       while (!log(group)) {
         group = CommitGroup.again(group);
       }
+      group.removed.forEach(eraser::schedule);
       listener.historyRetained(indexes.current().space().historyBytes());
       group.responses.forEach(Runnable::run);
       forceWhenDue();
@@ -381,6 +400,7 @@ final class WalGroupCommitLoop {
       syncedSegment = log.activeSegment();
     }
     log.commit();
+    eraser.track(group.changes);
     if (rolled || !group.deletions.isEmpty()) {
       reclaimer.wake();
     }
@@ -524,7 +544,7 @@ final class WalGroupCommitLoop {
 
   /** Syncs log and index at shutdown, so that the next start has nothing to recover. */
   void finish() {
-    reclaimer.pause();
+    pauseBackgroundWork();
     try {
       if (rollbackIsDue) {
         log.rollback();

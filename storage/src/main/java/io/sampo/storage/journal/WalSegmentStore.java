@@ -74,6 +74,15 @@ interface WalSegmentStore extends AutoCloseable {
 
   void delete(int segment) throws IOException;
 
+  /** Creates the <em>draft</em>, an empty file that may replace a segment. There is at most one. */
+  WalSegmentFile createDraft() throws IOException;
+
+  /** Atomically replaces a segment with the draft, and keeps the time of its last write. */
+  void replaceWithDraft(int segment) throws IOException;
+
+  /** Deletes the draft, if there is one. */
+  void deleteDraft() throws IOException;
+
   /** Makes creations and deletions durable. */
   void forceFolder() throws IOException;
 

@@ -327,6 +327,16 @@ final class WalWriter implements AutoCloseable {
     files.delete(closedSegment);
   }
 
+  /** Durably replaces a segment with the draft. Nothing may be pending; roll back if it fails. */
+  void replaceWithDraft(int replaced) throws IOException {
+    files.replaceWithDraft(replaced);
+    files.forceFolder();
+    if (replaced == segment) {
+      file.close();
+      file = files.open(segment);
+    }
+  }
+
   /** Returns the end of the committed records of each segment, in order. Thread-safe. */
   List<LogPosition> committedEnds() {
     var last = committed;

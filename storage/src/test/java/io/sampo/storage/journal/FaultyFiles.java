@@ -15,6 +15,7 @@ final class FaultyFiles implements WalSegmentStore {
   private final WalSegmentStore disk;
   final AtomicInteger forces = new AtomicInteger();
   final AtomicInteger writes = new AtomicInteger();
+  final AtomicInteger drafts = new AtomicInteger();
 
   /** If set, the next write fails with this error after {@code bytesBeforeError} bytes. */
   volatile @Nullable IOException nextWrite;
@@ -102,6 +103,22 @@ final class FaultyFiles implements WalSegmentStore {
   @Override
   public void delete(int segment) throws IOException {
     disk.delete(segment);
+  }
+
+  @Override
+  public WalSegmentFile createDraft() throws IOException {
+    drafts.incrementAndGet();
+    return new FaultyFile(disk.createDraft());
+  }
+
+  @Override
+  public void replaceWithDraft(int segment) throws IOException {
+    disk.replaceWithDraft(segment);
+  }
+
+  @Override
+  public void deleteDraft() throws IOException {
+    disk.deleteDraft();
   }
 
   @Override
