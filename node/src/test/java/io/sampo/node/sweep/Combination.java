@@ -7,11 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One case of the sweep. Its name and a seed determine all that it does. */
-sealed interface Combination permits Damage, PowerCut {
+sealed interface Combination permits Damage, PowerCut, RepairCut {
   String name();
 
   static List<Combination> all() {
-    return Stream.<Combination>concat(PowerCut.all().stream(), Damage.all().stream()).toList();
+    return Stream.of(PowerCut.all(), RepairCut.all(), Damage.all())
+        .<Combination>flatMap(List::stream)
+        .toList();
   }
 
   static String nameOf(Enum<?>... parts) {

@@ -79,7 +79,7 @@ enum FileKind {
               ".*\\.(new|dbtmp)",
               "snapshots/(tmp|backups/damaged)/.*",
               "snapshots/.*\\.chunk.damaged",
-              "shard/(damaged|incoming/.*)",
+              "shard/(damaged|installing-\\d+|incoming/.*)",
               "storage/(disk_reserve|(frozen|replaced|salvaged)/.*)",
               "storage/raft[./](damaged|unfinished|discarded)/.*"));
 

@@ -35,13 +35,14 @@ interface Round {
   static List<Round> plan(List<Combination> selected) {
     var cuts = new TreeMap<PowerCut.Layout, List<PowerCut>>();
     var damages = new ArrayList<Damage>();
+    var rounds = new ArrayList<Round>();
     for (var combination : selected) {
       switch (combination) {
         case PowerCut cut -> cuts.computeIfAbsent(cut.layout(), _ -> new ArrayList<>()).add(cut);
+        case RepairCut cut -> rounds.add(cut);
         case Damage damage -> damages.add(damage);
       }
     }
-    var rounds = new ArrayList<Round>();
     cuts.forEach((layout, same) -> rounds.add(new PowerCutRound(layout, same)));
     rounds.addAll(DamageRound.pack(damages));
     return rounds;

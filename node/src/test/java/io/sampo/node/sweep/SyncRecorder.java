@@ -70,10 +70,16 @@ final class SyncRecorder implements AutoCloseable {
   private final Set<Image> passed = new LinkedHashSet<>();
   private boolean keepsCuts;
 
-  /** Starts to record. The entries of the root itself always count as synced. */
+  /** Starts to record. What exists counts as synced, as the entries of the root always do. */
   SyncRecorder(Path root) {
     this.root = root;
+    markSynced(root);
     FailingDisk.listen(root, this::synced);
+  }
+
+  private void markSynced(Path path) {
+    synced(path, 0, Long.MAX_VALUE);
+    Folders.children(path).forEach(this::markSynced);
   }
 
   /** Sets whether to keep the outcomes of a cut before each sync, which is slow. */

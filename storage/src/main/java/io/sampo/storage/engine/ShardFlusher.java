@@ -5,6 +5,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.segment.InstallMarker;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
@@ -198,6 +199,7 @@ final class ShardFlusher {
             : manifest.allSegments().stream()
                 .map(entry -> SegmentFiles.folder(folder, entry.number()))
                 .collect(Collectors.toSet());
+    InstallMarker.clear(disk, folder);
     for (var name : disk.list(folder)) {
       var path = folder.resolve(name);
       if (SegmentFiles.isSegment(name) && !named.contains(path)) {

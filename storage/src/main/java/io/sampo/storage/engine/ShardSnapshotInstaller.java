@@ -4,6 +4,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.segment.InstallMarker;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -50,7 +51,7 @@ public final class ShardSnapshotInstaller {
    */
   public static void replace(Path folder, Path built, long logged, int nextSegment) {
     DISK.createFolder(folder);
-
+    InstallMarker.create(DISK, folder, nextSegment);
     install(folder, built, new Position(logged, logged, nextSegment), state -> state);
     DISK.delete(folder.resolve(ShardIntegrityChecker.MARKER));
   }

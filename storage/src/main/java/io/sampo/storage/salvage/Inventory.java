@@ -3,6 +3,7 @@ package io.sampo.storage.salvage;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.VectorShape;
+import io.sampo.storage.segment.InstallMarker;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
@@ -59,6 +60,7 @@ public record Inventory(Manifest manifest, boolean isListed, boolean knowsVector
     for (int segment : numbers(disk, shard, SEGMENT)) {
       slots.put(segment, numbers(disk, SegmentFiles.folder(shard, segment), VECTORS));
     }
+    slots.tailMap(InstallMarker.firstNewSegment(disk, shard)).clear();
     var newest =
         slots.reversed().values().stream()
             .filter(used -> !used.isEmpty())

@@ -26,6 +26,7 @@ import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.segment.InstallMarker;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.SegmentFiles;
 import java.io.IOException;
@@ -294,6 +295,17 @@ class RemainsTest {
       var sources = List.of(RemnantMerger.Source.of(first), RemnantMerger.Source.of(second));
       assertThat(new RemnantMerger(sources, _ -> false).merge(_ -> {}).unnamed()).isEmpty();
     }
+  }
+
+  @Test
+  void theSegmentsOfAnInterruptedSalvageAreIgnored() {
+    var shard = replica();
+    DISK.delete(shard.resolve(Manifest.NAME));
+    InstallMarker.create(DISK, shard, 90);
+    DISK.createFolder(shard.resolve("segment-90"));
+    DISK.create(shard.resolve("segment-90/vectors-1")).close();
+
+    assertThat(salvage(shard).saved()).isEqualTo(expected.size());
   }
 
   @Test
