@@ -366,11 +366,13 @@ cluster:
     # Seconds after which a replica that is out of service is rebuilt elsewhere. 0 means never.
     grace_s: 600
   consensus:
-    # Time without a heartbeat after which a peer is considered down.
+    # Time without a heartbeat after which a peer is considered down. Under a CPU limit of less
+    # than one core, the default grows in proportion, up to tenfold.
     silence_limit_ms: 1500
     # Maximum number of Raft voters; the other peers are learners. Use one odd number on all peers.
     max_voters: 5
-    # How long a joining peer waits for the bootstrap peer.
+    # How long a joining peer waits for the bootstrap peer. The default grows like that of
+    # `silence_limit_ms`.
     bootstrap_timeout_sec: 15
     # Number of applied entries after which the Raft log is compacted. 0 means never. It is
     # raised automatically for a catalog of more than a megabyte.

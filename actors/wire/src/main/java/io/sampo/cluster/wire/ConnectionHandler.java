@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateEvent;
+import io.sampo.storage.io.CpuQuota;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   private static final int MAX_HANDSHAKE_FRAME_BYTES = 1 << 10;
 
   private static final int MAX_HANDSHAKE_FRAMES = 4;
-  private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration HANDSHAKE_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(5));
 
   interface Listener {
     /**

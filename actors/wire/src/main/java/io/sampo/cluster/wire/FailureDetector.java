@@ -1,5 +1,6 @@
 package io.sampo.cluster.wire;
 
+import io.sampo.storage.io.CpuQuota;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -47,7 +48,7 @@ final class FailureDetector {
    * If nothing arrives from a peer for this long (about three heartbeats), the peer is suspected:
    * requests that another peer can serve fail over.
    */
-  static final Duration SILENCE = Duration.ofMillis(700);
+  static final Duration SILENCE = CpuQuota.OWN.stretch(Duration.ofMillis(700));
 
   /** If a liveness check runs late by this much, this process is assumed to have paused. */
   private static final Duration PAUSE_THRESHOLD = Duration.ofMillis(200);

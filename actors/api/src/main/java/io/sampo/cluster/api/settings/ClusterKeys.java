@@ -13,6 +13,7 @@ import static io.sampo.runtime.settings.ConfigType.seconds;
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
+import io.sampo.storage.io.CpuQuota;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -49,11 +50,17 @@ public final class ClusterKeys {
   public static final ConfigKey<Long> COMPACT_WAL_ENTRIES =
       KEYS.declare("cluster.consensus.compact_wal_entries", atLeast(0), 128);
   public static final ConfigKey<Duration> BOOTSTRAP_TIMEOUT =
-      KEYS.declare("cluster.consensus.bootstrap_timeout_sec", seconds(1, 86_400), 15);
+      KEYS.declare(
+          "cluster.consensus.bootstrap_timeout_sec",
+          seconds(1, 86_400),
+          CpuQuota.OWN.stretch(Duration.ofSeconds(15)).toSeconds());
   public static final ConfigKey<Integer> MAX_MESSAGE_QUEUE =
       KEYS.declare("cluster.consensus.max_message_queue_size", integer(1, 1 << 20), 100);
   public static final ConfigKey<Duration> SILENCE_LIMIT =
-      KEYS.declare("cluster.consensus.silence_limit_ms", millis(500, 60_000), 1500);
+      KEYS.declare(
+          "cluster.consensus.silence_limit_ms",
+          millis(500, 60_000),
+          CpuQuota.OWN.stretch(Duration.ofMillis(1500)).toMillis());
   public static final ConfigKey<Integer> MAX_VOTERS =
       KEYS.declare("cluster.consensus.max_voters", integer(3, 9), 5);
 

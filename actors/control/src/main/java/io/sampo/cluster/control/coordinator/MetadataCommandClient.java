@@ -7,6 +7,7 @@ import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.io.CpuQuota;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -27,13 +28,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MetadataCommandClient {
   /** How long a metadata change may take to commit if the caller sets no timeout. */
-  public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+  public static final Duration DEFAULT_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(10));
 
   /**
    * The timeout of one request to the coordinator. It is short enough to allow several attempts
    * within the shortest client timeout.
    */
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(400);
+  private static final Duration ATTEMPT_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofMillis(400));
 
   /** The pause between attempts, which prevents a busy loop while the coordinator is down. */
   private static final Duration PAUSE = Duration.ofMillis(50);
@@ -155,6 +156,13 @@ public final class MetadataCommandClient {
     }
 
     void attempt() {
+      // A slow coordinator may respond to every attempt too late, although it has done the change.
+      var state = catalog.state();
+      var outcome = state.outcomes().of(id);
+      if (outcome.isPresent()) {
+        responded(new Coordinator.Response(outcome.get(), state.index()));
+        return;
+      }
       var left = Duration.ofNanos(deadlineNanos - scheduler.nanoTime());
       if (!left.isPositive()) {
         result.completeExceptionally(new RejectedException(timedOut()));

@@ -6,6 +6,7 @@ import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.storage.io.CpuQuota;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class RelayingCoordinatorClient implements CoordinatorClient {
   /** Timeout for a request that this peer forwards to the coordinator for another peer. */
-  private static final Duration RELAY_TIMEOUT = Duration.ofMillis(400);
+  private static final Duration RELAY_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofMillis(400));
 
   private static final PeerCall<CoordinatorRequest, Response> RELAY =
       PeerCall.of(

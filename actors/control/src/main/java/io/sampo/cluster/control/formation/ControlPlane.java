@@ -7,6 +7,7 @@ import io.sampo.cluster.raft.LeaderPollTimer;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.runtime.Scheduler;
+import io.sampo.storage.io.CpuQuota;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
 public final class ControlPlane<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
   private static final Duration PERIOD = Duration.ofMillis(100);
-  private static final Duration RAFT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RAFT_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(2));
   private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration TERMINATION_TIMEOUT = Duration.ofSeconds(15);
 
@@ -98,6 +99,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private static final class Incarnation<T> {
     final Hosted<T> hosted;
     final Cluster cluster;
+    final Duration startup;
     volatile boolean quarantined;
     volatile long formation;
     volatile @Nullable MemberId joinedAt;
@@ -107,7 +109,8 @@ public final class ControlPlane<T> implements AutoCloseable {
     /** Since when the Raft leader's actor system has been no reachable member, if it is none. */
     volatile @Nullable Long apartSinceNanos;
 
-    Incarnation(Hosted<T> hosted) {
+    Incarnation(Hosted<T> hosted, Duration startup) {
+      this.startup = startup;
       this.hosted = hosted;
       this.cluster = Cluster.get(hosted.system());
     }
@@ -278,7 +281,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private boolean step(Supplier<Hosted<T>> systems) {
     var now = current;
     if (now == null) {
-      begin(systems.get());
+      begin(systems);
       return false;
     }
     long nanos = dependencies.scheduler().nanoTime();
@@ -325,14 +328,18 @@ public final class ControlPlane<T> implements AutoCloseable {
         Optional.ofNullable(now == null ? null : now.joinedAt),
         Duration.ofNanos(now == null ? 0 : nanos - now.stageNanos),
         now == null ? Duration.ZERO : now.apart(nanos),
+        now == null ? Duration.ZERO : now.startup,
         failedJoins.get(),
         heartbeats);
   }
 
-  private void begin(Hosted<T> hosted) {
+  private void begin(Supplier<Hosted<T>> systems) {
+    long beganNanos = dependencies.scheduler().nanoTime();
+    var hosted = systems.get();
+    long nanos = dependencies.scheduler().nanoTime();
     var system = hosted.system();
-    var incarnation = new Incarnation<>(hosted);
-    incarnation.stageNanos = dependencies.scheduler().nanoTime();
+    var incarnation = new Incarnation<>(hosted, Duration.ofNanos(nanos - beganNanos));
+    incarnation.stageNanos = nanos;
     QuarantineListener.start(
         system,
         () -> {
@@ -387,13 +394,13 @@ public final class ControlPlane<T> implements AutoCloseable {
         current = null;
         leave(now);
         end(now);
-        begin(systems.get());
+        begin(systems);
       }
       case Action.Recycle(var reason) -> {
         LOG.info("Restarting the control plane: {}", reason);
         current = null;
         end(now);
-        begin(systems.get());
+        begin(systems);
         dependencies.restarted().run();
       }
     }

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.formation.Heartbeat.Control;
 import io.sampo.cluster.control.formation.HeartbeatBundle.Relayed;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.shard.model.PeerHealth;
+import io.sampo.storage.io.CpuQuota;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +36,7 @@ public final class PeerLivenessTracker {
   private static final Duration WAKE_UP_GRACE = Duration.ofSeconds(3);
 
   /** A peer whose Raft thread has not run for this long cannot apply metadata changes. */
-  private static final Duration RAFT_STALL_TIMEOUT = Duration.ofSeconds(8);
+  private static final Duration RAFT_STALL_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(8));
 
   /** The failure timeouts without a Raft leader that are more than an election explains. */
   static final int MAX_LEADERLESS_TIMEOUTS = 3;

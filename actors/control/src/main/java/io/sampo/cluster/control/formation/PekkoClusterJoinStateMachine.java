@@ -4,7 +4,9 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.runtime.Backoff;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -30,6 +32,12 @@ final class PekkoClusterJoinStateMachine {
   /** How long a member may be apart from the leader. Gossip about a new member takes less. */
   private static final Duration MAX_APART = Duration.ofSeconds(10);
 
+  /**
+   * The least timeout of a join, in starts of an actor system. A join runs about as much new code
+   * on two peers, and giving up on a peer that is short of CPU only costs it another start.
+   */
+  private static final int STARTS_PER_JOIN = 8;
+
   /** This peer's membership state in the Pekko cluster that hosts the coordinator. */
   enum Stage {
     /** Not in any Pekko cluster. */
@@ -53,6 +61,7 @@ final class PekkoClusterJoinStateMachine {
    * @param inStage the time spent in the current stage
    * @param apart for how long the {@link #leadersSystem} has been no reachable member in this
    *     peer's view
+   * @param startup how long this actor system took to start
    * @param failedJoins the joins that have failed since this peer was last a member
    * @param heartbeats the latest heartbeats of the live members
    */
@@ -64,6 +73,7 @@ final class PekkoClusterJoinStateMachine {
       Optional<MemberId> joinedAt,
       Duration inStage,
       Duration apart,
+      Duration startup,
       int failedJoins,
       Map<MemberId, Heartbeat> heartbeats) {
     Observation {
@@ -72,6 +82,13 @@ final class PekkoClusterJoinStateMachine {
 
     boolean isOutdated() {
       return joined < formation;
+    }
+
+    /** Extends a timeout if this peer is slow. */
+    Duration allow(Duration timeout) {
+      var slow =
+          Collections.min(List.of(startup.multipliedBy(STARTS_PER_JOIN), JOIN_TIMEOUTS.max()));
+      return Collections.max(List.of(timeout, slow));
     }
 
     boolean isIn(MemberId member) {
@@ -163,7 +180,7 @@ final class PekkoClusterJoinStateMachine {
     if (seen.isOutdated()) {
       return outdated(seen);
     }
-    return seen.apart().compareTo(MAX_APART) > 0
+    return seen.apart().compareTo(seen.allow(MAX_APART)) > 0
         ? new Action.Recycle("the Raft leader is no reachable member of this peer's cluster")
         : new Action.Wait("a member");
   }
@@ -175,7 +192,7 @@ final class PekkoClusterJoinStateMachine {
     if (seen.joinedAt().isPresent() && !seen.heartbeats().containsKey(seen.joinedAt().get())) {
       return new Action.Recycle("seed peer " + seen.joinedAt().get() + " is unreachable");
     }
-    var timeout = JOIN_TIMEOUTS.after(seen.failedJoins() + 1);
+    var timeout = seen.allow(JOIN_TIMEOUTS.after(seen.failedJoins() + 1));
     return seen.inStage().compareTo(timeout) > 0
         ? new Action.Recycle("timed out joining generation " + seen.joined())
         : new Action.Wait("joining");

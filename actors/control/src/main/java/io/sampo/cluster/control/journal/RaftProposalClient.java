@@ -5,6 +5,7 @@ import io.sampo.cluster.control.metadata.RaftLogEntryCodec;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.raft.ConsensusException;
 import io.sampo.cluster.raft.ConsensusException.Kind;
+import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftListener;
 import io.sampo.runtime.Futures;
@@ -18,8 +19,8 @@ public final class RaftProposalClient {
   /** The pause between proposal attempts; short, because it adds to every failover. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  /** Timeout of one proposal to the Raft leader, which may have died undetected. */
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
+  /** How often a proposal that waits for another peer checks whether that peer still leads. */
+  private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(250);
 
   private final RaftGroup group;
   private final RaftLeaderClient link;
@@ -62,13 +63,24 @@ public final class RaftProposalClient {
 
   private void attempt(Proposal proposal) {
     long left = proposal.deadlineNanos() - scheduler.nanoTime();
-    var limit = Duration.ofNanos(Math.clamp(left, 1, ATTEMPT_TIMEOUT.toNanos()));
+    var limit = Duration.ofNanos(Math.max(left, 1));
     var view = group.view();
     CompletionStage<RaftGroup.Applied> attempt;
     if (view.leads()) {
       attempt = group.propose(proposal.operation());
     } else if (view.leader().isPresent() && !view.leader().get().equals(view.self())) {
-      attempt = link.propose(view.leader().get(), proposal.operation(), limit);
+      var leader = view.leader().get();
+      var forwarded = new CompletableFuture<RaftGroup.Applied>();
+      link.propose(leader, proposal.operation(), limit)
+          .whenComplete((applied, failure) -> {
+            if (failure == null) {
+              forwarded.complete(applied);
+            } else {
+              forwarded.completeExceptionally(failure);
+            }
+          });
+      failIfReplaced(leader, forwarded);
+      attempt = forwarded;
     } else {
       attempt =
           CompletableFuture.failedFuture(
@@ -85,6 +97,22 @@ public final class RaftProposalClient {
         scheduler.later(PAUSE, () -> attempt(proposal));
       }
     });
+  }
+
+  /**
+   * Gives up on a leader only once it is replaced. After a fixed timeout, each repetition would
+   * queue behind the last one on a slow disk or CPU, and time out too.
+   */
+  private void failIfReplaced(MemberId leader, CompletableFuture<RaftGroup.Applied> forwarded) {
+    if (forwarded.isDone()) {
+      return;
+    }
+    if (group.view().leader().filter(now -> !now.equals(leader)).isPresent()) {
+      forwarded.completeExceptionally(
+          new ConsensusException(Kind.UNKNOWN, "peer " + leader + " no longer leads"));
+    } else {
+      scheduler.later(LEADER_CHECK_INTERVAL, () -> failIfReplaced(leader, forwarded));
+    }
   }
 
   private static boolean isFinal(Throwable failure) {

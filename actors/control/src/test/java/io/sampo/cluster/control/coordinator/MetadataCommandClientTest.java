@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -147,6 +148,20 @@ class MetadataCommandClientTest {
     assertThat(asked).hasSize(3);
     assertThat(new HashSet<>(asked.stream().map(CoordinatorRequest::id).toList())).hasSize(1);
     assertThat(new HashSet<>(asked.stream().map(CoordinatorRequest::deadline).toList())).hasSize(1);
+  }
+
+  @Test
+  void aChangeSucceedsAlthoughEveryResponseIsLate() {
+    perLook = Duration.ofSeconds(1);
+    responses.add(() -> {
+      var events = List.<CatalogEvent>of(new CatalogEvent.KeySet(1, "k", "1"));
+      var change = new CatalogChange(asked.getFirst().id(), events, new CommandOutcome(true, null));
+      catalog.publish(CatalogStateMachine.evolve(CatalogState.EMPTY, change));
+      return noResponse();
+    });
+
+    assertThat(execute()).isTrue();
+    assertThat(asked).hasSize(1);
   }
 
   @Test

@@ -9,11 +9,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.Identify;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.cluster.Cluster;
+import org.apache.pekko.cluster.ClusterEvent;
+import org.apache.pekko.cluster.InternalClusterAction;
 import org.apache.pekko.cluster.MemberStatus;
+import org.apache.pekko.pattern.Patterns;
 import org.apache.pekko.remote.UniqueAddress;
 import org.apache.pekko.remote.artery.QuarantinedEvent;
 import org.junit.jupiter.api.AfterEach;
@@ -76,8 +82,36 @@ class GossipAcceleratorTest {
             .allSatisfy(member -> assertThat(member.state().getMembers()).hasSize(2)));
   }
 
-  /** Starts a member whose periodic tasks never run, and which does not leave when it stops. */
+  @Test
+  void ticksDoNotPileUpInABusyDaemon() {
+    var cluster = Cluster.get(startSystem());
+    var ticks = new LinkedBlockingQueue<Object>();
+    var accelerator =
+        GossipAccelerator.start(cluster, (message, _) -> ticks.add(message), Duration.ofHours(1));
+
+    for (int change = 0; change < 10; change++) {
+      accelerator.tell(new ClusterEvent.ReachableMember(cluster.selfMember()), ActorRef.noSender());
+    }
+    assertThat(Patterns.ask(accelerator, new Identify(1), PATIENCE)).succeedsWithin(PATIENCE);
+    assertThat(ticks).filteredOn(InternalClusterAction.GossipTick$.MODULE$::equals).hasSize(1);
+  }
+
+  @Test
+  void onlySlowTicksSlowTheGossipDown() {
+    assertThat(GossipAccelerator.pause(true, Duration.ofMillis(2))).hasMillis(40);
+    assertThat(GossipAccelerator.pause(false, Duration.ofMillis(2))).hasMillis(200);
+    assertThat(GossipAccelerator.pause(true, Duration.ofMillis(300))).hasMillis(1200);
+    assertThat(GossipAccelerator.pause(true, Duration.ofMinutes(1))).hasSeconds(2);
+  }
+
   private Cluster start() {
+    var system = startSystem();
+    GossipAccelerator.start(system, Duration.ofMillis(1)); // the later ticks must suffice
+    return Cluster.get(system);
+  }
+
+  /** Starts a member whose periodic tasks never run, and which does not leave when it stops. */
+  private ActorSystem<?> startSystem() {
     var system =
         TestPeer.system(
             ConfigFactory.parseString(
@@ -88,8 +122,7 @@ class GossipAcceleratorTest {
                     """)
                 .withFallback(TestPeer.remoting(0)));
     systems.add(system);
-    GossipAccelerator.start(system, Duration.ofMillis(1)); // the later ticks must suffice
-    return Cluster.get(system);
+    return system;
   }
 
   private void await(Runnable assertion) {

@@ -30,6 +30,7 @@ class PekkoClusterJoinStateMachineTest {
   private final Map<MemberId, Heartbeat> heartbeats = new TreeMap<>();
   private int failedJoins;
   private Duration apart = Duration.ZERO;
+  private Duration startup = Duration.ofMillis(500);
 
   private void isIn(MemberId member, long formation, boolean up) {
     heartbeats.put(
@@ -65,6 +66,7 @@ class PekkoClusterJoinStateMachineTest {
             joinedAt,
             Duration.ofSeconds(seconds),
             apart,
+            startup,
             failedJoins,
             heartbeats));
   }
@@ -219,6 +221,16 @@ class PekkoClusterJoinStateMachineTest {
   }
 
   @Test
+  void aPeerThatStartsSlowlyGetsMoreTimeToJoinButNotForEver() {
+    startup = Duration.ofSeconds(5);
+    apart = Duration.ofSeconds(30);
+    assertThat(decide(B_LEADS, 7, Stage.JOINING, 7, 30)).isInstanceOf(Action.Wait.class);
+    assertThat(decide(B_LEADS, 7, Stage.UP, 7, 30)).isInstanceOf(Action.Wait.class);
+    startup = Duration.ofMinutes(5);
+    assertThat(decide(B_LEADS, 7, Stage.JOINING, 7, 65)).isInstanceOf(Action.Recycle.class);
+  }
+
+  @Test
   void aDownedMemberAlwaysRestarts() {
     for (var raft : new RaftMemberStatus[] {A_LEADS, B_LEADS, NOBODY_LEADS}) {
       assertThat(decide(raft, 7, Stage.GONE, 7, 0)).isInstanceOf(Action.Recycle.class);
@@ -227,7 +239,7 @@ class PekkoClusterJoinStateMachineTest {
 
   private Observation seen(RaftMemberStatus raft, Stage stage, long joined) {
     return new Observation(
-        raft, 7, stage, joined, Optional.empty(), Duration.ZERO, apart, 0, heartbeats);
+        raft, 7, stage, joined, Optional.empty(), Duration.ZERO, apart, startup, 0, heartbeats);
   }
 
   private Optional<MemberId> entrance(RaftMemberStatus raft) {

@@ -37,6 +37,7 @@ class RaftProposalClientTest {
 
   private final FakeGroup group = new FakeGroup(leading(SELF, OTHER));
   private final List<MemberId> linked = new CopyOnWriteArrayList<>();
+  private final List<Duration> limits = new CopyOnWriteArrayList<>();
   private CompletionStage<Applied> linkResponse = failure(Kind.UNKNOWN);
 
   private final TestInstruments instruments = new TestInstruments();
@@ -46,7 +47,7 @@ class RaftProposalClientTest {
           group,
           (leader, operation, limit) -> {
             assertThat(RaftLogEntryCodec.readOperation(operation)).isEqualTo(OPERATION);
-            assertThat(limit).isLessThanOrEqualTo(Duration.ofSeconds(1));
+            limits.add(limit);
             linked.add(leader);
             return linkResponse;
           },
@@ -77,6 +78,20 @@ class RaftProposalClientTest {
     group.see(() -> following(SELF, Optional.of(OTHER), OTHER));
     linkResponse = CompletableFuture.completedFuture(DONE);
     assertThat(submit(LIMIT).index()).isEqualTo(9);
+    assertThat(linked).containsExactly(OTHER);
+  }
+
+  @Test
+  void aSlowLeaderGetsTheWholeTimeUntilItIsReplaced() {
+    group.see(() -> following(SELF, Optional.of(OTHER), OTHER));
+    linkResponse = new CompletableFuture<>();
+    var result = client.submit(OPERATION, Duration.ofHours(1));
+    assertThat(limits).singleElement().matches(limit -> limit.toMinutes() > 50);
+
+    group.onPropose(_ -> CompletableFuture.completedFuture(DONE));
+    group.see(() -> leading(SELF, OTHER));
+
+    assertThat(result).succeedsWithin(Duration.ofMinutes(1));
     assertThat(linked).containsExactly(OTHER);
   }
 

@@ -2,6 +2,7 @@ package io.sampo.cluster.data.collection;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.storage.io.CpuQuota;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,7 @@ record CatalogPropagation(Catalog catalog, ClusterMembershipView peers) {
    * The longest wait. A peer that cannot apply changes delays them by this time until it reports
    * that it is behind. It is below the 5 s after which Qdrant's clients give up.
    */
-  static final Duration MAX_WAIT = Duration.ofSeconds(4);
+  static final Duration MAX_WAIT = CpuQuota.OWN.stretch(Duration.ofSeconds(4));
 
   /** Returns the result of a change once the live peers have it. Errors are not delayed. */
   <T> CompletionStage<T> after(CompletionStage<T> change, @Nullable Duration timeout) {

@@ -19,6 +19,7 @@ import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.WalCatchUp;
+import io.sampo.storage.io.CpuQuota;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -38,7 +39,7 @@ public final class ReplicationServer {
    * How long a replicated write waits for the local replica to open. The wait is short because a
    * client is waiting. A replica that opens too late misses the write and is recovered later.
    */
-  static final Duration OPEN_TIMEOUT = Duration.ofMillis(800);
+  static final Duration OPEN_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofMillis(800));
 
   private static final Duration POLL = Duration.ofMillis(20);
 

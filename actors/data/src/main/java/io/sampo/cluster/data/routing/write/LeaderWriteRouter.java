@@ -16,6 +16,7 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.model.WriteOptions.Ordering;
 import io.sampo.shard.replication.LeaderWrite;
+import io.sampo.storage.io.CpuQuota;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -95,7 +96,7 @@ public final class LeaderWriteRouter {
    * How long a write waits for a leader replica to become available, for example while restarted
    * replicas are catching up. The last candidate has as long to start it.
    */
-  private static final Duration LEADER_WAIT_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration LEADER_WAIT_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(5));
 
   /** A deadline that has not passed this long after its timeout is on a clock that was set back. */
   private static final Duration MAX_CLOCK_DRIFT = Duration.ofSeconds(5);
