@@ -269,7 +269,7 @@
           <!-- With several forks, 3.5 loads the test classes in Maven's own JVM, which may be too old for them. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.jvm.flags} ${test.os.flags} -XX:+UseSerialGC -Xms512m -Xmn256m -ea</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} ${test.os.flags} -Duser.language=en -Duser.country=US -XX:+UseSerialGC -Xms512m -Xmn256m -ea</argLine>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathElements><element>${ci.directory}/resources</element></additionalClasspathElements>

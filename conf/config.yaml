@@ -35,8 +35,9 @@ tracing:
   service_name: null
 
 service:
-  # Address on which REST, gRPC and the metrics port listen.
-  host: 0.0.0.0
+  # Address on which REST, gRPC and the metrics port listen. `::` is every IPv4 and IPv6 address,
+  # and `0.0.0.0` every IPv4 address.
+  host: "::"
   # REST port. 0 selects a free port.
   http_port: 6333
   # gRPC port. 0 selects a free port, and `null` disables gRPC.

@@ -91,16 +91,19 @@ spec:
             - {name: metrics, containerPort: 6337}
           # The metrics port needs no client certificate. Probes that restart the container use
           # /livez, which succeeds while shards are opened or copied, however long that takes.
+          # They have their own grace period, because a frozen process would use up the pod's.
           startupProbe:
             httpGet: {path: /livez, port: metrics, scheme: HTTP}
             periodSeconds: 2
             timeoutSeconds: 5
             failureThreshold: 300
+            terminationGracePeriodSeconds: 30
           livenessProbe:
             httpGet: {path: /livez, port: metrics, scheme: HTTP}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
+            terminationGracePeriodSeconds: 30
           readinessProbe:
             httpGet: {path: /readyz, port: metrics, scheme: HTTP}
             periodSeconds: 5

@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -167,6 +168,14 @@ class GrpcConnectionTest {
     name[name.length - 1] = (byte) 'é';
 
     assertServes(name);
+  }
+
+  @Test
+  void acceptsALongHeaderName() throws Exception {
+    // HPACK writes a length of 127 + 0x7F + 0x3F * 128 in three bytes.
+    var field = "\0\177\377\77" + "x".repeat(8318) + "\1a";
+
+    assertServes(field.getBytes(StandardCharsets.ISO_8859_1));
   }
 
   @Test

@@ -55,12 +55,25 @@ enum ContentEncoding {
     return Optional.ofNullable(found);
   }
 
-  /** Parses a {@code Content-Encoding} header. Empty means that the body is not encoded. */
+  /**
+   * Parses a {@code Content-Encoding} header. Empty means that the body is read as it is. Unknown
+   * words are ignored, as in Qdrant: many clients put their charset there.
+   */
   static Optional<ContentEncoding> ofRequest(String contentEncoding) {
-    if (contentEncoding.isBlank() || contentEncoding.strip().equalsIgnoreCase("identity")) {
-      return Optional.empty();
+    for (var token : contentEncoding.split(",")) {
+      var encoding = named(token.strip());
+      if (encoding.isPresent()) {
+        return encoding;
+      }
     }
-    return Optional.of(named(contentEncoding.strip()).orElseThrow(() -> unknown(contentEncoding)));
+    return Optional.empty();
+  }
+
+  /** Returns true if a {@code Content-Encoding} header names only what cannot be decoded. */
+  static boolean isUnknown(String contentEncoding) {
+    return !contentEncoding.isBlank()
+        && !contentEncoding.equalsIgnoreCase("identity")
+        && ofRequest(contentEncoding).isEmpty();
   }
 
   private static Optional<ContentEncoding> named(String token) {
@@ -162,9 +175,5 @@ enum ContentEncoding {
     return body.length > 1
         && (body[0] & 0x0F) == Deflater.DEFLATED
         && (Byte.toUnsignedInt(body[0]) << 8 | Byte.toUnsignedInt(body[1])) % 31 == 0;
-  }
-
-  private static RequestErrorException unknown(String encoding) {
-    return new RequestErrorException(new RequestError.UnknownEncoding(encoding));
   }
 }

@@ -2,6 +2,7 @@ package io.sampo.http;
 
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.Reservation;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -65,11 +66,28 @@ final class RequestBodyReader {
         request.entity() instanceof HttpEntity.Strict strict
             ? CompletableFuture.completedFuture(strict.getData().toArrayUnsafe())
             : stream(request, memory);
-    var encoding = request.getHeader("content-encoding").map(HttpHeader::value).orElse("");
     return raw.thenApply(bytes ->
-        ContentEncoding.ofRequest(encoding)
+        ContentEncoding.ofRequest(encodingOf(request))
+            .filter(_ -> bytes.length > 0)
             .map(codec -> codec.decode(bytes, new BodyBuffer(0, maxBytes, memory)))
             .orElse(bytes));
+  }
+
+  /** Adds the likely cause to the error of a malformed body, if its encoding was ignored. */
+  static Throwable namingUnknownEncoding(HttpRequest request, Throwable failure) {
+    var encoding = encodingOf(request);
+    if (Futures.cause(failure) instanceof RequestErrorException error
+        && error.fault() instanceof RequestError.Malformed(var part, var reason)
+        && part == RequestError.Part.BODY
+        && ContentEncoding.isUnknown(encoding)) {
+      var note = " (content encoding `" + encoding + "` is ignored; use gzip, deflate, br or zstd)";
+      return new RequestErrorException(new RequestError.Malformed(part, reason + note));
+    }
+    return failure;
+  }
+
+  private static String encodingOf(HttpRequest request) {
+    return request.getHeader("content-encoding").map(HttpHeader::value).orElse("");
   }
 
   private CompletionStage<byte[]> stream(HttpRequest request, Reservation memory) {

@@ -12,7 +12,8 @@ import org.apache.pekko.util.ByteString;
 /**
  * Finds where the HTTP/1.1 requests of a connection end, before Pekko parses them (decision 0040).
  * It rejects lengths that a proxy could read differently, and lines that Pekko would buffer without
- * a limit, and converts Latin-1 headers to UTF-8. Bodies are skipped, not read. Not thread-safe.
+ * a limit. It converts Latin-1 headers to UTF-8, and escapes what Pekko would reject in a target.
+ * Bodies are skipped, not read. Not thread-safe.
  */
 final class RequestFraming {
   /** The limit on a request's line and headers together, with room for long JWTs. */
@@ -20,6 +21,15 @@ final class RequestFraming {
 
   /** Pekko has the same limit, but does not count a repeated {@code Connection}. */
   static final int MAX_HEADERS = 128;
+
+  /** The longest target that Pekko gets: escaping turns one byte into three. */
+  static final int MAX_ESCAPED_TARGET_BYTES = 3 * MAX_HEAD_BYTES;
+
+  /** Pekko's limit on a chunk's extensions, which must be below the length of {@link #INVALID}. */
+  static final int MAX_CHUNK_EXTENSION_BYTES = 256;
+
+  /** The limit on a request line's slashes, because Pekko recurses once per segment of a path. */
+  private static final int MAX_SLASHES = 512;
 
   /** The limit on the other lines, and on a header that has the body's length. */
   private static final int MAX_LINE_BYTES = 16 << 10;
@@ -38,12 +48,13 @@ final class RequestFraming {
   private static final Pattern CHUNKED = Pattern.compile("(?i)[ \t]*+chunked[ \t]*+");
   private static final Pattern CHUNK_SIZE =
       Pattern.compile("0*(\\p{XDigit}{1,8})[ \t]*+(?:;[^\r]*+)?");
+  private static final Pattern UNESCAPED = Pattern.compile("[\\x80-\\xFF]|%(?!\\p{XDigit}{2})");
 
   /**
    * Replaces the end of a rejected line. Pekko accepts this many NULs in no line, so it responds
-   * with 400 after the earlier responses, and closes the connection.
+   * with 400 after the earlier responses, and closes the connection. The blank ends a target.
    */
-  private static final ByteString INVALID = ByteString.fromArrayUnsafe(new byte[512]);
+  private static final ByteString INVALID = ByteString.fromString("\0".repeat(512) + ' ');
 
   /** What comes next, after {@link #bytesToSkip} bytes of the body. */
   private enum State {
@@ -67,9 +78,10 @@ final class RequestFraming {
   private boolean chunked;
   private int headers;
   private int headBytes;
+  private int slashes;
 
-  /** The index in {@link #line} from which it is withheld until its encoding is known, or -1. */
-  private int nonAsciiStart = -1;
+  /** The index in {@link #line} from which it is withheld until it can be converted, or -1. */
+  private int withheldStart = -1;
 
   /**
    * Returns the next bytes of the connection, split after each request. Pekko's parser recurses
@@ -90,15 +102,16 @@ final class RequestFraming {
         offset += skipped;
       } else {
         byte next = input.apply(offset);
-        if (next < 0 && nonAsciiStart < 0 && isInField()) {
-          nonAsciiStart = line.length();
+        if (withheldStart < 0 && mayNeedConversion(next)) {
+          withheldStart = line.length();
           parts.add(input.slice(start, offset));
         }
-        if (nonAsciiStart >= 0) {
+        if (withheldStart >= 0) {
           start = offset;
           if (next == '\n') {
-            parts.add(toUtf8(line.substring(nonAsciiStart)));
-            nonAsciiStart = -1;
+            var withheld = line.substring(withheldStart);
+            parts.add(isInRequestLine() ? escape(withheld) : toUtf8(withheld));
+            withheldStart = -1;
           }
         }
         offset++;
@@ -110,7 +123,7 @@ final class RequestFraming {
         parts.add(afterHeld(input.slice(start, offset)));
         start = offset;
         startRequest();
-      } else if (offset == input.length() && nonAsciiStart < 0) {
+      } else if (offset == input.length() && withheldStart < 0) {
         var rest = input.drop(start);
         if (awaitsSmallBody(rest)) {
           held = afterHeld(rest);
@@ -122,8 +135,22 @@ final class RequestFraming {
     return parts;
   }
 
-  private boolean isInField() {
-    return (state == State.HEADER && headers > 0) || state == State.TRAILER;
+  private boolean mayNeedConversion(byte next) {
+    return next < 0
+        ? state == State.HEADER || state == State.TRAILER
+        : next == '%' && isInRequestLine();
+  }
+
+  private boolean isInRequestLine() {
+    return state == State.HEADER && headers == 0;
+  }
+
+  /** Percent-encodes the bytes beyond ASCII, and each percent sign that begins no escape. */
+  private static ByteString escape(String latin1) {
+    return ByteString.fromString(
+        UNESCAPED
+            .matcher(latin1)
+            .replaceAll(found -> '%' + Integer.toHexString(found.group().charAt(0))));
   }
 
   /**
@@ -167,10 +194,14 @@ final class RequestFraming {
     chunked = false;
     headers = 0;
     headBytes = 0;
+    slashes = 0;
   }
 
   private State readByte(byte next) {
     if (state == State.HEADER && ++headBytes > MAX_HEAD_BYTES) {
+      return State.REJECTED;
+    }
+    if (next == '/' && isInRequestLine() && ++slashes > MAX_SLASHES) {
       return State.REJECTED;
     }
     if (next != '\n') {

@@ -46,7 +46,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -194,9 +193,6 @@ final class RequestHandler {
 
     CompletionStage<RestResponse> answer(
         byte[] body, MultipartUpload upload, ProfileStep step, Place place) {
-      var given = request.entity().getContentType();
-      var contentType =
-          given.equals(ContentTypes.NO_CONTENT_TYPE) ? "" : given.mediaType().toString();
       var context =
           new RequestContext(
               rights(), RequestHeaders.of(this::header), memory, usage, step, inference, place);
@@ -207,7 +203,7 @@ final class RequestHandler {
               new RestCall(
                   match.variables(),
                   target.query(),
-                  contentType,
+                  HeaderValue.contentTypeOf(request).type(),
                   body,
                   upload,
                   audit,
@@ -256,7 +252,8 @@ final class RequestHandler {
           lost.isForbidden() ? StatusCodes.FORBIDDEN : StatusCodes.UNAUTHORIZED,
           String.valueOf(lost.getMessage()));
     }
-    return responses.error(call.request(), ErrorResponse.of(failure), start);
+    var explained = RequestBodyReader.namingUnknownEncoding(call.request(), failure);
+    return responses.error(call.request(), ErrorResponse.of(explained), start);
   }
 
   /** Closes the stream of a response that is not sent, which deletes a temporary snapshot. */
@@ -380,12 +377,17 @@ final class RequestHandler {
 
   private CompletionStage<RestResponse> withForm(AuthenticatedRequest call, Place place) {
     var request = call.request();
-    if (!request.entity().getContentType().mediaType().isMultipart()) {
+    var contentType = HeaderValue.contentTypeOf(request);
+    if (!contentType.type().startsWith("multipart/")) {
       return bare(call, place);
+    }
+    var boundary = contentType.parameters().getOrDefault("boundary", "");
+    if (boundary.isEmpty()) {
+      return reject(call, FormFieldReader.fault("has no boundary in its Content-Type header"));
     }
     var upload =
         new StreamingMultipartUpload(
-            request, settings.keepAlive(), Materializer.matFromSystem(system));
+            request, boundary, settings.keepAlive(), Materializer.matFromSystem(system));
     return once(
         call.memory()
             .growAsync(bodies.chunkAllowance(request))

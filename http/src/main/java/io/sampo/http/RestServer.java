@@ -40,6 +40,8 @@ import org.apache.pekko.http.javadsl.model.Uri;
 import org.apache.pekko.http.javadsl.model.headers.Host;
 import org.apache.pekko.http.javadsl.settings.ParserSettings;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.apache.pekko.http.scaladsl.settings.ParserSettings.ConflictingContentTypeHeaderProcessingMode$;
+import org.apache.pekko.http.scaladsl.settings.ParserSettings.ErrorLoggingVerbosity$;
 import org.apache.pekko.stream.Materializer;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -158,20 +160,32 @@ public final class RestServer {
     return settings.config().get(ServiceKeys.METRICS_PREFIX).orElse("");
   }
 
-  /** Disables Pekko's body limit, timeouts and strict path parsing; Sampo enforces its own. */
+  /**
+   * Sets Pekko's limits so that only those of {@link RequestFraming} and {@link RequestBodyReader}
+   * apply. Pekko's limit on a method's length stays, because no route has a longer one.
+   */
+  private static ParserSettings parserSettings(ActorSystem<?> system, RestSettings settings) {
+    return org.apache.pekko.http.scaladsl.settings.ParserSettings.forServer(system)
+        .withConflictingContentTypeHeaderProcessingMode(
+            ConflictingContentTypeHeaderProcessingMode$.MODULE$.apply("first"))
+        .withErrorLoggingVerbosity(ErrorLoggingVerbosity$.MODULE$.apply("simple")) // no long target
+        .withMaxContentLength(Long.MAX_VALUE)
+        .withMaxChunkSize(settings.maxBodyBytes()) // some clients send a body as one chunk
+        .withMaxChunkExtLength(RequestFraming.MAX_CHUNK_EXTENSION_BYTES)
+        .withMaxUriLength(RequestFraming.MAX_ESCAPED_TARGET_BYTES)
+        .withMaxHeaderCount(RequestFraming.MAX_HEADERS)
+        .withMaxHeaderNameLength(RequestFraming.MAX_HEAD_BYTES)
+        .withMaxHeaderValueLength(RequestFraming.MAX_HEAD_BYTES)
+        .withUriParsingMode(Uri.RELAXED)
+        .withModeledHeaderParsing(false)
+        .withIllegalHeaderWarnings(false);
+  }
+
+  /** Disables Pekko's timeouts; Sampo enforces its own. */
   private static ServerSettings serverSettings(ActorSystem<?> system, RestSettings settings) {
-    var parser =
-        ParserSettings.forServer(system)
-            .withMaxContentLength(Long.MAX_VALUE)
-            .withMaxChunkSize(settings.maxBodyBytes()) // some clients send a body as one chunk
-            .withMaxHeaderCount(RequestFraming.MAX_HEADERS)
-            .withMaxHeaderValueLength(RequestFraming.MAX_HEAD_BYTES)
-            .withUriParsingMode(Uri.RELAXED)
-            .withModeledHeaderParsing(false)
-            .withIllegalHeaderWarnings(false);
     var defaults = ServerSettings.create(Adapter.toClassic(system));
     return defaults
-        .withParserSettings(parser)
+        .withParserSettings(parserSettings(system, settings))
         .withTimeouts(
             defaults
                 .getTimeouts()

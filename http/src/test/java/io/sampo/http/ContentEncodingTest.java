@@ -116,7 +116,7 @@ class ContentEncodingTest {
     assertThat(ContentEncoding.ofRequest("")).isEmpty();
     assertThat(ContentEncoding.ofRequest("identity")).isEmpty();
     assertThat(ContentEncoding.ofRequest("GZIP")).contains(ContentEncoding.GZIP);
-    assertThatThrownBy(() -> ContentEncoding.ofRequest("compress"))
-        .hasMessageContaining("`compress`");
+    assertThat(ContentEncoding.ofRequest("UTF-8")).isEmpty();
+    assertThat(ContentEncoding.ofRequest("utf-8, gzip")).contains(ContentEncoding.GZIP);
   }
 }

@@ -23,13 +23,16 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URLEncoder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -44,6 +47,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
@@ -67,6 +72,7 @@ class RestConnectionTest {
       new ResponseMetricsRecorder(InstantSource.system());
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final AtomicInteger updates = new AtomicInteger();
+  private final Set<Object> addressed = ConcurrentHashMap.newKeySet();
   private Path snapshot;
   private ServerBinding server;
   private Socket client;
@@ -77,6 +83,7 @@ class RestConnectionTest {
     log.start();
     ROOT.addAppender(log);
     var cluster = new FakeCluster();
+    cluster.ready = true;
     server =
         RestServer.start(
                 SYSTEM,
@@ -134,6 +141,12 @@ class RestConnectionTest {
         CHUNKED + "0 d;x\r\n" + POINTS + "\r\n0\r\n\r\n",
         CHUNKED + "d;x\n" + POINTS + "\r\n0\r\n\r\n",
         CHUNKED + "0".repeat(20_000) + "d\r\n" + POINTS + "\r\n0\r\n\r\n",
+        "GET /" + "x".repeat(140_000) + " HTTP/1.1\r\nHost: x\r\n\r\n",
+        "GET /" + "%41".repeat(50_000) + " HTTP/1.1\r\nHost: x\r\n\r\n",
+        "GET http://x/." + "/a".repeat(60_000) + " HTTP/1.1\r\nHost: x\r\n\r\n",
+        UPSERT + "x".repeat(140_000) + ": a\r\nContent-Length: 13" + rest,
+        CHUNKED + "d;" + "x".repeat(20_000) + "\r\n" + POINTS + "\r\n0\r\n\r\n",
+        form(PART + "x\r\n--b--").replace("; boundary=b", ""),
         UPLOAD + "9000000000\r\n\r\n" + "x".repeat(1_500_000),
         form(PART.replace("snapshot", "other").concat("x\r\n").repeat(200) + PART + "x\r\n--b--"),
         form(PART + "no closing boundary"));
@@ -154,11 +167,68 @@ class RestConnectionTest {
     assertThat(snapshot).hasSize(3_000_000);
   }
 
-  @Test
-  void acceptsLongAndManyHeaders() throws IOException {
-    var headers = "Cookie: " + "x".repeat(100_000) + "\r\n" + "A: b\r\n".repeat(100);
-    write(UPSERT + headers + "Content-Length: 13\r\n\r\n" + POINTS);
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "multipart/form-data;boundary=*****|*****",
+        "multipart/form-data; boundary====1/2===|===1/2===",
+        "Multipart/Form-Data; charset=utf-8; Boundary=\"A b;c\"|A b;c",
+        "multipart/form-data; boundary=b;|b"
+      })
+  void findsTheBoundaryInAnyContentType(String type, String boundary) throws IOException {
+    var body = (PART + "x\r\n--b--").replace("--b", "--" + boundary);
+    write(form(body).replace("multipart/form-data; boundary=b", type));
     assertThat(readStatus()).isEqualTo("HTTP/1.1 200");
+    assertThat(snapshot).hasContent("x");
+  }
+
+  static List<String> unusualHeaders() {
+    return List.of(
+        "Cookie: " + "x".repeat(100_000) + "\r\n" + "A: b\r\n".repeat(100),
+        "x".repeat(65) + ": a\r\n",
+        "x".repeat(30_000) + ": a\r\n" + "y".repeat(90_000) + ": b\r\n",
+        "Content-Type: application/json\r\nContent-Type: text/plain\r\n",
+        "Content-Type: application/json; charset=utf-8;\r\n",
+        "Content-Encoding: UTF-8\r\n",
+        "Content-Encoding: application/json; charset=utf-8\r\n");
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("unusualHeaders")
+  void acceptsUnusualHeaders(String headers) throws IOException {
+    var request = UPSERT + headers + "Content-Length: 13\r\n\r\n" + POINTS;
+    write(request + request + "GET /x HTTP/1.0\n\n");
+    assertThat(new String(client.getInputStream().readAllBytes(), US_ASCII)).contains(" 404 ");
+    assertThat(updates).hasValue(2);
+  }
+
+  static List<Arguments> namesInTargets() {
+    var longest = "語".repeat(255);
+    return List.of(
+        Arguments.of(longest, URLEncoder.encode(longest, UTF_8)),
+        Arguments.of(longest, new String(longest.getBytes(UTF_8), ISO_8859_1)),
+        Arguments.of("100%", "100%"),
+        Arguments.of("5%a b", "5%a%20b"),
+        Arguments.of("{a}[b]^`", "{a}[b]^`"));
+  }
+
+  @ParameterizedTest(name = "{index}")
+  @MethodSource("namesInTargets")
+  void addressesACollectionByAnyName(String name, String inTarget) throws IOException {
+    var line = UPSERT.replace("/c/points", "/" + inTarget + "/points?a=" + "b%".repeat(50_000));
+    write(line + "Content-Length: 13\r\n\r\n" + POINTS);
+    assertThat(readStatus()).isEqualTo("HTTP/1.1 200");
+    assertThat(addressed).containsExactly(name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/", "/healthz", "/livez", "/readyz"})
+  void answersHeadOnAHealthCheckWithoutABody(String path) throws IOException {
+    write("HEAD " + path + " HTTP/1.1\r\nHost: x\r\n\r\nHEAD /collections HTTP/1.0\r\n\r\n");
+    assertThat(new String(client.getInputStream().readAllBytes(), US_ASCII))
+        .startsWith("HTTP/1.1 200")
+        .contains("\r\n\r\nHTTP/1.1 404");
   }
 
   @ParameterizedTest
@@ -323,6 +393,7 @@ class RestConnectionTest {
                 return upload.write().apply(snapshot).thenApply(_ -> true);
               }
               updates.incrementAndGet();
+              addressed.add(arguments[0]);
               return CompletableFuture.completedFuture(
                   new UpdateResult(7L, UpdateResult.Status.COMPLETED));
             }));

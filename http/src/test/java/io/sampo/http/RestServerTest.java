@@ -317,7 +317,10 @@ class RestServerTest {
     }
     assertThat(putEncoded("br", Base64.getDecoder().decode(BROTLI_POINT)).statusCode())
         .isEqualTo(200);
-    assertThat(putEncoded("compress", body).statusCode()).isEqualTo(415);
+    assertThat(putEncoded("compress", body).statusCode()).isEqualTo(200);
+    var unreadable = putEncoded("compress", new byte[] {0x1F, (byte) 0x9D, 1, 2});
+    assertThat(unreadable.statusCode()).isEqualTo(400);
+    assertThat(unreadable.body()).contains("content encoding `compress` is ignored");
     assertThat(putEncoded("gzip", body).statusCode()).isEqualTo(415);
   }
 

@@ -4,6 +4,7 @@ import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.grpc.WarmupRequestEncoder;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.jvm.JdkDefaults;
 import io.sampo.node.startup.ClusterArguments;
 import io.sampo.node.startup.ExitCode;
 import io.sampo.node.warmup.LoopbackGrpcClient;
@@ -65,6 +66,7 @@ public final class AotTrainingRun {
    * @param arguments an empty directory, and the mode: {@code alone} or {@code cluster}
    */
   public static void main(String[] arguments) {
+    JdkDefaults.replace();
     try {
       var run = new AotTrainingRun(Path.of(arguments[0]));
       switch (arguments[1]) {

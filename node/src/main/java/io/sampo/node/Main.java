@@ -5,6 +5,7 @@ import io.sampo.node.cli.OperatorCommands;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.jvm.CarrierGuard;
+import io.sampo.node.jvm.JdkDefaults;
 import io.sampo.node.logging.Logging;
 import io.sampo.node.network.HttpProxy;
 import io.sampo.node.startup.ClusterArguments;
@@ -15,8 +16,6 @@ import io.sampo.node.startup.StartFailure;
 import io.sampo.node.startup.StartupSnapshotRestore;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.security.Security;
-import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** The entry point: runs an operator command, or a node until a signal stops it. */
@@ -31,6 +30,7 @@ public final class Main {
 
   /** Starts a node and returns; its actor system keeps the process alive. */
   public static void main(String[] arguments) throws InterruptedException {
+    JdkDefaults.replace();
     HttpProxy.allowTunnelAuthentication();
     switch (CommandLineParser.parse(arguments, System.getenv())) {
       case CommandLineParser.Outcome.RunCommand() -> System.exit(OperatorCommands.run(arguments));
@@ -54,7 +54,6 @@ public final class Main {
   }
 
   private static void run(CommandLineArguments arguments) {
-    shortenDnsCache();
     var workingFolder = Path.of("").toAbsolutePath();
     switch (ConfigLoader.load(workingFolder, System.getenv(), arguments.configPath())) {
       case ConfigLoadResult.Invalid(var faults) -> {
@@ -123,18 +122,6 @@ public final class Main {
     } catch (RuntimeException e) {
       log.error("Start failed with an unexpected error", e);
       shutdown.exit(ExitCode.FAILED);
-    }
-  }
-
-  /**
-   * Caches DNS answers for one second, unless JVM options override this. The JVM's defaults are 30
-   * s, and 10 s for failed lookups. A peer that restarts at a new address would be unreachable
-   * until the cached answer expires.
-   */
-  private static void shortenDnsCache() {
-    for (var ttl : List.of("ttl", "negative.ttl")) {
-      Security.setProperty(
-          "networkaddress.cache." + ttl, System.getProperty("sun.net.inetaddr." + ttl, "1"));
     }
   }
 

@@ -187,6 +187,7 @@ final class Node {
         opened(system, settings, ModuleSettingsFactory.local(settings, cluster, recorded, memory));
     local = opened;
     var host = settings.get(ServiceKeys.HOST);
+    var shown = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
     var audit =
         settings.get(AuditKeys.ENABLED)
             ? JsonAuditLog.open(settings.config(), InstantSource.system())
@@ -220,7 +221,7 @@ final class Node {
               api,
               telemetry.grpc(),
               () -> opened.cluster().ready(Duration.ZERO).thenApply(ready -> ready && serving));
-      LOG.info("gRPC on {}:{}", host, portOf(bound(grpc, ServiceKeys.GRPC_PORT, port)));
+      LOG.info("gRPC on {}:{}", shown, portOf(bound(grpc, ServiceKeys.GRPC_PORT, port)));
     }
     int httpPort = settings.get(ServiceKeys.HTTP_PORT);
     var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, true);
@@ -230,13 +231,13 @@ final class Node {
             ModuleSettingsFactory.rest(settings, memory, host, httpPort, security, () -> serving),
             api,
             FolderStaticAssetProvider.select(settings.config()));
-    LOG.info("REST on {}:{}", host, portOf(bound(rest, ServiceKeys.HTTP_PORT, httpPort)));
+    LOG.info("REST on {}:{}", shown, portOf(bound(rest, ServiceKeys.HTTP_PORT, httpPort)));
     if (settings.get(ServiceKeys.METRICS_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.METRICS_PORT).get();
       var scraped = ModuleSettingsFactory.metrics(settings, memory, port, () -> serving);
       var binding = RestServer.startMetrics(system, scraped, api);
       metricsServer = bound(binding, ServiceKeys.METRICS_PORT, port);
-      LOG.info("Metrics on {}:{}", host, portOf(metricsServer));
+      LOG.info("Metrics on {}:{}", shown, portOf(metricsServer));
     }
     settings
         .get(StorageKeys.RECOVERY_MODE)

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,6 +47,17 @@ class KubernetesManifestTest {
             .stream().map(port -> at(port, "name")).collect(Collectors.toSet());
     for (var probe : List.of("startupProbe", "readinessProbe", "livenessProbe")) {
       assertThat(ports).contains(at(container, probe, "httpGet", "port"));
+    }
+  }
+
+  @Test
+  void aFrozenPodIsKilledWithinAMinuteOfItsProbeWhileADrainHasHours() {
+    var manifest = KubernetesManifest.read("cluster.yaml");
+    var grace = "terminationGracePeriodSeconds";
+    var set = manifest.all("StatefulSet").getFirst();
+    assertThat(at(set, "spec", "template", "spec", grace)).isEqualTo(7200);
+    for (var probe : List.of("startupProbe", "livenessProbe")) {
+      assertThat((Integer) at(manifest.container(), probe, grace)).isBetween(1, 60);
     }
   }
 

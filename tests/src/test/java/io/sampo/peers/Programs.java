@@ -6,11 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** Runs the programs that prepare a fixture's files. */
-final class Programs {
+public final class Programs {
   private Programs() {}
 
   /** Runs a command whose words are separated by spaces, and fails unless it succeeds. */
-  static void run(Path folder, String command) {
+  public static void run(Path folder, String command) {
     try {
       var process =
           new ProcessBuilder(command.split(" "))

@@ -43,9 +43,6 @@ public final class Http2Transport {
   /** The connection limit. Each official client holds three connections open, even when idle. */
   private static final int MAX_CONNECTIONS = 16_384;
 
-  /** The limit on a header's name. Pekko closes the connection above it. */
-  private static final int MAX_HEADER_NAME_BYTES = 1024;
-
   /** Pekko's stages throw on a client's malformed input, which is no error of the server. */
   private static final Attributes QUIET =
       Attributes.createLogLevels(
@@ -194,7 +191,7 @@ public final class Http2Transport {
                 defaults
                     .getParserSettings()
                     .withMaxHeaderCount(HeaderLimits.MAX_BYTES / HeaderLimits.FIELD_OVERHEAD_BYTES)
-                    .withMaxHeaderNameLength(MAX_HEADER_NAME_BYTES)
+                    .withMaxHeaderNameLength(2 * HeaderLimits.MAX_BYTES)
                     .withMaxHeaderValueLength(2 * HeaderLimits.MAX_BYTES)
                     .withModeledHeaderParsing(false)
                     .withIllegalHeaderWarnings(false));

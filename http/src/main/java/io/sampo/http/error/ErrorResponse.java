@@ -9,7 +9,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
-import org.apache.pekko.http.scaladsl.model.ParsingException;
 import org.apache.pekko.stream.IOOperationIncompleteException;
 import org.apache.pekko.stream.StreamIdleTimeoutException;
 import org.apache.pekko.stream.StreamTcpException;
@@ -49,7 +48,6 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           of(new RequestError.Malformed(RequestError.Part.BODY, broken.info().summary()));
       case StreamTcpException _ ->
           of(new Rejection.BadRequest("the connection closed before the end of the body"));
-      case ParsingException malformed -> of(new Rejection.BadRequest(malformed.info().summary()));
       case IOOperationIncompleteException wrapper when wrapper.getCause() != null ->
           of(wrapper.getCause());
       case CompletionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
@@ -67,7 +65,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           case RequestError.Malformed _, RequestError.BodyTooLarge _, RequestError.BodyOverflow _ ->
               400;
           case RequestError.BodyWithoutKey _ -> 413;
-          case RequestError.UnknownEncoding _, RequestError.CorruptEncoding _ -> 415;
+          case RequestError.CorruptEncoding _ -> 415;
           case RequestError.Invalid _ -> 422;
         };
     return new ErrorResponse(status, fault.text(), OptionalLong.empty());

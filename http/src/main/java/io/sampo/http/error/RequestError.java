@@ -65,14 +65,6 @@ public sealed interface RequestError {
     }
   }
 
-  /** The server does not support the body's {@code Content-Encoding}. */
-  record UnknownEncoding(String encoding) implements RequestError {
-    @Override
-    public String text() {
-      return "Content encoding `" + encoding + "` is not supported, use gzip, deflate, br or zstd";
-    }
-  }
-
   /** The body is corrupt, or is not compressed as its header declares. */
   record CorruptEncoding(String encoding) implements RequestError {
     @Override

@@ -10,6 +10,7 @@ import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the API key and JWT settings. */
@@ -21,6 +22,13 @@ final class ApiKeyConfig {
   private static final ConfigKey<Optional<String>> READ_ONLY_API_KEY =
       KEYS.secret("service.read_only_api_key");
   private static final ConfigKey<Boolean> JWT_RBAC = KEYS.declare("service.jwt_rbac", FLAG, false);
+
+  private static final List<ConfigKey<Optional<String>>> ALL =
+      List.of(API_KEY, ALT_API_KEY, READ_ONLY_API_KEY);
+
+  /** What a template, an unexpanded variable or an attempt to switch a key off leaves behind. */
+  private static final Pattern PLACEHOLDER =
+      Pattern.compile("(?i)~|null|nil|none|true|false|no|off|\\$\\{.*}|\\$\\(.*\\)");
 
   private ApiKeyConfig() {}
 
@@ -50,6 +58,26 @@ final class ApiKeyConfig {
               .formatted(API_KEY, enforce, ClusterKeys.P2P_TLS));
     }
     return Optional.empty();
+  }
+
+  /** Returns a warning for each key that is probably not meant as one. */
+  static List<String> placeholders(MergedConfig from) {
+    return ALL.stream()
+        .filter(key -> from.get(key).filter(PLACEHOLDER.asMatchPredicate()).isPresent())
+        .map(key -> key + " looks like a placeholder, but is used as a key that anyone can guess")
+        .toList();
+  }
+
+  /** Returns an alarm if an earlier release demanded the key ~, where this one demands none. */
+  static Optional<String> openedByNull(MergedConfig from) {
+    return ALL.stream()
+        .filter(key -> from.formerText(key).isPresent() && !of(from).areRequired())
+        .findFirst()
+        .map(key ->
+            ("THIS NODE IS OPEN: it accepts every request without an API key. %s is ~, which is"
+                    + " YAML's null; releases up to 0.5.0 took it for a key. Set a key, or write"
+                    + " null if none is wanted")
+                .formatted(key));
   }
 
   static ApiKeyAuthenticator of(MergedConfig from) {

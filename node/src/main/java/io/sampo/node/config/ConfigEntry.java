@@ -17,7 +17,17 @@ record ConfigEntry(String path, RawValue value, ConfigOrigin origin) {
     /** A YAML mapping. Each nested key is stored as a separate configuration entry. */
     record Section() implements RawValue {}
 
-    /** An empty value or {@code null}. */
-    record Null() implements RawValue {}
+    /** An empty value, or {@code ~}, {@code null}, {@code Null} or {@code NULL} without quotes. */
+    record Null(String spelling) implements RawValue {
+      /** Returns true if Qdrant reads the spelling as text, against YAML's core schema. */
+      boolean isTextInQdrant() {
+        return spelling.equals("Null") || spelling.equals("NULL");
+      }
+
+      /** Returns true if releases up to 0.5.0 read the spelling as text. */
+      boolean wasText() {
+        return spelling.equals("~") || isTextInQdrant();
+      }
+    }
   }
 }

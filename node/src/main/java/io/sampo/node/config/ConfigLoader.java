@@ -4,7 +4,9 @@ import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.node.network.OutboundSettings;
 import io.sampo.node.network.ProxyVariables;
+import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +71,14 @@ public final class ConfigLoader {
     var tracing = TracingConfig.of(merged, otel);
     var warnings = new ArrayList<>(merged.unknown());
     ApiKeyConfig.warning(merged).ifPresent(warnings::add);
+    warnings.addAll(ApiKeyConfig.placeholders(merged));
+    ApiKeyConfig.openedByNull(merged).ifPresent(errors::add);
+    warnings.addAll(keepFormerFolders(merged, workingFolder));
+    if (merged.get(ServiceKeys.HOST).equals("::")) {
+      notes.add(
+          "Listening on every address, including IPv6. For IPv4 alone, set %s to 0.0.0.0"
+              .formatted(ServiceKeys.HOST));
+    }
     warnings.addAll(otel.warnings());
     var settings =
         new NodeSettings(
@@ -88,6 +98,21 @@ public final class ConfigLoader {
                 TlsConfig.ofOutbound(merged, workingFolder, environment)));
     checkPaths(settings.config());
     return new ConfigLoadResult.Valid(settings, notes, warnings, errors);
+  }
+
+  /** Goes on using the data that an earlier release put into a folder named ~, and warns of it. */
+  private static List<String> keepFormerFolders(MergedConfig merged, Path workingFolder) {
+    var warnings = new ArrayList<String>();
+    for (var key : List.<ConfigKey<?>>of(StorageKeys.STORAGE_PATH, StorageKeys.SNAPSHOTS_PATH)) {
+      var name = merged.formerText(key).filter(it -> Files.isDirectory(workingFolder.resolve(it)));
+      if (name.isPresent()) {
+        merged.set(key, name.get());
+        warnings.add(
+            "%s is %s, which is YAML's null. Using the existing folder %s; put the name in quotes"
+                .formatted(key, name.get(), workingFolder.resolve(name.get())));
+      }
+    }
+    return warnings;
   }
 
   /** Throws for a path that the locale cannot encode, before any part of the node has started. */

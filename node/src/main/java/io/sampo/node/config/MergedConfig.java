@@ -27,6 +27,9 @@ final class MergedConfig {
   /** The config sections that appear in a YAML file, even without any keys. */
   private final Set<String> sections = new HashSet<>();
 
+  /** The keys whose last value is a null that earlier releases read as text, and that text. */
+  private final Map<String, String> formerTexts = new HashMap<>();
+
   private MergedConfig() {}
 
   /**
@@ -85,13 +88,26 @@ final class MergedConfig {
       case RawValue.Scalar(var text) when text.isBlank() && !key.mayBeEmpty() -> {
         // an empty environment variable leaves the earlier value in place
       }
-      case RawValue.Scalar(var text) ->
-          key.syntax()
-              .read(key.secret() ? text.strip() : text)
-              .ifPresentOrElse(
-                  value -> values.put(key.path(), value),
-                  () -> faults.add(ConfigError.of(entry, key, key.syntax().rule())));
-      case RawValue.Null _ -> values.put(key.path(), key.nullable() ? null : key.builtIn());
+      case RawValue.Scalar(var text) -> {
+        formerTexts.remove(key.path());
+        key.syntax()
+            .read(key.secret() ? text.strip() : text)
+            .ifPresentOrElse(
+                value -> values.put(key.path(), value),
+                () -> faults.add(ConfigError.of(entry, key, key.syntax().rule())));
+      }
+      case RawValue.Null unset when key.secret() && unset.isTextInQdrant() ->
+          faults.add(
+              new ConfigError(
+                  "%s: %s is %s, which may mean no secret or that word; write null, or use quotes"
+                      .formatted(entry.origin().describe(), key, unset.spelling())));
+      case RawValue.Null unset -> {
+        formerTexts.remove(key.path());
+        if (unset.wasText()) {
+          formerTexts.put(key.path(), unset.spelling());
+        }
+        values.put(key.path(), key.nullable() ? null : key.builtIn());
+      }
       case RawValue.Sequence(var scalars)
           when scalars.isPresent() && key.syntax() instanceof ConfigSyntax.TextList ->
           values.put(key.path(), String.join(",", scalars.get()));
@@ -117,6 +133,16 @@ final class MergedConfig {
           faults.add(ConfigError.of(entry, parent.at(entry.path()), "must be a plain value"));
     }
     values.put(parent.path(), options);
+  }
+
+  /** Returns the value that releases up to 0.5.0 gave a key that a null such as ~ unsets. */
+  Optional<String> formerText(ConfigKey<?> key) {
+    return Optional.ofNullable(formerTexts.get(key.path()));
+  }
+
+  /** Overrides a text key. */
+  void set(ConfigKey<?> key, String text) {
+    values.put(key.path(), text);
   }
 
   List<ConfigError> faults() {

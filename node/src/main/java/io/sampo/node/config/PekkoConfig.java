@@ -198,6 +198,8 @@ public final class PekkoConfig {
     own.put(artery + "canonical.hostname", ControlHostNames.escape(host));
     own.put(artery + "canonical.port", port);
     own.put(artery + "bind.hostname", settings.peerHost());
+    own.put("pekko.actor.deployment.\"/IO-TCP\".mailbox", "sampo.bind-mailbox");
+    own.put("sampo.bind-mailbox.mailbox-type", ControlBindMailbox.class.getName());
     own.put(artery + "bind.port", port);
     own.put(artery + "bind.bind-timeout", "30s"); // the default is too short on a busy machine
     own.put(artery + "advanced.maximum-frame-size", MAX_FRAME);

@@ -22,8 +22,12 @@ import org.snakeyaml.engine.v2.nodes.Node;
 import org.snakeyaml.engine.v2.nodes.ScalarNode;
 import org.snakeyaml.engine.v2.nodes.SequenceNode;
 import org.snakeyaml.engine.v2.nodes.Tag;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
-/** Parses a YAML file into entries with line numbers. Keys are case-insensitive. */
+/**
+ * Parses a YAML file into entries with line numbers. Keys are case-insensitive. The schema only
+ * finds nulls and merge keys: each setting parses its own text, so {@code api_key: 0x10} is a text.
+ */
 final class YamlFile {
   private final String name;
   private final List<ConfigEntry> entries = new ArrayList<>();
@@ -46,7 +50,7 @@ final class YamlFile {
                     .formatted(name, broken.getAsInt())));
         return new ConfigLayer(List.of(), yaml.faults);
       }
-      var settings = LoadSettings.builder().setLabel(name).build();
+      var settings = LoadSettings.builder().setLabel(name).setSchema(new CoreSchema()).build();
       new Compose(settings)
           .composeString(new String(text, StandardCharsets.UTF_8))
           .ifPresent(root -> yaml.value("", root));
@@ -68,6 +72,8 @@ final class YamlFile {
 
   private void value(String path, Node node) {
     switch (node) {
+      case MappingNode mapping when mapping.isRecursive() ->
+          faults.add(new ConfigError(origin(node).describe() + ": a section contains itself"));
       case MappingNode mapping -> {
         if (!path.isEmpty()) {
           add(path, new RawValue.Section(), node);
@@ -89,7 +95,7 @@ final class YamlFile {
         }
       }
       case ScalarNode scalar when scalar.getTag().equals(Tag.NULL) ->
-          add(path, new RawValue.Null(), node);
+          add(path, new RawValue.Null(scalar.getValue()), node);
       case ScalarNode scalar -> add(path, new RawValue.Scalar(scalar.getValue()), node);
       case SequenceNode list -> add(path, new RawValue.Sequence(scalars(list)), node);
       default -> throw new IllegalStateException("no YAML value: " + node.getNodeType());
@@ -98,7 +104,11 @@ final class YamlFile {
 
   private static Optional<List<String>> scalars(SequenceNode list) {
     return list.getValue().stream().allMatch(ScalarNode.class::isInstance)
-        ? Optional.of(list.getValue().stream().map(item -> ((ScalarNode) item).getValue()).toList())
+        ? Optional.of(
+            list.getValue().stream()
+                .filter(item -> !item.getTag().equals(Tag.NULL))
+                .map(item -> ((ScalarNode) item).getValue())
+                .toList())
         : Optional.empty();
   }
 

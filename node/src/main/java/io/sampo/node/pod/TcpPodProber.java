@@ -3,6 +3,7 @@ package io.sampo.node.pod;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.stream.Collectors.toSet;
 
+import io.sampo.runtime.ListenAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet6Address;
@@ -43,7 +44,8 @@ public record TcpPodProber(Pod self, String bindHost, int restPort, int p2pPort)
 
   @Override
   public Closeable announceEmpty() throws IOException {
-    var server = new ServerSocket(p2pPort, 0, InetAddress.getByName(bindHost));
+    var address = ListenAddress.of(new InetSocketAddress(InetAddress.getByName(bindHost), p2pPort));
+    var server = new ServerSocket(p2pPort, 0, address.getAddress());
     var announcing =
         CompletableFuture.runAsync(
             () -> announce(server), Thread.ofPlatform().daemon().name("sampo-discovery")::start);

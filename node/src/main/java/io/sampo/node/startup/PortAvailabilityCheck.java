@@ -4,11 +4,11 @@ import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.listener.ReservedPorts;
 import io.sampo.node.config.NodeSettings;
+import io.sampo.runtime.ListenAddress;
 import io.sampo.runtime.settings.ConfigKey;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -37,7 +37,7 @@ public final class PortAvailabilityCheck {
         var host = isForPeers(key) ? settings.peerHost() : settings.get(ServiceKeys.HOST);
         boolean staysOpen = settings.get(ClusterKeys.ENABLED) && port != 0 && CLIENTS.contains(key);
         try {
-          (staysOpen ? kept : tested).add(ReservedPorts.reserve(new InetSocketAddress(host, port)));
+          (staysOpen ? kept : tested).add(ReservedPorts.reserve(ListenAddress.of(host, port)));
         } catch (BindException e) {
           tested.addAll(kept);
           throw taken(key, port, e);

@@ -43,7 +43,7 @@ class ConfigLoaderTest {
     var loaded = usable(Map.of());
 
     var settings = loaded.settings();
-    assertThat(settings.get(ServiceKeys.HOST)).isEqualTo("0.0.0.0");
+    assertThat(settings.get(ServiceKeys.HOST)).isEqualTo("::");
     assertThat(settings.get(ServiceKeys.HTTP_PORT)).isEqualTo(6333);
     assertThat(settings.get(ServiceKeys.GRPC_PORT)).hasValue(6334);
     assertThat(settings.get(ServiceKeys.METRICS_PORT)).isEmpty();
@@ -68,7 +68,8 @@ class ConfigLoaderTest {
         .containsExactly(
             "Config file not found: config/config",
             "Config file not found: config/development",
-            "Config file not found: config/local");
+            "Config file not found: config/local",
+            "Listening on every address, including IPv6. For IPv4 alone, set service.host to 0.0.0.0");
     assertThat(loaded.warnings()).isEmpty();
   }
 
@@ -359,7 +360,7 @@ class ConfigLoaderTest {
     var loaded = usable(variables);
 
     assertThat(loaded.settings().get(ServiceKeys.HTTP_PORT)).isEqualTo(7000);
-    assertThat(loaded.settings().get(ServiceKeys.HOST)).isEqualTo("0.0.0.0");
+    assertThat(loaded.settings().get(ServiceKeys.HOST)).isEqualTo("::");
     assertThat(loaded.settings()).isEqualTo(usable(Map.of()).settings());
     assertThat(loaded.notes()).noneMatch(note -> note.contains("no effect"));
   }
@@ -404,7 +405,7 @@ class ConfigLoaderTest {
 
     assertThat(settings.get(ClusterKeys.ENABLED)).isFalse();
     assertThat(settings.get(ClusterKeys.PEER_ID)).isEmpty();
-    assertThat(settings.peerHost()).isEqualTo("0.0.0.0");
+    assertThat(settings.peerHost()).isEqualTo("::");
     assertThat(settings.get(ClusterKeys.P2P_PORT)).isEqualTo(6335);
     assertThat(settings.get(ClusterKeys.CONTROL_PORT)).isZero();
     assertThat(settings.get(ClusterKeys.TRANSFER_BYTES_PER_SECOND)).isZero();

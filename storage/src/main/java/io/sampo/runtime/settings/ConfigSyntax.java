@@ -1,5 +1,6 @@
 package io.sampo.runtime.settings;
 
+import java.math.BigDecimal;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Locale;
@@ -65,15 +66,15 @@ public sealed interface ConfigSyntax {
           };
       case IntegerRange(var least, var most) -> {
         try {
-          var number = Long.parseLong(text.strip().replace("_", ""));
+          var number = new BigDecimal(inDecimal(text)).longValueExact();
           yield number < least || number > most ? Optional.empty() : Optional.of(number);
-        } catch (NumberFormatException _) {
+        } catch (NumberFormatException | ArithmeticException _) {
           yield Optional.empty();
         }
       }
       case Decimal(var least, var most) -> {
         try {
-          var number = Double.parseDouble(text);
+          var number = Double.parseDouble(inDecimal(text));
           yield number >= least && number <= most ? Optional.of(number) : Optional.empty();
         } catch (NumberFormatException _) {
           yield Optional.empty();
@@ -95,6 +96,13 @@ public sealed interface ConfigSyntax {
       case OneOf(var words) ->
           words.stream().filter(text.strip()::equalsIgnoreCase).map(Object.class::cast).findFirst();
     };
+  }
+
+  /** Removes a number's separators, and converts YAML's hexadecimal and octal integers. */
+  private static String inDecimal(String text) {
+    var number = text.strip().replace("_", "");
+    int radix = number.startsWith("0x") ? 16 : number.startsWith("0o") ? 8 : 10;
+    return radix == 10 ? number : Long.toString(Long.parseLong(number.substring(2), radix));
   }
 
   /** Returns a description of the valid values, to append to an error message. */

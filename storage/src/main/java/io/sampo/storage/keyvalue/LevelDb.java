@@ -140,7 +140,7 @@ public final class LevelDb {
 
     private static boolean load() {
       try {
-        return JniDBFactory.factory != null;
+        return !Boolean.getBoolean("sampo.leveldb.java") && JniDBFactory.factory != null;
       } catch (LinkageError e) {
         LOG.info("native LevelDB is unavailable, using the pure-Java version: {}", e.toString());
         return false;

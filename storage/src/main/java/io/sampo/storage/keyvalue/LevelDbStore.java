@@ -88,6 +88,7 @@ public final class LevelDbStore implements KeyValueStore {
   static LevelDbStore open(StoreRecovery recovery) {
     var store = new LevelDbStore(recovery);
     try {
+      LocalizedNames.migrate(store.folder);
       store.recover(OptionalLong.empty());
       // A killed process may have left its renames in the page cache.
       store.folder.disk().forceFolder(store.folder.path());

@@ -54,7 +54,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -472,6 +472,6 @@ final class SnapshotService implements SnapshotsApi {
   }
 
   private LocalDateTime now() {
-    return LocalDateTime.ofInstant(dependencies.clock().instant(), ZoneId.systemDefault());
+    return LocalDateTime.ofInstant(dependencies.clock().instant(), ZoneOffset.UTC);
   }
 }

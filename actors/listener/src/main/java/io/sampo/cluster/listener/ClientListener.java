@@ -1,5 +1,7 @@
 package io.sampo.cluster.listener;
 
+import io.sampo.runtime.ListenAddress;
+import io.sampo.runtime.WarningLimiter;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -8,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.impl.engine.server.HttpAttributes$;
@@ -26,6 +29,7 @@ import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.scaladsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
+import org.slf4j.LoggerFactory;
 import scala.jdk.javaapi.FutureConverters;
 import scala.runtime.BoxedUnit;
 
@@ -37,13 +41,17 @@ public final class ClientListener {
   private final ActorSystem<?> system;
   private final ServerSettings settings;
   private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> tls;
+  private final boolean isEncrypted;
   private final MasterServerTerminator terminator;
+  private final WarningLimiter warnings =
+      new WarningLimiter(LoggerFactory.getLogger(ClientListener.class), System::nanoTime);
 
   /** Creates a listener for one port, which uses TLS if {@code engines} is present. */
   public ClientListener(
       ActorSystem<?> system, ServerSettings settings, Optional<Supplier<SSLEngine>> engines) {
     this.system = system;
     this.settings = settings;
+    isEncrypted = engines.isPresent();
     tls =
         engines.isPresent()
             ? TLS.create(engines.get(), TLSClosing.eagerClose())
@@ -65,7 +73,7 @@ public final class ClientListener {
     try {
       var acceptor =
           SocketAcceptor.bind(
-              new InetSocketAddress(host, port),
+              ListenAddress.of(host, port),
               settings,
               (socket, client) -> serve(socket, client, protocol.apply(socket.connection())));
       var _ = system.getWhenTerminated().thenRun(acceptor::unbind);
@@ -80,7 +88,7 @@ public final class ClientListener {
       InetSocketAddress client,
       Flow<SslTlsInbound, SslTlsOutbound, ServerTerminator> protocol) {
     var running =
-        protocol
+        (isEncrypted ? loggingTlsFailures(client).viaMat(protocol, Keep.right()) : protocol)
             .join(tls)
             .watchTermination(Keep.both())
             .join(socket)
@@ -93,6 +101,21 @@ public final class ClientListener {
             .run(system);
     terminator.registerConnection(running.first(), system.executionContext());
     var _ = running.second().whenComplete((_, _) -> terminator.removeConnection(running.first()));
+  }
+
+  /** Logs why a handshake fails, which the client often cannot tell. */
+  private Flow<SslTlsInbound, SslTlsInbound, NotUsed> loggingTlsFailures(InetSocketAddress client) {
+    return Flow.<SslTlsInbound>create()
+        .mapError(
+            SSLException.class,
+            failure -> {
+              warnings.warn(
+                  "TLS with the client "
+                      + client.getHostString()
+                      + " failed: "
+                      + failure.getMessage());
+              return failure;
+            });
   }
 
   private ServerBinding toServerBinding(SocketAcceptor acceptor, Runnable onUnbound) {

@@ -1,6 +1,7 @@
 package io.sampo.cluster.wire;
 
 import io.sampo.cluster.wire.KnownMember.Connection;
+import io.sampo.runtime.WarningLimiter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.sampo.cluster.wire;
 
+import io.sampo.runtime.WarningLimiter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -20,6 +20,7 @@ import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.sampo.runtime.Futures;
+import io.sampo.runtime.ListenAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -101,7 +102,7 @@ final class PeerSocketManager implements AutoCloseable {
             .childOption(ChannelOption.RECVBUF_ALLOCATOR, readBuffers())
             .childHandler(
                 pipeline(channel -> settings.security().map(tls -> accepting(tls, channel)), taken))
-            .bind(settings.bindHost(), settings.bindPort())
+            .bind(ListenAddress.of(settings.bindHost(), settings.bindPort()))
             .awaitUninterruptibly();
     if (!listening.isSuccess()) {
       threads.shutdownGracefully(0, 0, TimeUnit.MILLISECONDS);

@@ -21,7 +21,7 @@ public final class ServiceKeys {
       KEYS.declare("service.max_request_size_mb", megabytes(1, 2047), 32);
   public static final ConfigKey<Integer> MEMORY_BUDGET_PERCENT =
       KEYS.declare("service.memory_budget_percent", integer(10, 100), 80);
-  public static final ConfigKey<String> HOST = KEYS.declare("service.host", TEXT, "0.0.0.0");
+  public static final ConfigKey<String> HOST = KEYS.declare("service.host", TEXT, "::");
   public static final ConfigKey<Integer> HTTP_PORT =
       KEYS.declare("service.http_port", integer(0, 65_535), 6333);
   public static final ConfigKey<Optional<Integer>> GRPC_PORT =

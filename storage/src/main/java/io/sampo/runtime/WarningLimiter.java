@@ -1,4 +1,4 @@
-package io.sampo.cluster.wire;
+package io.sampo.runtime;
 
 import java.time.Duration;
 import java.util.HashSet;
@@ -7,10 +7,10 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Logs warnings about refused connections at a bounded rate, because a refused peer reconnects ten
- * times a second. Thread-safe.
+ * Logs warnings about refused connections at a bounded rate, because a refused peer or client may
+ * reconnect many times a second. Thread-safe.
  */
-final class WarningLimiter {
+public final class WarningLimiter {
   /** The minimum interval between identical warnings. */
   private static final Duration PERIOD = Duration.ofSeconds(30);
 
@@ -21,13 +21,13 @@ final class WarningLimiter {
   private final Set<String> warnings = new HashSet<>();
   private long sinceNanos;
 
-  WarningLimiter(Logger log, LongSupplier nanoTime) {
+  public WarningLimiter(Logger log, LongSupplier nanoTime) {
     this.log = log;
     this.nanoTime = nanoTime;
     this.sinceNanos = nanoTime.getAsLong();
   }
 
-  synchronized void warn(String message) {
+  public synchronized void warn(String message) {
     long now = nanoTime.getAsLong();
     if (now - sinceNanos > PERIOD.toNanos()) {
       warnings.clear();
