@@ -4,10 +4,12 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.JsonPath.Step;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,37 +18,45 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PayloadProjection {
   private final PayloadSelector selector;
-  private final List<Pattern> patterns;
+  private final Node root = new Node();
 
-  /**
-   * The steps of a path that are not yet matched. If the first one is a key, {@code name} is that
-   * key in UTF-8.
-   */
-  private record Pattern(List<Step> steps, byte @Nullable [] name) {
-    Pattern(List<Step> steps) {
-      this(
-          steps,
-          !steps.isEmpty() && steps.getFirst() instanceof Step.Key(var name)
-              ? name.getBytes(StandardCharsets.UTF_8)
-              : null);
+  /** A node of the trie of the paths. It does not change after the projection's construction. */
+  private static final class Node {
+    /** The keys are in UTF-8, so that those of a payload need no decoding. */
+    private final Map<ByteBuffer, Node> members = new HashMap<>();
+
+    private @Nullable Node elements;
+    private boolean endsPath;
+
+    void add(JsonPath path) {
+      var node = this;
+      for (var step : path.steps()) {
+        switch (step) {
+          case Step.Key(var name) -> {
+            var key = ByteBuffer.wrap(name.getBytes(StandardCharsets.UTF_8));
+            node = node.members.computeIfAbsent(key, _ -> new Node());
+          }
+          case Step.Each _ -> {
+            node.elements = Objects.requireNonNullElseGet(node.elements, Node::new);
+            node = node.elements;
+          }
+          case Step.Index _ -> {
+            return;
+          }
+        }
+      }
+      node.endsPath = true;
     }
 
-    Pattern rest() {
-      return new Pattern(steps.subList(1, steps.size()));
-    }
-
-    boolean isWalked() {
-      return steps.isEmpty();
-    }
-
-    boolean isEach() {
-      return steps.getFirst() instanceof Step.Each;
+    /** Returns the node for the member whose key is at offset {@code key}. */
+    @Nullable Node member(byte[] bytes, int key) {
+      return members.get(ByteBuffer.wrap(bytes, Cbor.content(bytes, key), Cbor.count(bytes, key)));
     }
   }
 
   private PayloadProjection(PayloadSelector selector, List<JsonPath> paths) {
     this.selector = selector;
-    patterns = paths.stream().map(path -> new Pattern(path.steps())).toList();
+    paths.forEach(root::add);
   }
 
   public static PayloadProjection of(PayloadSelector selector) {
@@ -75,7 +85,7 @@ public final class PayloadProjection {
 
   private Payload select(Payload payload, boolean include) {
     var writer = new CborWriter(payload.cbor().length);
-    project(payload.cbor(), 0, patterns, include, writer);
+    project(payload.cbor(), 0, root, include, writer);
     return writer.toPayload();
   }
 
@@ -84,19 +94,18 @@ public final class PayloadProjection {
    * its end offset.
    */
   private static int project(
-      byte[] bytes, int at, List<Pattern> patterns, boolean include, CborWriter writer) {
+      byte[] bytes, int at, @Nullable Node paths, boolean include, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
-    if ((!isArray && !Cbor.isMap(bytes, at)) || keepsAll(patterns, include)) {
+    if ((!isArray && !Cbor.isMap(bytes, at)) || paths == null || paths.endsPath) {
       return copy(bytes, at, writer);
     }
-    var onElements = isArray ? onElements(patterns) : List.<Pattern>of();
     int count = begin(bytes, at, isArray, writer);
     int next = Cbor.content(bytes, at);
     for (int i = 0; i < count; i++) {
       int value = isArray ? next : Cbor.skip(bytes, next);
-      var inside = isArray ? onElements : onMember(bytes, next, patterns);
-      // A value is dropped if the opposite selection keeps all of it.
-      if (keepsAll(inside, !include)) {
+      var inside = isArray ? paths.elements : paths.member(bytes, next);
+      boolean isDropped = include ? inside == null : inside != null && inside.endsPath;
+      if (isDropped) {
         next = Cbor.skip(bytes, value);
       } else {
         writer.rawKey(bytes, next, value - next);
@@ -105,10 +114,6 @@ public final class PayloadProjection {
     }
     writer.end();
     return next;
-  }
-
-  private static boolean keepsAll(List<Pattern> patterns, boolean include) {
-    return include ? patterns.stream().anyMatch(Pattern::isWalked) : patterns.isEmpty();
   }
 
   private static int begin(byte[] bytes, int at, boolean isArray, CborWriter writer) {
@@ -124,22 +129,5 @@ public final class PayloadProjection {
     int end = Cbor.skip(bytes, at);
     writer.raw(bytes, at, end - at);
     return end;
-  }
-
-  private static List<Pattern> onElements(List<Pattern> patterns) {
-    return patterns.stream().filter(Pattern::isEach).map(Pattern::rest).toList();
-  }
-
-  private static List<Pattern> onMember(byte[] bytes, int name, List<Pattern> patterns) {
-    int start = Cbor.content(bytes, name);
-    int end = start + Cbor.count(bytes, name);
-    var matching = new ArrayList<Pattern>();
-    for (var pattern : patterns) {
-      byte[] wanted = pattern.name();
-      if (wanted != null && Arrays.equals(bytes, start, end, wanted, 0, wanted.length)) {
-        matching.add(pattern.rest());
-      }
-    }
-    return matching;
   }
 }
