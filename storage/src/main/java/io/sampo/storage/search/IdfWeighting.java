@@ -49,7 +49,7 @@ final class IdfWeighting {
       int slot = view.slot(field);
       if (slot >= 0 && view.segment().vectors(slot) instanceof SparseFieldStorage sparse) {
         if (corpus == null || corpus.equals(Filter.ALL)) {
-          counted.addAll(view, slot, sparse, deadline);
+          counted.addAll(view, sparse, deadline);
         } else {
           counted.add(view, slot, sparse, corpus, deadline);
         }
@@ -58,15 +58,15 @@ final class IdfWeighting {
     return new VectorValue.Sparse(query.indices(), counted.multiplied(query.values()));
   }
 
-  private void addAll(SegmentView view, int slot, SparseFieldStorage sparse, Deadline deadline) {
+  private void addAll(SegmentView view, SparseFieldStorage sparse, Deadline deadline) {
     var index = sparse.upTo(view.bound(), indices, deadline);
-    var here = new int[indices.length];
+    var deleted = sparse.ended();
+    points += index.rows() - deleted.countRows(view, deadline);
     for (int i = 0; i < indices.length; i++) {
-      here[i] = index.find(indices[i]).seek(view.bound());
-    }
-    points += index.rows() - sparse.ended().subtract(view.segment(), slot, indices, here);
-    for (int i = 0; i < here.length; i++) {
-      frequencies[i] += here[i];
+      deadline.check();
+      var postings = index.find(indices[i]);
+      frequencies[i] +=
+          postings.seek(view.bound()) - deleted.countPostings(view, indices[i], postings, deadline);
     }
   }
 

@@ -36,6 +36,21 @@ public record SparseVectorRows(VariableLengthRows rows) {
     return row.get(FLOAT, (long) (size(row) + i) * Integer.BYTES);
   }
 
+  /** Returns the first entry whose index is at least {@code index}, or the size of the row. */
+  public static int seek(MemorySegment row, int index) {
+    int low = 0;
+    int high = size(row);
+    while (low < high) {
+      int middle = (low + high) >>> 1;
+      if (Integer.compareUnsigned(index(row, middle), index) < 0) {
+        low = middle + 1;
+      } else {
+        high = middle;
+      }
+    }
+    return low;
+  }
+
   /** Returns true if the indices of a row strictly ascend. */
   public static boolean isOrdered(MemorySegment row) {
     for (int i = size(row) - 1; i > 0; i--) {

@@ -93,6 +93,15 @@ public final class DeletedRows {
     return written;
   }
 
+  /** Returns the number of entries at the start of the log that are not after an operation. */
+  public int countUpTo(long operation) {
+    int entries = written;
+    while (entries > 0 && deletingOperation(entries - 1) > operation) {
+      entries--;
+    }
+    return entries;
+  }
+
   /** Returns the row deleted by entry {@code index} of the deletion log. */
   public int deletedRow(int index) {
     log.verify((long) index * RECORD, RECORD);
