@@ -8,11 +8,12 @@ import io.sampo.storage.vector.SparseVectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
- * Writes the {@link PostingsFile} of a sealed segment. Each pass over the rows collects as many
- * dimensions as fit in a buffer. Not thread-safe.
+ * Writes the {@link PostingsFile} of a sealed segment in bounded memory, by ranges of dimensions.
+ * One pass over the rows counts the postings of as many dimensions as fit in the heap, and each
+ * further one collects as many of those as fit in a buffer. Not thread-safe.
  */
 public final class PostingsWriter {
   /** Buffer size per pass, exceeded only if a single posting list is larger. */
@@ -20,28 +21,27 @@ public final class PostingsWriter {
 
   private static final long POSTING_BYTES = Integer.BYTES + Float.BYTES;
 
+  private static final int DIRECTORY_BUFFER_BYTES = 1 << 20;
+
   private final SparseVectorRows rows;
   private final int rowCount;
   private final WeightEncoding encoding;
   private final long bufferBytes;
   private final PostingCountsByDimension counts;
 
-  /**
-   * The next write offset in the buffer for each sparse dimension, indexed by hash table slot. It
-   * is -1 for dimensions that the current pass does not write.
-   */
+  /** The next write offset in the buffer for each sparse dimension, indexed by hash table slot. */
   private long[] next = {};
 
-  /** Number of rows with a non-empty vector. */
-  private int weighted;
+  /** The first dimension of the range that {@link #counts} holds, or -1. */
+  private long countedFrom = -1;
 
   PostingsWriter(
       SparseVectorRows rows,
       int rowCount,
       WeightEncoding encoding,
       long bufferBytes,
-      Reservation memory) {
-    this.counts = new PostingCountsByDimension(memory);
+      PostingCountsByDimension counts) {
+    this.counts = counts;
     this.rows = rows;
     this.rowCount = rowCount;
     this.encoding = encoding;
@@ -56,7 +56,9 @@ public final class PostingsWriter {
       int rowCount,
       WeightEncoding encoding,
       Reservation memory) {
-    var writer = new PostingsWriter(rows, rowCount, encoding, BUFFER_BYTES, memory);
+    var counts =
+        new PostingCountsByDimension(memory, PostingCountsByDimension.MAX_UNRESERVED_SLOTS);
+    var writer = new PostingsWriter(rows, rowCount, encoding, BUFFER_BYTES, counts);
     var file = AppendFile.create(disk, path, PostingsFile.CHUNK);
     try {
       return writer.write(file);
@@ -64,20 +66,37 @@ public final class PostingsWriter {
       file.close();
       throw e;
     } finally {
-      writer.counts.release();
+      counts.release();
     }
   }
 
   PostingsFile write(AppendFile file) {
-    for (int row = 0; row < rowCount; row++) {
-      var weights = rows.memory(row);
-      int size = SparseVectorRows.size(weights);
-      weighted += size == 0 ? 0 : 1;
-      for (int i = 0; i < size; i++) {
-        counts.add(SparseVectorRows.index(weights, i));
+    for (long from = 0; from < PostingCountsByDimension.END; from = counts.end()) {
+      writeLists(file, count(from));
+    }
+    writeDirectory(file);
+    file.seal();
+    return new PostingsFile(file, encoding);
+  }
+
+  /** Counts the range that begins with a dimension, and returns its slots in order. */
+  private int[] count(long from) {
+    if (from != countedFrom) {
+      countedFrom = from;
+      counts.clear();
+      for (int row = 0; row < rowCount; row++) {
+        var weights = rows.memory(row);
+        int size = SparseVectorRows.size(weights);
+        int i = SparseVectorRows.seek(weights, (int) from);
+        while (i < size && counts.add(SparseVectorRows.index(weights, i))) {
+          i++;
+        }
       }
     }
-    var places = counts.places();
+    return counts.places();
+  }
+
+  private void writeLists(AppendFile file, int[] places) {
     next = new long[counts.capacity()];
     for (int from = 0; from < places.length; ) {
       int to = from;
@@ -89,13 +108,9 @@ public final class PostingsWriter {
       append(file, places, from, to, bytes);
       from = to;
     }
-    writeDirectory(file, places);
-    file.seal();
-    return new PostingsFile(file, encoding);
   }
 
   private void append(AppendFile file, int[] places, int from, int to, long bytes) {
-    Arrays.fill(next, -1);
     long begin = 0;
     for (int i = from; i < to; i++) {
       next[places[i]] = begin;
@@ -104,7 +119,7 @@ public final class PostingsWriter {
     try (var arena = Arena.ofConfined()) {
       var buffer = arena.allocate(bytes, Long.BYTES);
       for (int row = 0; row < rowCount; row++) {
-        put(row, buffer);
+        put(row, counts.index(places[from]), counts.index(places[to - 1]), buffer);
       }
       long length = encode(buffer, places, from, to);
       for (long at = 0; at < length; at += PostingsFile.CHUNK) {
@@ -130,32 +145,45 @@ public final class PostingsWriter {
     return written;
   }
 
-  private void put(int row, MemorySegment buffer) {
+  /** Buffers a row's postings of the dimensions from {@code first} to {@code last}. */
+  private void put(int row, int first, int last, MemorySegment buffer) {
     var weights = rows.memory(row);
     int size = SparseVectorRows.size(weights);
-    for (int i = 0; i < size; i++) {
-      int place = counts.place(SparseVectorRows.index(weights, i));
-      long at = next[place];
-      if (at >= 0) {
-        buffer.set(PostingsFile.INT, at, row);
-        long toWeight = (long) counts.count(place) * Integer.BYTES;
-        buffer.set(PostingsFile.FLOAT, at + toWeight, SparseVectorRows.weight(weights, i));
-        next[place] = at + Integer.BYTES;
+    for (int i = SparseVectorRows.seek(weights, first); i < size; i++) {
+      int index = SparseVectorRows.index(weights, i);
+      if (Integer.compareUnsigned(index, last) > 0) {
+        return;
       }
+      int place = counts.place(index);
+      long at = next[place];
+      buffer.set(PostingsFile.INT, at, row);
+      long toWeight = (long) counts.count(place) * Integer.BYTES;
+      buffer.set(PostingsFile.FLOAT, at + toWeight, SparseVectorRows.weight(weights, i));
+      next[place] = at + Integer.BYTES;
     }
   }
 
-  private void writeDirectory(AppendFile file, int[] places) {
-    var directory = new WriteBuffer((places.length + 1L) * PostingsFile.ENTRY);
+  /** The directory follows all lists, so a vocabulary of several ranges is counted again. */
+  private void writeDirectory(AppendFile file) {
+    var directory = new WriteBuffer(4 << 10);
     long begin = 0;
-    for (int place : places) {
-      directory.putInt(counts.index(place));
-      directory.putInt(counts.count(place));
-      directory.putLong(begin);
-      begin += encoding.listBytes(counts.count(place));
+    int dimensions = 0;
+    for (long from = 0; from < PostingCountsByDimension.END; from = counts.end()) {
+      for (int place : count(from)) {
+        directory.putInt(counts.index(place));
+        directory.putInt(counts.count(place));
+        directory.putLong(begin);
+        begin += encoding.listBytes(counts.count(place));
+        dimensions++;
+        if (directory.position() >= DIRECTORY_BUFFER_BYTES) {
+          file.append(directory.content());
+          directory.clear();
+        }
+      }
     }
-    directory.putInt(places.length);
-    directory.putInt(weighted);
+    directory.putInt(dimensions);
+    directory.putInt(
+        (int) IntStream.range(0, rowCount).filter(row -> rows.memory(row).byteSize() > 0).count());
     file.append(directory.content());
   }
 }

@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.WriteBuffer;
-import io.sampo.storage.model.Reservation;
+import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.vector.SparseVectorRows;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class InvertedIndexTest {
@@ -75,19 +77,23 @@ class InvertedIndexTest {
     }
   }
 
-  /** The buffer sizes cause one pass over the rows, and several passes. */
+  /** The sizes cause one pass over the rows, several that collect, and several that count. */
   @ParameterizedTest
-  @ValueSource(longs = {1 << 30, 50_000})
-  void theOnDiskIndexMatchesTheInMemoryIndex(long bufferBytes) {
+  @CsvSource({"1000000000, 8192", "50000, 8192", "50000, 512"})
+  void theOnDiskIndexMatchesTheInMemoryIndex(long bufferBytes, int slots) {
     var rows = rows();
     var growing = new AppendableSparseIndex();
     for (int row = 0; row < ROWS; row++) {
       growing.add(row, vectors.get(row).indices(), vectors.get(row).values());
     }
     var path = folder.resolve("postings");
+    var counts =
+        new PostingCountsByDimension(
+            new MemoryBudget(0, Duration.ZERO).open(MemoryBudget.Use.INDEX), slots);
     var written =
-        new PostingsWriter(rows, ROWS, WeightEncoding.FLOAT32, bufferBytes, Reservation.UNLIMITED)
+        new PostingsWriter(rows, ROWS, WeightEncoding.FLOAT32, bufferBytes, counts)
             .write(AppendFile.create(LocalDisk.INSTANCE, path, PostingsFile.CHUNK));
+    assertThat(counts.capacity()).isLessThanOrEqualTo(slots);
     var opened =
         PostingsFile.open(
             LocalDisk.INSTANCE, path, written.file().extent(), WeightEncoding.FLOAT32);
@@ -121,7 +127,7 @@ class InvertedIndexTest {
   @Tag("long")
   @ValueSource(longs = 1)
   void theOnDiskIndexMatchesWithOnePassPerSparseIndex(long bufferBytes) {
-    theOnDiskIndexMatchesTheInMemoryIndex(bufferBytes);
+    theOnDiskIndexMatchesTheInMemoryIndex(bufferBytes, 8192);
   }
 
   /** Accumulates all weights with factor 2, in two row ranges. */
