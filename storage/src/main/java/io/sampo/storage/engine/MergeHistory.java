@@ -87,6 +87,7 @@ final class MergeHistory {
     long unindexed = 0;
     long dropped = 0;
     boolean outdated = false;
+    boolean hasGraph = false;
     var indexing = view.indexing().of(segment);
     for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
       var vectors = segment.vectors(slot);
@@ -98,6 +99,10 @@ final class MergeHistory {
                   .anyMatch(graph ->
                       RowsByPayloadValueGrouper.isStale(graph, view.indexes(), view.payloads()));
       unindexed = Math.max(unindexed, vectors.unindexedBytes(indexing));
+      hasGraph |= vectors.graph() != null;
+    }
+    if (hasGraph && unindexed < indexing.indexingBytes()) {
+      unindexed = 0; // a small vector beside an indexed one does not make the segment a backlog
     }
     long bytes = segment.bytes();
     // Report no reclaimable bytes while clients still see old versions of updated points. A vacuum

@@ -174,13 +174,14 @@ public final class MergePolicy {
   }
 
   /**
-   * Plans a merge that builds one graph for all unindexed segments. Indexed segments are included
-   * unless they are much larger. This keeps the number of graphs low, while a row is rewritten only
-   * when its segment grows by half.
+   * Plans a merge that builds one graph for all segments that are due for one. Other segments are
+   * included unless they are much larger, even if a small vector of theirs has no graph yet. This
+   * keeps the number of graphs low, while a row is rewritten only when its segment grows by half.
    */
   private static Optional<MergeTask> index(
       List<MergeCandidateStats> segments, MergeThresholds thresholds) {
-    var due = bySize(segments, s -> s.unindexedBytes() >= thresholds.indexingBytes());
+    Predicate<MergeCandidateStats> isDue = s -> s.unindexedBytes() >= thresholds.indexingBytes();
+    var due = bySize(segments, isDue);
     if (thresholds.indexingBytes() == 0 || due.isEmpty()) {
       return Optional.empty();
     }
@@ -189,15 +190,15 @@ public final class MergePolicy {
     var chosen = new ArrayList<>(List.of(first.number()));
     long bytes = first.liveBytes();
     long rows = first.liveRows();
-    for (var segment :
-        bySize(segments, s -> s.unindexedBytes() > 0 && !s.equals(first)).reversed()) {
+    for (var segment : due.reversed().subList(1, due.size())) {
       if (thresholds.allows(bytes + segment.liveBytes(), rows + segment.liveRows())) {
         chosen.add(segment.number());
         bytes += segment.liveBytes();
         rows += segment.liveRows();
       }
     }
-    for (var segment : bySize(segments, s -> !s.appendable() && s.unindexedBytes() == 0)) {
+    for (var segment :
+        bySize(segments, isDue.negate().and(s -> !s.appendable() || s.unindexedBytes() > 0))) {
       if (segment.liveBytes() > MUCH_LARGER * bytes
           || !thresholds.allows(bytes + segment.liveBytes(), rows + segment.liveRows())) {
         break;
