@@ -2,6 +2,7 @@ package io.sampo.fault.operator;
 
 import io.sampo.fault.operator.Violation.Kind;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** The steps in which a peer stays away, and returns with its volume. */
@@ -72,12 +73,14 @@ final class OutageSteps {
     int failedStarts = 0;
     scene.kill(victim);
     for (int starts = 0; starts < MAX_STARTS; starts++) {
-      awaitLiveness(witness, id, false);
+      Patience.ALERT.require(
+          Kind.FALSE_STATUS, victim + " is not called down", () -> isCalled(witness, id, false));
       var layout = layout(scene, witness);
       if (replicasBeside(id, layout) > elsewhere) {
         return;
       }
       if (layout.replicas().stream().anyMatch(it -> it.peer() == id && it.isInSync())) {
+        scene.journal().note("%s has a replica in sync", victim);
         inSyncAt = System.nanoTime();
         failedStarts = 0;
       }
@@ -90,7 +93,8 @@ final class OutageSteps {
       }
       CopySteps.fill(scene, 0);
       scene.deployment().launch(victim);
-      awaitLiveness(witness, id, true);
+      Patience.ALERT.require(
+          Kind.STUCK, victim + " is not called up", () -> isHeardOf(witness, victim, id));
       scene.kill(victim);
       failedStarts++;
     }
@@ -104,14 +108,24 @@ final class OutageSteps {
     return layout.replicas().stream().filter(replica -> replica.peer() != id).count();
   }
 
-  private static void awaitLiveness(Machine witness, long id, boolean isUp) {
-    Patience.ALERT.require(
-        Kind.FALSE_STATUS,
-        "%s does not call peer id %d %s".formatted(witness, id, isUp ? "up" : "down"),
-        () ->
-            witness.ask("GET", "/cluster/overview", "").stream()
-                .flatMap(overview -> overview.path("peers").valueStream())
-                .anyMatch(peer ->
-                    peer.path("peer_id").asLong() == id && peer.path("up").asBoolean() == isUp));
+  /** Freezes the victim while the witness is slow to respond, or it could recover meanwhile. */
+  private static boolean isHeardOf(Machine witness, Machine victim, long id) {
+    var isUp = CompletableFuture.supplyAsync(() -> isCalled(witness, id, true));
+    if (Patience.BRIEF.allows(isUp::isDone)) {
+      return isUp.join();
+    }
+    victim.peer.pause();
+    try {
+      return isUp.join();
+    } finally {
+      victim.peer.resume();
+    }
+  }
+
+  private static boolean isCalled(Machine witness, long id, boolean isUp) {
+    return witness.ask("GET", "/cluster/overview", "").stream()
+        .flatMap(overview -> overview.path("peers").valueStream())
+        .anyMatch(
+            peer -> peer.path("peer_id").asLong() == id && peer.path("up").asBoolean() == isUp);
   }
 }

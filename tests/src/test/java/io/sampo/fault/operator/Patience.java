@@ -7,6 +7,8 @@ import java.util.function.Supplier;
 
 /** How long a round polls. The pauses grow, because some conditions start a JVM. */
 enum Patience {
+  /** For a response that is normally immediate. No verdict depends on it. */
+  BRIEF(Duration.ofMillis(300), false),
   /** For what may rightly never happen, so that no verdict depends on it. */
   SHORT(Duration.ofSeconds(20), true),
   /** For what must happen. Only a hang reaches it, even on a busy machine. */
