@@ -1,0 +1,106 @@
+package io.sampo.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.peers.Clusters;
+import io.sampo.peers.CpuLimit;
+import io.sampo.peers.Peer;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests peers with a CPU limit, which {@code -Dsampo.cores} sets. It needs root. */
+@Timeout(3600)
+@Tag("long")
+class CpuLimitFaultTest {
+  private static final double CORES = Double.parseDouble(System.getProperty("sampo.cores", "0.25"));
+  private static final Duration LIMIT = Duration.ofMinutes(10);
+  private static final String COLLECTION =
+      """
+      {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 3, "replication_factor": 2}\
+      """;
+
+  /** What a peer logs if it gives up on another, or on its place in the control cluster. */
+  private static final String[] ALARMS = {
+    "from the control cluster:", "Restarting the control plane", "as Dead"
+  };
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  private final List<CpuLimit> limits = new ArrayList<>();
+  private int points;
+
+  @AfterEach
+  void removeLimits() throws IOException {
+    for (var limit : limits) {
+      limit.close();
+    }
+  }
+
+  @Test
+  void threeSlowPeersFormRestartAndServeWithoutAnErrorOrAFalseAlarm() throws IOException {
+    var peers = clusters.direct(3).peers();
+    for (var peer : peers) {
+      limits.add(CpuLimit.install(peer, CORES));
+    }
+    startTogether(peers, "first");
+    var members = peers.getFirst().view().orElseThrow().peers();
+
+    for (var peer : peers) {
+      var others = peers.stream().filter(other -> !other.equals(peer)).toList();
+      peer.terminate();
+      var started = CompletableFuture.runAsync(() -> peer.start(LIMIT));
+      while (!started.isDone()) {
+        serve(others);
+      }
+      started.join();
+      serve(peers);
+      assertThat(lastRun(peer)).doesNotContain(ALARMS);
+    }
+
+    peers.stream()
+        .map(peer -> CompletableFuture.runAsync(peer::terminate, Thread::startVirtualThread))
+        .toList()
+        .forEach(CompletableFuture::join);
+    startTogether(peers, "second");
+
+    assertThat(peers)
+        .allSatisfy(peer -> assertThat(peer.view().orElseThrow().peers()).isEqualTo(members));
+    for (var limit : limits) {
+      assertThat(limit.hasThrottled()).isTrue();
+    }
+  }
+
+  /** Creates a collection as soon as the peers are ready, with the server's default timeout. */
+  private void startTogether(List<Peer> peers, String collection) {
+    peers.forEach(Peer::launch);
+    peers.forEach(peer -> peer.process().awaitReady(LIMIT));
+    peers.getLast().call("PUT", "/collections/" + collection, COLLECTION, LIMIT);
+    for (int round = 0; round < 10; round++) {
+      serve(peers);
+    }
+    assertThat(peers).allSatisfy(peer -> assertThat(lastRun(peer)).doesNotContain(ALARMS));
+  }
+
+  private void serve(List<Peer> peers) {
+    for (var peer : peers) {
+      var point = "{\"points\": [{\"id\": %d, \"vector\": [1, 2]}]}".formatted(points++);
+      peer.call("PUT", "/collections/first/points?wait=true", point, LIMIT);
+      var found =
+          peer.call("POST", "/collections/first/points/query", "{\"query\": [1, 1]}", LIMIT);
+      assertThat(found.path("points")).hasSize(Math.min(points, 10));
+    }
+  }
+
+  private static String lastRun(Peer peer) {
+    var log = peer.process().output();
+    return log.substring(log.lastIndexOf("Main: Sampo "));
+  }
+}
