@@ -2,17 +2,21 @@ package io.sampo.cluster.raft;
 
 import io.sampo.runtime.Backoff;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
 /**
  * Gives elections more time while they keep failing. The election timeout is short, so that a split
- * vote is soon repeated. But a vote takes two fsyncs, and on slow disks every election would be
- * replaced by the next before its votes arrive.
+ * vote is soon repeated. But a vote takes two synced writes, and on slow disks every election would
+ * be replaced by the next before its votes arrive.
  *
  * <p>A member counts its terms since it last knew one leader for a whole leader timeout. From the
- * third on, it starts no election for a random <em>hold</em> after the term began, whether it is
- * the candidate or a voter. The hold doubles with each term. It never delays a vote, and safety
- * does not depend on it. Confined to the Raft thread.
+ * third on, it starts no election for a <em>hold</em> after the term began, whether it is the
+ * candidate or a voter. The hold doubles with each term. It never delays a vote, and safety does
+ * not depend on it.
+ *
+ * <p>The voters' holds end in turn, half a hold apart, and the order rotates with the term. Random
+ * ones would often end within one slow vote of each other. Confined to the Raft thread.
  */
 final class ElectionBackoff {
   /** One split vote is usual, and must not slow down a failover. */
@@ -36,11 +40,16 @@ final class ElectionBackoff {
     this.holdUntilNanos = nowNanos;
   }
 
-  /** Records the member's state after a task. */
-  void observe(int currentTerm, boolean hasLeader, long nowNanos) {
+  /**
+   * Records the member's state after a task.
+   *
+   * @param turn returns the number of voters whose holds end before this member's
+   */
+  void observe(int currentTerm, boolean hasLeader, IntSupplier turn, long nowNanos) {
     if (currentTerm != term && ++unstableTerms > TERMS_WITHOUT_HOLD) {
       long holdNanos = holds.after(unstableTerms - TERMS_WITHOUT_HOLD).toNanos();
-      holdUntilNanos = nowNanos + random.nextLong(holdNanos, 2 * holdNanos);
+      holdUntilNanos =
+          nowNanos + holdNanos + turn.getAsInt() * holdNanos / 2 + random.nextLong(holdNanos / 8);
     }
     if (currentTerm != term || !hasLeader) {
       leaderlessAtNanos = nowNanos;

@@ -221,8 +221,18 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     } finally {
       within = false;
     }
-    backoff.observe(state.term(), state.leader() != null, thread.nanoTime());
+    backoff.observe(state.term(), state.leader() != null, this::electionTurn, thread.nanoTime());
     afterTask.accept(this);
+  }
+
+  private int electionTurn() {
+    var self = MicroRaftMemberId.member(state.localEndpoint());
+    var others = state.remoteVotingMembers();
+    long lower =
+        others.stream()
+            .filter(voter -> MicroRaftMemberId.member(voter).compareTo(self) < 0)
+            .count();
+    return (int) ((lower + state.term()) % (others.size() + 1));
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs three voters with the default silence limit in virtual time. */
 class RaftTimingSimTest {
@@ -91,6 +92,21 @@ class RaftTimingSimTest {
     assertThat(leader.view().term()).isEqualTo(term);
   }
 
+  /** The store has two copies, so each of its writes takes two syncs. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void aLeaderLastsThroughManyCommitsWithSyncsOf200Millis(int seed) {
+    var leader = form(seed);
+    int term = leader.view().term();
+    members.values().forEach(member -> member.delayWrites(Duration.ofMillis(2 * 200).toNanos()));
+
+    for (int op = 0; op < 20; op++) {
+      assertThat(commit("op" + op, scheduler.nowNanos() + 5 * SECOND_NANOS)).isTrue();
+    }
+
+    assertThat(leader.view().term()).isEqualTo(term);
+  }
+
   @Test
   void slowVotersElectNoLeaderWithoutTheBackoff() {
     guards.remove(MicroRaftWorkaroundFlag.HASTY_ELECTIONS);
@@ -101,7 +117,8 @@ class RaftTimingSimTest {
   }
 
   static Stream<Arguments> slowVotes() {
-    return IntStream.range(0, 10)
+    // With random holds, the last two seeds split the vote again and again.
+    return IntStream.concat(IntStream.range(0, 10), IntStream.of(19, 36))
         .boxed()
         .flatMap(seed ->
             Stream.of(
