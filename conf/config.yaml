@@ -366,6 +366,9 @@ cluster:
   recovery:
     # Seconds after which a replica that is out of service is rebuilt elsewhere. 0 means never.
     grace_s: 600
+    # Seconds for which a peer keeps the files that a move or a resharding has given away, so that
+    # volume snapshots from that period can be restored together.
+    retain_s: 120
   consensus:
     # Time without a heartbeat after which a peer is considered down. Under a CPU limit of less
     # than one core, the default grows in proportion, up to tenfold.

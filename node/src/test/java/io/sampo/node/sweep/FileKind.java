@@ -80,7 +80,7 @@ enum FileKind {
               "snapshots/(tmp|backups/damaged)/.*",
               "snapshots/.*\\.chunk.damaged",
               "shard/(damaged|installing-\\d+|incoming/.*)",
-              "storage/(disk_reserve|(frozen|replaced|salvaged)/.*)",
+              "storage/(disk_reserve|(frozen|replaced|resharded|salvaged)/.*)",
               "storage/raft[./](damaged|unfinished|discarded)/.*"));
 
   private static final Pattern IN_SHARD =

@@ -33,6 +33,10 @@ record ReplicaOpenFailure(Throwable cause) {
   String message(ReplicaId id) {
     var text =
         "shard %s is set aside because it cannot be opened: %s".formatted(id.shard(), reason());
+    if (reason().equals(ReplicaRegistry.ROLLED_BACK) || reason().equals(ReplicaRegistry.DIVERGED)) {
+      return text
+          + ". Without a healthy replica, restore it, or serve what it has with 'sampo salvage --keep-uncertain' and import any orphans";
+    }
     return isDiskFull() || reason().equals(SUPERSEDED)
         ? text
         : text + ". Without a healthy replica, 'sampo salvage' saves its intact points";

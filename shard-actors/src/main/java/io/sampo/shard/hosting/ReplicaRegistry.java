@@ -44,6 +44,10 @@ public final class ReplicaRegistry {
   public static final String ROLLED_BACK =
       "this peer's volume is a copy from before the shard's points arrived here";
 
+  /** The reason of a diverged replica. */
+  public static final String DIVERGED =
+      "this peer's volume is newer than the cluster's metadata, which lack a change of the shard's points";
+
   private final Map<ReplicaId, LocalReplica> replicas = new ConcurrentHashMap<>();
   private final Map<ReplicaId, DamagedReplicaPlaceholder> leftOut = new ConcurrentHashMap<>();
   private final List<Consumer<ReplicaId>> openListeners = new CopyOnWriteArrayList<>();
@@ -62,7 +66,9 @@ public final class ReplicaRegistry {
   /** The replicas whose files are outdated although their incarnation is current. */
   private final Set<ReplicaId> outdated = ConcurrentHashMap.newKeySet();
 
-  private final Set<ReplicaId> rolledBack = ConcurrentHashMap.newKeySet();
+  /** The replicas whose volume is from another moment than the catalog, with the reason. */
+  private final Map<ReplicaId, String> rolledBack = new ConcurrentHashMap<>();
+
   private final LongAdder activity = new LongAdder();
 
   private final WriteBackpressure backlog;
@@ -171,7 +177,12 @@ public final class ReplicaRegistry {
 
   /** As {@link #outdate}, for files that lack points which the replica has received since. */
   public void markRolledBack(ReplicaId id) {
-    rolledBack.add(id);
+    rolledBack.putIfAbsent(id, ROLLED_BACK);
+  }
+
+  /** As {@link #markRolledBack}, for files with a change that the catalog has lost. */
+  public void markDiverged(ReplicaId id) {
+    rolledBack.put(id, DIVERGED);
   }
 
   public void clearRolledBack(ReplicaId id) {
@@ -179,7 +190,7 @@ public final class ReplicaRegistry {
   }
 
   public boolean isRolledBack(ReplicaId id) {
-    return rolledBack.contains(id);
+    return rolledBack.containsKey(id);
   }
 
   /** Returns the failure of a replica that {@linkplain #isSuperseded is superseded}. */
@@ -188,7 +199,7 @@ public final class ReplicaRegistry {
   }
 
   private String supersededReason(ReplicaId id) {
-    return isRolledBack(id) ? ROLLED_BACK : ReplicaOpenFailure.SUPERSEDED;
+    return rolledBack.getOrDefault(id, ReplicaOpenFailure.SUPERSEDED);
   }
 
   /** Returns true if the replica's files are of an earlier incarnation, outdated or rolled back. */

@@ -41,6 +41,7 @@ public final class ShardSnapshotInstaller {
         frozen,
         new Position(own.operation(), own.logged(), own.nextSegment()),
         other -> replicaState.apply(own.replicaState(), other));
+    discard(frozen);
   }
 
   /**
@@ -50,10 +51,17 @@ public final class ShardSnapshotInstaller {
    * @param nextSegment a number above those of all old segments
    */
   public static void replace(Path folder, Path built, long logged, int nextSegment) {
+    rewind(folder, built, logged, nextSegment, state -> state);
+    discard(built);
+    DISK.delete(folder.resolve(ShardIntegrityChecker.MARKER));
+  }
+
+  /** As {@link #replace}, but keeps the new files' folder, and adjusts their replica state. */
+  public static void rewind(
+      Path folder, Path frozen, long logged, int nextSegment, UnaryOperator<byte[]> replicaState) {
     DISK.createFolder(folder);
     InstallMarker.create(DISK, folder, nextSegment);
-    install(folder, built, new Position(logged, logged, nextSegment), state -> state);
-    DISK.delete(folder.resolve(ShardIntegrityChecker.MARKER));
+    install(folder, frozen, new Position(logged, logged, nextSegment), replicaState);
   }
 
   /** Where the numbers of a shard's operations, WAL events and segments continue. */
@@ -90,6 +98,9 @@ public final class ShardSnapshotInstaller {
           segment.files());
     }
     new ManifestFile(DISK, folder).write(adopted);
+  }
+
+  private static void discard(Path frozen) {
     try {
       DISK.delete(frozen);
     } catch (StorageException _) {

@@ -3,6 +3,7 @@ package io.sampo.cluster.peer;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.monitoring.UnusedData;
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -21,6 +22,7 @@ import io.sampo.cluster.data.hosting.LocalWalOwner;
 import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
+import io.sampo.cluster.data.hosting.RetentionWindow;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
 import io.sampo.cluster.data.hosting.UnusedDataFinder;
@@ -30,6 +32,7 @@ import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.cluster.data.recall.RecallSampler;
 import io.sampo.cluster.data.salvage.ReplacedReplicas;
 import io.sampo.cluster.data.salvage.ReplicaCopies;
+import io.sampo.cluster.data.salvage.Rewinder;
 import io.sampo.cluster.data.salvage.SalvageContext;
 import io.sampo.cluster.data.salvage.SalvageService;
 import io.sampo.cluster.data.upkeep.DamagedFiles;
@@ -52,6 +55,7 @@ import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.PageCache;
@@ -166,6 +170,7 @@ final class DataPlane {
                 probe,
                 services.commands(),
                 this::hasCurrentCatalog,
+                newRetentionWindow(safeDiskPercent),
                 command -> host().tell(command),
                 settings.scheduler(),
                 executors.chores()));
@@ -220,6 +225,20 @@ final class DataPlane {
         new DefaultLocalReplicaFileStore(
             folders.frozen(), catalog, folders, self, space, host::tell);
     disk.delete(files.frozen());
+  }
+
+  private RetentionWindow newRetentionWindow(IntSupplier safeDiskPercent) {
+    var budget = settings.diskBudget();
+    return new RetentionWindow(
+        self,
+        settings.get(ClusterKeys.RECOVERY_RETENTION),
+        settings.nanoTime(),
+        () ->
+            budget.level() == DiskBudget.Level.OK
+                && budget.totalBytes() - budget.freeBytes()
+                    <= budget.totalBytes() / 100 * safeDiskPercent.getAsInt(),
+        catalog::state,
+        this::hasCurrentCatalog);
   }
 
   /** The shards of one shard key share their turns. */
@@ -373,7 +392,7 @@ final class DataPlane {
    */
   void openShards(CompletableFuture<Void> loaded, ReplicaPromotionApi promotions) {
     retention.markComplete();
-    volume.start(departing, promotions);
+    volume.start(departing, promotions, new Rewinder(salvage, host::tell));
     replaced.start();
     var desired =
         new ReplicaAssignmentPublisher(

@@ -236,8 +236,8 @@ final class MembershipStarter {
   private Started rejoin(Contacts contacts, StartEvidence evidence) {
     var forked = evidence.self();
     var replicas =
-        volume.listReplicas(self).stream()
-            .map(replica -> replica.withLayoutIn(forked.state().catalog()))
+        volume.listReplicasAndCopies(self).stream()
+            .map(replica -> replica.withLayoutIn(forked.state().catalog(), self))
             .toList();
     return join(contacts, evidence.forkAnswer().orElseThrow().uri(), forked.cluster(), replicas);
   }

@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * A storage folder before Raft runs on it: what it holds, and the changes that a start can make.
@@ -97,6 +98,10 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
     return replicas(self).list();
   }
 
+  List<StoredReplica> listReplicasAndCopies(PeerId self) {
+    return replicas(self).listWithCopies();
+  }
+
   StoredMembership found(PeerId self, UUID cluster) {
     peerId().write(self);
     removal().clear();
@@ -129,7 +134,12 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
       new StaleShardArchiver(disk, storage).setAside();
     }
     replicas(self).markLost(admitted.lost());
-    replicas(self).moveAside(Set.copyOf(admitted.altered()));
+    var lost = Set.copyOf(admitted.lost());
+    var altered =
+        admitted.altered().stream()
+            .collect(Collectors.partitioningBy(lost::contains, Collectors.toSet()));
+    replicas(self).markDiverged(altered.getOrDefault(true, Set.of()));
+    replicas(self).moveAside(altered.getOrDefault(false, Set.of()));
     removal().clear();
     return change(store ->
         store.join(admitted.member(), admitted.leader(), admitted.lineage(), admitted.peers()));

@@ -267,7 +267,7 @@ record TestNode(
         DiskLimits.DEFAULTS);
   }
 
-  private static TestNode start(
+  static TestNode start(
       Path folder,
       long id,
       int port,

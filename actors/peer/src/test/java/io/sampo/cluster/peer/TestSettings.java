@@ -47,6 +47,7 @@ final class TestSettings {
             .with(StorageKeys.SEARCH_TIMEOUT, Duration.ofSeconds(10))
             .with(StorageKeys.SEARCH_THREADS, 1)
             .with(StorageKeys.OPTIMIZER_CPU_BUDGET, 1)
+            .with(ClusterKeys.RECOVERY_RETENTION, Duration.ofSeconds(2))
             .with(ClusterKeys.SILENCE_LIMIT, Duration.ofSeconds(2));
   }
 

@@ -45,6 +45,8 @@ public final class ClusterKeys {
   public static final ConfigKey<Duration> RECOVERY_GRACE =
       KEYS.declare("cluster.recovery.grace_s", seconds(0, 1L << 32), 600);
 
+  public static final ConfigKey<Duration> RECOVERY_RETENTION =
+      KEYS.declare("cluster.recovery.retain_s", seconds(0, 300), 120);
   public static final ConfigKey<Duration> TICK_PERIOD =
       KEYS.declare("cluster.consensus.tick_period_ms", millis(1, 60_000), 100);
   public static final ConfigKey<Long> COMPACT_WAL_ENTRIES =

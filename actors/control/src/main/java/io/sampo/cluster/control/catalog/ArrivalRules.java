@@ -74,7 +74,7 @@ public final class ArrivalRules {
   }
 
   /** Returns true if a restore or a resharding has brought points to all replicas of a shard. */
-  public static boolean hasGainedPoints(
+  private static boolean hasGainedPoints(
       CollectionEntry before, CollectionEntry after, ShardId shard) {
     long incarnation = after.epochsOf(shard).incarnation();
     if (incarnation != before.epochsOf(shard).incarnation()

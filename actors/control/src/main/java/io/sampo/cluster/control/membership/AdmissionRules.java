@@ -67,12 +67,17 @@ public final class AdmissionRules {
           && stored.incarnation() <= entry.epochsOf(shard).incarnation();
     }
 
-    /** A last copy is better than none, so it never counts as altered. */
+    /** A last copy cannot be rebuilt, so only a change of its points counts. */
     boolean isAlteredIn(StoredReplica stored) {
-      return entry.uuid().equals(stored.collection())
-          && stored.layout() != null
-          && !stored.layout().equals(StoredReplica.Layout.of(entry, shard))
-          && inSyncElsewhere().findAny().isPresent();
+      var layout = stored.layout();
+      if (layout == null || !entry.uuid().equals(stored.collection())) {
+        return false;
+      }
+      if (inSyncElsewhere().findAny().isEmpty()) {
+        return isLastCopy() && layout.hasOtherPoints(entry, shard);
+      }
+      return !layout.equals(
+          StoredReplica.Layout.of(entry, shard, layout.refilled() && !state.holdsData()));
     }
 
     @Override
@@ -157,7 +162,8 @@ public final class AdmissionRules {
             request,
             assigned,
             (replica, found) ->
-                found == null || !replica.isIn(found) || replica.isAlteredIn(found));
+                found == null
+                    || (replica.isAlteredIn(found) ? !replica.isLastCopy() : !replica.isIn(found)));
     boolean keepsReplicas = missing.size() < assigned.size();
     var objection =
         evicted.stream()
@@ -177,7 +183,7 @@ public final class AdmissionRules {
             .map(PeerRegistry.Peer::memberId)
             .orElseGet(() -> MemberId.of(peer, peers.nextIncarnation(peer)));
     var lost =
-        missing.stream()
+        Stream.concat(missing.stream(), altered.stream())
             .filter(Assigned::isLastCopy)
             .map(replica -> replica.entry().replica(replica.shard()))
             .toList();

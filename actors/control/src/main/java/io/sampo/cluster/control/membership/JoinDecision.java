@@ -23,7 +23,7 @@ public sealed interface JoinDecision {
    * @param lost the replicas that it lacks, but that cannot become Dead because no other replica is
    *     in sync. It must not serve them as empty.
    * @param altered the replicas that it has in another {@link StoredReplica.Layout}. It must move
-   *     them aside, and they are rebuilt.
+   *     them aside, and they are rebuilt. One that is also lost stays in place, and must not serve.
    * @param keepsReplicas true if any replica on its disk is assigned to it
    */
   record Admit(

@@ -3,6 +3,8 @@ package io.sampo.cluster.control.membership;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.ShardContent;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,14 +26,28 @@ public record StoredReplica(
     long incarnation,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Layout layout) {
 
-  /** The versions of the changes of metadata that rewrite a shard's points. */
-  public record Layout(long incarnation, long resharding, long ring, long vectors) {
-    static Layout of(CollectionEntry entry, ShardId shard) {
+  /**
+   * The versions of the changes of metadata that rewrite a shard's points.
+   *
+   * @param ringSize as in {@link ShardContent}
+   * @param refilled true while a transfer is replacing the replica's points
+   */
+  public record Layout(
+      long incarnation, long resharding, long ring, long vectors, int ringSize, boolean refilled) {
+    static Layout of(CollectionEntry entry, ShardId shard, boolean refilled) {
       return new Layout(
           entry.epochsOf(shard).incarnation(),
           entry.lastResharding(),
           entry.ring(),
-          entry.config().versions().version());
+          entry.config().versions().version(),
+          ShardContent.of(entry, shard).ringSize(),
+          refilled);
+    }
+
+    /** Returns true if the files may lack points of the shard, or have those of another one. */
+    boolean hasOtherPoints(CollectionEntry entry, ShardId shard) {
+      return refilled
+          || !new ShardContent(incarnation, ringSize).equals(ShardContent.of(entry, shard));
     }
   }
 
@@ -42,10 +58,11 @@ public record StoredReplica(
   /**
    * Returns this replica with the layout that a catalog gives its shard, if it has the collection.
    */
-  public StoredReplica withLayoutIn(CatalogState catalog) {
+  public StoredReplica withLayoutIn(CatalogState catalog, PeerId peer) {
+    var id = new ShardId(shard);
     return Optional.ofNullable(collection)
         .flatMap(catalog::collection)
-        .map(entry -> Layout.of(entry, new ShardId(shard)))
+        .map(entry -> Layout.of(entry, id, entry.isFilled(id, peer)))
         .map(known -> new StoredReplica(folder, collection, shard, incarnation, known))
         .orElse(this);
   }

@@ -136,20 +136,46 @@ class AdmissionRulesTest {
     create("same", 1, 3);
     create("altered", 1, 3);
     create("last", 3);
-    var resharded = new StoredReplica.Layout(0, 40, 40, 0);
+    var resharded = new StoredReplica.Layout(0, 40, 40, 0, 1, false);
 
     var admit =
         (Admit)
             join(
                 3,
                 uri(3),
-                stored("same").withLayoutIn(state.catalog()),
+                stored("same").withLayoutIn(state.catalog(), THIRD),
                 new StoredReplica("altered", uuid("altered"), 0, 0, resharded),
                 new StoredReplica("last", uuid("last"), 0, 0, resharded));
 
     assertThat(admit.commands()).containsExactly(dead("altered"));
     assertThat(admit.altered()).containsExactly(state.catalog().require("altered").replica(SHARD));
     assertThat(admit.lost()).isEmpty();
+  }
+
+  @Test
+  void aLastReplicaWithOtherPointsIsKeptButMustNotServe() {
+    var layouts =
+        Map.of(
+            "restored", new StoredReplica.Layout(40, 0, 0, 0, 1, false),
+            "split", new StoredReplica.Layout(0, 40, 40, 0, 2, false),
+            "emptied", new StoredReplica.Layout(0, 0, 0, 0, 1, true));
+    layouts.keySet().forEach(name -> create(name, 3));
+    var stored =
+        layouts.entrySet().stream()
+            .map(one ->
+                new StoredReplica(
+                    one.getKey(),
+                    uuid(one.getKey()),
+                    0,
+                    one.getValue().incarnation(),
+                    one.getValue()))
+            .toArray(StoredReplica[]::new);
+
+    var admit = (Admit) join(3, uri(3), stored);
+
+    assertThat(admit.altered()).hasSize(3).hasSameElementsAs(admit.lost());
+    assertThat(admit.commands()).isEmpty();
+    assertThat(admit.keepsReplicas()).isTrue();
   }
 
   @Test

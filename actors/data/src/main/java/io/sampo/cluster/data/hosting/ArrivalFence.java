@@ -30,12 +30,16 @@ import java.util.function.BooleanSupplier;
 /// A replica is rolled back if its report is above its marker, or if it has a pending arrival and
 /// no files. The second sign needs no report, which peers before 0.6.0 did not make.
 ///
+/// A *diverged* replica is treated alike. Its volume is newer than the catalog, and its points were
+/// changed in a history that the cluster has lost. The peer learns that when it joins again.
+///
 /// Invariant: an intact replica's marker is durable before it is reported, so no crash looks like a
 /// rollback. {@link ArrivalReporter} runs steps 2 to 4.
 public final class ArrivalFence {
   private final PeerId self;
   private final ReplicaRegistry replicas;
   private final ArrivalMarkers markers;
+  private final ArrivalMarkers diverged;
   private final BooleanSupplier isSolePeer;
   private final Runnable onRollback;
   private final Map<ReplicaId, Pending> pending = new HashMap<>();
@@ -70,6 +74,8 @@ public final class ArrivalFence {
     this.replicas = replicas;
     this.isSolePeer = isSolePeer;
     markers = new ArrivalMarkers(disk, folders);
+    diverged = ArrivalMarkers.ofDivergence(disk, folders);
+    diverged.replicas().forEach(replicas::markDiverged);
     state = stored;
     Arrivals.changed(CatalogState.EMPTY, stored, self).forEach(id -> check(id, true));
   }
@@ -126,18 +132,24 @@ public final class ArrivalFence {
     return pending.containsKey(id);
   }
 
+  public boolean isDiverged(ReplicaId id) {
+    return diverged.get(id) > 0;
+  }
+
   synchronized boolean hasPending() {
     return !pending.isEmpty();
   }
 
-  /** Lets a replica serve with the points that it has, because the operator has said so. Blocks. */
+  /** Lets a replica serve with the points that it has, after a salvage or a rewind. Blocks. */
   public void accept(ReplicaId id) {
     markers.raise(Map.of(id, reported(id)));
+    diverged.delete(id);
     replicas.clearRolledBack(id);
   }
 
   /** Deletes the marker of a replica whose files are gone, unless it is to be refilled. Blocks. */
   void forget(ReplicaId id) {
+    diverged.delete(id);
     if (reported(id) == 0) {
       markers.delete(id);
     }
@@ -177,6 +189,7 @@ public final class ArrivalFence {
       var steps = Objects.requireNonNull(pending.get(id));
       boolean isRolledBack = replicas.isRolledBack(id);
       if ((steps.needsMarker() && !isRolledBack)
+          || isDiverged(id)
           || (key != null && !key.equals(Arrivals.key(self, id)))) {
         continue;
       }

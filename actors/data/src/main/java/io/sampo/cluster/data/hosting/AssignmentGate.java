@@ -44,6 +44,7 @@ final class AssignmentGate {
     mustWait =
         replica ->
             arrivals.isPending(replica.id())
+                || arrivals.isDiverged(replica.id())
                 || !(markers.hasShard(replica.folder())
                     || markers.hasVanished(replica.id(), replica.folder()));
   }

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +47,9 @@ import org.slf4j.LoggerFactory;
  *       holds the shard.
  * </ol>
  *
- * <p>A peer that was removed from its cluster deletes nothing. Thread-safe.
+ * <p>In the last two cases, a replica that was in sync is first <i>retained</i> for a {@link
+ * RetentionWindow}, and the shard must then be confirmed again. A peer that was removed from its
+ * cluster deletes only the replicas that it has retained since their move. Thread-safe.
  */
 public final class DeferredReplicaDeleter {
   private static final Logger LOG = LoggerFactory.getLogger(DeferredReplicaDeleter.class);
@@ -79,6 +82,7 @@ public final class DeferredReplicaDeleter {
 
   private CatalogState state = CatalogState.EMPTY;
   private BiConsumer<ReplicaId, BooleanSupplier> watcher = (_, _) -> {};
+  private volatile Predicate<ReplicaId> isRetained = _ -> false;
 
   /** A removed replica that stays open. The deleter's lock guards its mutable fields. */
   private static final class Leaving {
@@ -92,7 +96,14 @@ public final class DeferredReplicaDeleter {
     /** True once a current catalog has shown that its writes must never reach another replica. */
     boolean isOutdated;
 
-    Leaving(LocalReplicaAssignment replica, long since) {
+    /** True once it could have been deleted, but is retained. No write is left to hand over. */
+    boolean isSpare;
+
+    /** True if it was in sync in this process, rather than left over on the disk. */
+    final boolean hasServed;
+
+    Leaving(LocalReplicaAssignment replica, long since, boolean hasServed) {
+      this.hasServed = hasServed;
       this.replica = replica;
       this.since = since;
     }
@@ -131,7 +142,7 @@ public final class DeferredReplicaDeleter {
       if (exists(id)) {
         var dead =
             new LocalReplicaAssignment(id, gone.folder(), gone.config(), ReplicaState.DEAD, false);
-        var leaves = new Leaving(dead, now.index());
+        var leaves = new Leaving(dead, now.index(), gone.state().isActive());
         leaving.put(id, leaves);
         watcher.accept(id, () -> isCurrent(leaves));
         later(leaves, over);
@@ -140,15 +151,23 @@ public final class DeferredReplicaDeleter {
     return leaving.values().stream().map(leaves -> leaves.replica).toList();
   }
 
-  /** Passes each replica that leaves to {@code watcher}, with a test whether it is still kept. */
-  synchronized void watch(BiConsumer<ReplicaId, BooleanSupplier> watcher) {
+  /**
+   * Passes each replica that leaves to {@code watcher}, with a test whether it is still kept.
+   *
+   * @param isRetained tests whether a replica must stay although another peer has all its writes
+   */
+  synchronized void watch(
+      BiConsumer<ReplicaId, BooleanSupplier> watcher, Predicate<ReplicaId> isRetained) {
+    this.isRetained = isRetained;
     this.watcher = watcher;
   }
 
   /** Returns true if the replica's shard was deleted, or the replica is assigned here again. */
   private boolean endsWithCatalog(Leaving leaves) {
     var id = leaves.replica.id();
-    if (leaves.isOutdated && entry(id).filter(now -> now.isFilled(id.shard(), self)).isPresent()) {
+    boolean isFilled = entry(id).filter(now -> now.isFilled(id.shard(), self)).isPresent();
+    boolean isDead = state.stateAt(self, id).filter(ReplicaState.DEAD::equals).isPresent();
+    if (leaves.isSpare ? isFilled || isDead : leaves.isOutdated && isFilled) {
       replicas.outdate(id); // a transfer would begin by merging its writes into the source
     }
     return !exists(id) || state.stateAt(self, id).isPresent();
@@ -191,18 +210,44 @@ public final class DeferredReplicaDeleter {
   }
 
   private void attempt(Leaving leaves, Runnable over) {
-    if (!isCurrent(leaves) || peers.isRemoved()) {
+    if (!isCurrent(leaves)) {
+      return;
+    }
+    if (peers.isRemoved()) {
+      if (isSpare(leaves) && leaves.hasServed) {
+        end(leaves, over);
+      }
+      return;
+    }
+    if (isSpare(leaves) && mustRetain(leaves)) {
+      keepSpare(leaves, over);
       return;
     }
     mayDelete(leaves)
         .whenComplete((may, failure) -> {
-          if (failure == null && may) {
+          if (failure == null && may && mustRetain(leaves)) {
+            keepSpare(leaves, over);
+          } else if (failure == null && may) {
             end(leaves, over);
           } else {
             warnIfKept(leaves);
             later(leaves, over);
           }
         });
+  }
+
+  private boolean mustRetain(Leaving leaves) {
+    return isRetained.test(leaves.replica.id()) && !replicas.isSuperseded(leaves.replica.id());
+  }
+
+  private synchronized boolean isSpare(Leaving leaves) {
+    return leaves.isSpare;
+  }
+
+  private synchronized void keepSpare(Leaving leaves, Runnable over) {
+    leaves.isSpare = true;
+    leaves.attempts = 0;
+    scheduler.later(SLOW_POLL, executor, () -> attempt(leaves, over));
   }
 
   private synchronized void warnIfKept(Leaving leaves) {
@@ -220,6 +265,9 @@ public final class DeferredReplicaDeleter {
     }
     if (replicas.isSuperseded(id)) {
       return CompletableFuture.completedFuture(true);
+    }
+    if (isSpare(leaves)) {
+      return probe.isHeldByCurrentPeer(id);
     }
     // A write that only this replica of a standby has is a failed merge, which may be outdated.
     if (StandbyRules.writerTerm(state(), id.collection()) != 0) {

@@ -2,15 +2,10 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi.Replica;
-import io.sampo.cluster.control.catalog.ArrivalRules;
-import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
-import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.Comparator;
@@ -20,25 +15,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Puts a moved or dropped replica back into service if it has become the last copy of its shard.
- * That happens when the volumes of both ends of a move are restored from before it.
+ * That happens when the volume of a move's target is restored from before the move.
  *
- * <p>The replica must have been in sync when this process started, and all in-sync replicas must
- * respond that they are {@linkplain ArrivalFence rolled back}. So the promotion loses no write from
- * before this volume was copied.
- *
- * @param initial the catalog that the volume had at the start
+ * <p>The replica must have been in sync when it left, and all in-sync replicas must respond that
+ * they are {@linkplain ArrivalFence rolled back}. So the promotion loses no write from before the
+ * move, or from before this volume was copied.
  */
 record LastCopyPromoter(
-    PeerId self,
-    CatalogState initial,
-    Supplier<CatalogState> catalog,
-    ReplicaRegistry replicas,
+    InSyncReplicaProbe probe,
+    DepartureTracker departures,
     ReplicaPromotionApi promotions,
     Scheduler scheduler,
     Executor executor) {
@@ -60,43 +50,43 @@ record LastCopyPromoter(
    * @param isKept returns false once it is deleted or assigned here again
    */
   void watch(ReplicaId id, BooleanSupplier isKept) {
-    if (initial.stateAt(self, id).filter(ReplicaState::isActive).isPresent()) {
-      watch(initial.collection(id.collection()).orElseThrow(), id.shard(), isKept);
-    }
-  }
-
-  private void watch(CollectionEntry stored, ShardId shard, BooleanSupplier isKept) {
-    if (isKept.getAsBoolean()) {
+    if (isKept.getAsBoolean() && departures.hasLeftInSync(id)) {
       scheduler.later(
           PAUSE,
           executor,
           () ->
-              promoteIfLast(stored, shard)
+              promoteIfLast(id)
                   .whenComplete((_, failure) -> {
                     if (failure != null) {
-                      LOG.debug("Cannot promote shard {} of {} yet", shard, stored.name(), failure);
+                      LOG.debug("Cannot promote replica {} yet", id, failure);
                     }
-                    watch(stored, shard, isKept);
+                    watch(id, isKept);
                   }));
     }
   }
 
-  private CompletionStage<Boolean> promoteIfLast(CollectionEntry stored, ShardId shard) {
-    boolean isWhole =
-        replicas.find(stored.replica(shard)).filter(ReplicaStatus::isOpen).isPresent()
-            && catalog
-                .get()
-                .collection(stored.uuid())
-                .filter(now -> !ArrivalRules.hasGainedPoints(stored, now, shard))
-                .isPresent();
-    if (!isWhole) {
+  private CompletionStage<Boolean> promoteIfLast(ReplicaId id) {
+    var entry = probe.catalog().get().collection(id.collection()).orElse(null);
+    if (entry == null
+        || !departures.isWhole(id, entry)
+        || probe.replicas().find(id).filter(ReplicaStatus::isOpen).isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
+    // The first question goes only to the shard's own peers, and usually settles the matter.
+    return probe
+        .isHeldElsewhere(id)
+        .thenCompose(isHeld ->
+            isHeld
+                ? CompletableFuture.completedFuture(false)
+                : promoteIfLast(entry.name(), id.shard()));
+  }
+
+  private CompletionStage<Boolean> promoteIfLast(String collection, ShardId shard) {
     return promotions
-        .replicas(stored.name(), shard)
+        .replicas(collection, shard)
         .thenCompose(found ->
             isLastCopy(found.replicas())
-                ? promotions.promote(stored.name(), shard, self, null)
+                ? promotions.promote(collection, shard, probe.self(), null)
                 : CompletableFuture.completedFuture(false));
   }
 
@@ -109,7 +99,7 @@ record LastCopyPromoter(
             .min(
                 Comparator.comparingLong(
                     replica -> Objects.requireNonNull(replica.operationsBehind())))
-            .filter(best -> best.peer().equals(self))
+            .filter(best -> best.peer().equals(probe.self()))
             .isPresent();
   }
 }

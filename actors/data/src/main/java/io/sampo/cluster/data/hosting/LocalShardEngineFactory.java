@@ -91,7 +91,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
   @Override
   public void forget(ReplicaId id) {
     markers.forget(id);
-    volume.arrivals().forget(id);
+    volume.forget(id);
   }
 
   @Override

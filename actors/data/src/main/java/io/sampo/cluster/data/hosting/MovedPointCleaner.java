@@ -12,15 +12,20 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
  * Deletes again the points that a resharding has moved out of a local replica, if this peer learns
- * of its end only while it catches up. Its volume may be a copy that still has them. They stay if
- * an {@linkplain HeirProbe heir} has lost them.
+ * of its end only while it catches up. Its volume may be a copy that still has them. If an
+ * {@linkplain HeirProbe heir} has lost them, the replica is first copied to {@code orphans/}.
  */
 record MovedPointCleaner(
-    HeirProbe heirs, BooleanSupplier isCurrent, Scheduler scheduler, Executor executor) {
+    HeirProbe heirs,
+    ReshardingCopies copies,
+    BooleanSupplier isCurrent,
+    Scheduler scheduler,
+    Executor executor) {
   private static final Duration PAUSE = Duration.ofSeconds(1);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -37,7 +42,7 @@ record MovedPointCleaner(
             .filter(shard ->
                 before.stateAt(heirs.probe().self(), shard).isPresent()
                     && hasGrown(before, after, shard))
-            .forEach(shard -> attempt(after.replica(shard)));
+            .forEach(shard -> attempt(after.replica(shard), new AtomicBoolean()));
       }
     }
   }
@@ -49,17 +54,17 @@ record MovedPointCleaner(
             !before.hasShard(other) || (resharding != null && resharding.changes(other.value())));
   }
 
-  private void attempt(ReplicaId id) {
-    clean(id)
+  private void attempt(ReplicaId id, AtomicBoolean isSaved) {
+    clean(id, isSaved)
         .whenComplete((isDone, failure) -> {
           if (failure != null || !isDone) {
-            scheduler.later(PAUSE, executor, () -> attempt(id));
+            scheduler.later(PAUSE, executor, () -> attempt(id, isSaved));
           }
         });
   }
 
   /** A replica that is out of sync gets the deletions from its recovery. */
-  private CompletionStage<Boolean> clean(ReplicaId id) {
+  private CompletionStage<Boolean> clean(ReplicaId id, AtomicBoolean isSaved) {
     var probe = heirs.probe();
     var entry = probe.catalog().get().collection(id.collection()).orElse(null);
     if (entry == null
@@ -69,11 +74,22 @@ record MovedPointCleaner(
     if (entry.resharding() != null || !isCurrent.getAsBoolean()) {
       return CompletableFuture.completedFuture(false);
     }
+    return (isSaved.get() ? CompletableFuture.completedFuture(true) : save(entry, id.shard()))
+        .thenCompose(isSafe -> {
+          isSaved.set(isSafe);
+          return isSafe
+              ? probe.client().clean(probe.self(), id, TIMEOUT)
+              : CompletableFuture.completedFuture(false);
+        });
+  }
+
+  /** Completes with true once the moved points are known to be in another place too. */
+  private CompletionStage<Boolean> save(CollectionEntry entry, ShardId shard) {
     return heirs
-        .ask(id.collection(), Deletion.keyHash(entry, id.shard()))
+        .ask(entry.uuid(), Deletion.keyHash(entry, shard))
         .thenCompose(verdict ->
-            verdict == HeirProbe.Verdict.HELD
-                ? probe.client().clean(probe.self(), id, TIMEOUT)
-                : CompletableFuture.completedFuture(verdict == HeirProbe.Verdict.LOST));
+            verdict == HeirProbe.Verdict.LOST
+                ? copies.copyToOrphans(entry, shard)
+                : CompletableFuture.completedFuture(verdict == HeirProbe.Verdict.HELD));
   }
 }

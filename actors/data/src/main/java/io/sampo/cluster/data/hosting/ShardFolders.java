@@ -47,6 +47,11 @@ public record ShardFolders(Path storage) {
     return storage.resolve("salvaged");
   }
 
+  /** Returns the folder of the {@link ReshardingCopies}. */
+  Path resharded() {
+    return storage.resolve("resharded");
+  }
+
   Path markers() {
     return storage.resolve("replicas");
   }

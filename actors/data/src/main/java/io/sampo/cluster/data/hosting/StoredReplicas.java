@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.hosting;
 
 import io.sampo.cluster.control.catalog.CatalogState;
+import io.sampo.cluster.control.catalog.ShardContent;
 import io.sampo.cluster.control.membership.StoredReplica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.Disk;
@@ -8,8 +9,10 @@ import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The replicas in a storage folder, for a peer that joins and so has no catalog to go by. */
 public final class StoredReplicas {
@@ -44,6 +47,22 @@ public final class StoredReplicas {
     return replicas;
   }
 
+  /** Also lists the shards that a resharding has removed, if their copies are retained. */
+  public List<StoredReplica> listWithCopies() {
+    var replicas = new LinkedHashMap<String, StoredReplica>();
+    list().forEach(replica -> replicas.put(replica.folder() + "/" + replica.shard(), replica));
+    for (var name : ReshardingCopies.namesIn(folders)) {
+      var copy =
+          new StoredReplica(
+              ShardFolders.collectionIn(folders.resharded().resolve(name.toString())),
+              name.id().collection(),
+              name.id().shard().value(),
+              ShardContent.ofNumber(name.number()).incarnation());
+      replicas.putIfAbsent(copy.folder() + "/" + copy.shard(), copy);
+    }
+    return List.copyOf(replicas.values());
+  }
+
   /** Returns true if there are neither shard folders nor markers of shards that were there. */
   public boolean hasNoTrace() {
     return !ImmutableFileOperations.isFolder(folders.markers())
@@ -60,6 +79,12 @@ public final class StoredReplicas {
             owners.moveAside(folder, id.collection(), false);
           }
         });
+  }
+
+  /** Records that these replicas are {@linkplain ArrivalFence diverged}. */
+  public void markDiverged(Set<ReplicaId> replicas) {
+    ArrivalMarkers.ofDivergence(markers.disk(), folders)
+        .raise(replicas.stream().collect(Collectors.toMap(id -> id, _ -> 1L)));
   }
 
   /** Records that these replicas have lost their files, so that they do not open as empty ones. */

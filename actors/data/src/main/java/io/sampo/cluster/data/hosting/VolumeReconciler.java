@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a volume that is older than the catalog into line with it: replicas that lack an
+ * Brings a volume from another moment than the catalog into line with it: replicas that lack an
  * {@linkplain ArrivalFence arrival} do not serve, {@linkplain LastCopyPromoter last copies} serve
  * again, and {@linkplain OrphanSweeper deleted shards} leave the disk. Thread-safe.
  */
@@ -41,6 +41,7 @@ public final class VolumeReconciler {
   private final Catalog catalog;
   private final ArrivalFence arrivals;
   private final AssignmentGate gate;
+  private final DepartureTracker departures;
   private final DeletionTracker deletions = new DeletionTracker();
   private final AtomicBoolean isSweepDue = new AtomicBoolean();
 
@@ -49,6 +50,9 @@ public final class VolumeReconciler {
 
   /** Null until {@link #start}. */
   private volatile @Nullable OrphanSweeper sweeper;
+
+  /** Null until this peer has caught up. */
+  private volatile @Nullable ReshardingCopies resharded;
 
   /**
    * What a reconciler uses.
@@ -65,6 +69,7 @@ public final class VolumeReconciler {
       InSyncReplicaProbe probe,
       MetadataCommandClient commands,
       BooleanSupplier isCurrent,
+      RetentionWindow window,
       Consumer<LocalReplicaManager.Command> host,
       Scheduler scheduler,
       Executor executor) {}
@@ -85,6 +90,13 @@ public final class VolumeReconciler {
             () -> probe.peers().known().size() == 1,
             () -> dependencies.host().accept(new LocalReplicaManager.Command.Reconcile()));
     gate = new AssignmentGate(probe.peers(), arrivals, dependencies.copies(), dependencies.host());
+    departures =
+        new DepartureTracker(
+            ArrivalMarkers.ofDepartures(dependencies.disk(), dependencies.folders()),
+            dependencies.window(),
+            probe.replicas(),
+            stored,
+            dependencies.executor());
     catalog.guardCollections(this::follow);
     catalog.listen(arrivals::follow);
   }
@@ -93,6 +105,11 @@ public final class VolumeReconciler {
   private void follow(CatalogState next) {
     var before = catalog.state();
     arrivals.follow(next);
+    departures.follow(before, next, gate.isOpen());
+    var copies = resharded;
+    if (copies != null && dependencies.probe().peers().known().size() > 1) {
+      copies.follow(before, next);
+    }
     boolean hasDeleted = deletions.follow(before, next, gate.isOpen());
     if (hasDeleted
         || next.changesSince(before).stream()
@@ -103,24 +120,29 @@ public final class VolumeReconciler {
   }
 
   /** Starts the background work, before the first assignments are {@linkplain #assign sent}. */
-  public void start(DeferredReplicaDeleter departing, ReplicaPromotionApi promotions) {
+  public void start(
+      DeferredReplicaDeleter departing,
+      ReplicaPromotionApi promotions,
+      ReshardingCopies.Installer installer) {
     var probe = dependencies.probe();
     var scheduler = dependencies.scheduler();
     var executor = dependencies.executor();
     var heirs = new HeirProbe(probe, promotions);
-    var cleaner = new MovedPointCleaner(heirs, dependencies.isCurrent(), scheduler, executor);
-    gate.start(scheduler, executor, () -> cleaner.start(stored, catalog.state()));
+    var copies = new ReshardingCopies(dependencies, arrivals, heirs, installer);
+    var cleaner =
+        new MovedPointCleaner(heirs, copies, dependencies.isCurrent(), scheduler, executor);
+    gate.start(
+        scheduler,
+        executor,
+        () -> {
+          resharded = copies;
+          copies.poll();
+          cleaner.start(stored, catalog.state());
+        });
     new ArrivalReporter(arrivals, catalog, dependencies.commands(), scheduler, executor).start();
     departing.watch(
-        new LastCopyPromoter(
-                probe.self(),
-                stored,
-                catalog::state,
-                probe.replicas(),
-                promotions,
-                scheduler,
-                executor)
-            ::watch);
+        new LastCopyPromoter(probe, departures, promotions, scheduler, executor)::watch,
+        departures::isRetained);
     sweeper =
         new OrphanSweeper(
             new OrphanSweeper.Dependencies(
@@ -133,7 +155,7 @@ public final class VolumeReconciler {
                 deletions,
                 deletion -> heirs.ask(deletion.collection(), deletion.keyHash()),
                 id -> probe.replicas().find(id).isPresent(),
-                arrivals::forget));
+                this::forget));
     requestSweep(SWEEP_DELAY);
   }
 
@@ -176,6 +198,12 @@ public final class VolumeReconciler {
 
   public ArrivalFence arrivals() {
     return arrivals;
+  }
+
+  /** Deletes the markers of a replica whose files are gone. Blocks. */
+  void forget(ReplicaId id) {
+    arrivals.forget(id);
+    departures.forget(id);
   }
 
   /** Returns true if a removed replica must leave its files and its WAL to the sweeper. */

@@ -92,14 +92,7 @@ class DeferredReplicaDeleterTest {
 
   @Test
   void aReplicaOfAStandbyHandsNothingOverAndGoesOnceAnotherIsConfirmed() {
-    var link = new StandbyLink(new UUID(5, 5), "east", List.of(), 1, null, null);
-    var role = new StandbyRole(link.id(), new UUID(6, 6), StandbyRole.State.FOLLOWING, 1);
-    var follow = List.of(StandbyKey.LINK.set(link), StandbyKey.role(COLLECTION_ID).set(role));
-    var standby =
-        CatalogFixtures.after(
-            with(List.of(Map.of(2L, ACTIVE)), List.of()),
-            new CatalogCommand.ChangeStandby(null, null, 0, follow));
-
+    var standby = standby();
     var tasks = new ManualScheduler();
     var holder = new Holder();
     var deleter =
@@ -121,6 +114,43 @@ class DeferredReplicaDeleterTest {
 
     assertThat(deleted).isTrue();
     assertThat(holder.calls).containsOnly("version");
+  }
+
+  @Test
+  void aRetainedReplicaGoesOnlyIfTheShardIsConfirmedAgainAfterwards() {
+    var standby = standby();
+    var tasks = new ManualScheduler();
+    var holder = new Holder();
+    holder.index = standby.index();
+    var deleter =
+        new DeferredReplicaDeleter(
+            RegistryFixture.empty(), holder.client(), allAlive(), SELF, tasks, Runnable::run);
+    var isRetained = new AtomicBoolean(true);
+    deleter.watch((_, _) -> {}, _ -> isRetained.get());
+    var deleted = new AtomicBoolean();
+    deleter.retain(List.of(REPLICA), standby, () -> deleted.set(true));
+
+    tasks.run(2000);
+    assertThat(deleted).as("while it is retained").isFalse();
+    assertThat(deleter.kept()).as("the replicas that the status lists").isEmpty();
+    isRetained.set(false);
+    holder.index = -1;
+    tasks.run(10);
+    assertThat(deleted).as("while the other replica fails").isFalse();
+    holder.index = standby.index();
+    tasks.run(1);
+
+    assertThat(deleted).isTrue();
+  }
+
+  /** Returns the catalog of a standby, whose only replica is on peer 2. */
+  private static CatalogState standby() {
+    var link = new StandbyLink(new UUID(5, 5), "east", List.of(), 1, null, null);
+    var role = new StandbyRole(link.id(), new UUID(6, 6), StandbyRole.State.FOLLOWING, 1);
+    var follow = List.of(StandbyKey.LINK.set(link), StandbyKey.role(COLLECTION_ID).set(role));
+    return CatalogFixtures.after(
+        with(List.of(Map.of(2L, ACTIVE)), List.of()),
+        new CatalogCommand.ChangeStandby(null, null, 0, follow));
   }
 
   /** The replica on peer 2, which fails all requests until it has a catalog index. */

@@ -202,7 +202,7 @@ final class ClusterHealthRules {
         .map(inSync -> inSync.getFirst().shardId())
         .min(Comparator.naturalOrder())
         .map(shard ->
-            "Run 'sampo salvage %s %s', which first shows what it would lose. Otherwise remove the cause and restart the peer, or restore the collection from a backup"
+            "Run 'sampo salvage %s %s', which first shows what it would lose. A restored volume needs --keep-uncertain. Otherwise remove the cause and restart the peer, or restore the collection from a backup"
                 .formatted(name, shard));
   }
 
