@@ -241,6 +241,7 @@ class RolledBackVolumeTest {
                 .node()
                 .salvages()
                 .salvage("c", shard(key), new SalvageApi.Options(false, true)));
+    assertThat(report.unnamedPoints()).as("the files cannot tell what they lack").isNull();
     return Path.of(Objects.requireNonNull(report.keptIn()));
   }
 

@@ -56,6 +56,12 @@ final class SalvageCalls {
       List<String> uncertainIds,
       @Nullable Long lostWalRecords,
       @Nullable String keptIn) {
+    /** Returns the outcome for files that may lack points of which they have no trace. */
+    Outcome withUnknownLoss() {
+      return new Outcome(
+          points, lostPoints, lostIds, null, uncertainPoints, uncertainIds, lostWalRecords, keptIn);
+    }
+
     boolean losesNothing() {
       return lostPoints + uncertainPoints == 0
           && Objects.equals(unnamedPoints, 0L)

@@ -114,9 +114,10 @@ public final class SalvageService implements SalvageApi {
           "Shard %s needs no salvage: it has an in-sync replica that is not set aside"
               .formatted(id.shard()));
     }
-    if (context.isOutdated(id) && !order.keepUncertain()) {
+    boolean isOutdated = context.isOutdated(id);
+    if (isOutdated && !order.keepUncertain()) {
       throw rejected(
-          "The files of shard %s seem to predate its last restore or promotion, or the arrival of its points, so all their points are uncertain"
+          "The files of shard %s are from another moment than the cluster's metadata, so all their points are uncertain. Pass --keep-uncertain to serve them"
               .formatted(id.shard()));
     }
     SalvageCalls.Outcome outcome;
@@ -147,7 +148,7 @@ public final class SalvageService implements SalvageApi {
       Futures.join(opened);
       losses.announce(id);
     }
-    return outcome;
+    return isOutdated ? outcome.withUnknownLoss() : outcome;
   }
 
   private synchronized void repair(ReplicaId id) {
