@@ -39,7 +39,7 @@ class WalEraserTest {
   }
 
   private Journal open(FaultyFiles files, long historyBytes) {
-    var settings = JournalFixture.settings(files.path(1).getParent(), historyBytes);
+    var settings = JournalFixture.settings(files.path(1).resolveSibling(""), historyBytes);
     return Journal.open(
         files, settings, new JournalStats(), nanos::get, JournalFixture.NO_HOLDS, Set::of);
   }
