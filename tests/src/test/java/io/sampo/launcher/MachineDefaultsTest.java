@@ -80,7 +80,7 @@ class MachineDefaultsTest {
   @CsvSource({"0.0.0.0, false, false", "'', false, true", "'', true, false"})
   void onlyTheDefaultHostIncludesIpv6(String host, boolean lacksIpv6, boolean servesIpv6)
       throws IOException {
-    if (NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) == null) {
+    if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral("::1")) == null) {
       System.out.println("SKIPPED: this machine has no IPv6 loopback address");
       return;
     }
@@ -131,7 +131,7 @@ class MachineDefaultsTest {
       assertThat(server.output()).doesNotContain("TLS with the client");
 
       for (int attempt = 0; attempt < 10; attempt++) {
-        try (var socket = new Socket("127.0.0.1", server.httpPort())) {
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), server.httpPort())) {
           socket.getOutputStream().write("GET / HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
           socket.getInputStream().readAllBytes();
         }

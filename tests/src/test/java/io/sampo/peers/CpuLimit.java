@@ -15,15 +15,6 @@ public final class CpuLimit implements AutoCloseable {
   private static final Path V2_ROOT = Path.of("/sys/fs/cgroup");
   private static final long PERIOD_MICROS = 100_000;
 
-  private static final String LAUNCHER =
-      """
-      #!/bin/sh
-      echo $$ >'%s/cgroup.procs' || exit
-      unset JAVA_OPTS SAMPO_JAVA_OPTS QDRANT__STORAGE__WARM_UP
-      unset QDRANT__CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC
-      exec '%s' "$@"
-      """;
-
   private final Peer peer;
   private final Path group;
 
@@ -47,7 +38,16 @@ public final class CpuLimit implements AutoCloseable {
       Files.writeString(group.resolve("cpu.weight"), "800");
     }
     var launcher = peer.process().folder().resolve("limited-sampo");
-    Files.writeString(launcher, LAUNCHER.formatted(group, SampoProcess.launcher().orElseThrow()));
+    Files.writeString(
+        launcher,
+        """
+        #!/bin/sh
+        echo $$ >'%s/cgroup.procs' || exit
+        unset JAVA_OPTS SAMPO_JAVA_OPTS QDRANT__STORAGE__WARM_UP
+        unset QDRANT__CLUSTER__CONSENSUS__BOOTSTRAP_TIMEOUT_SEC
+        exec '%s' "$@"
+        """
+            .formatted(group, SampoProcess.launcher().orElseThrow()));
     Files.setPosixFilePermissions(launcher, PosixFilePermissions.fromString("rwx------"));
     peer.process().launcher(launcher);
     return new CpuLimit(peer, group);
