@@ -66,7 +66,7 @@ class PekkoConfigTest {
     var artery = config.getConfig("pekko.remote.artery");
     assertThat(artery.getString("canonical.hostname")).isEqualTo("node-0");
     assertThat(artery.getInt("canonical.port")).isZero();
-    assertThat(artery.getString("bind.hostname")).isEqualTo("0.0.0.0");
+    assertThat(artery.getString("bind.hostname")).isEqualTo("::");
     assertThat(artery.getInt("bind.port")).isZero();
     var cluster = config.getConfig("pekko.cluster");
     assertThat(cluster.getString("downing-provider-class"))
