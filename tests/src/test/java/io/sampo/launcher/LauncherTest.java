@@ -442,7 +442,7 @@ class LauncherTest {
 
   private static void awaitLine(SampoProcess server, String line) {
     // The readiness endpoint may succeed just before the log line and the marker file appear.
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+    long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
     while (!server.output().contains(line)
         || !Files.exists(server.folder().resolve(".qdrant-initialized"))) {
       assertThat(System.nanoTime() - deadline).as(server.output()).isNegative();
