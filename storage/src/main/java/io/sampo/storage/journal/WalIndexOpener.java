@@ -14,7 +14,7 @@ record WalIndexOpener(WalSegmentStore files, Path folder) {
   private static final Logger LOG = LoggerFactory.getLogger(WalIndexOpener.class);
 
   /** Holds an index that release 0.4.0 or an earlier one wrote with the native LevelDB. */
-  private static final String NATIVE_INDEX_FOLDER = "index";
+  static final String NATIVE_INDEX_FOLDER = "index";
 
   /**
    * Returns an index that matches the log or is empty.

@@ -10,6 +10,7 @@ import static io.sampo.storage.journal.JournalFixture.write;
 import static io.sampo.storage.journal.JournalFixture.writePadded;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,6 +80,25 @@ class WalEraserTest {
       }
     }
     return false;
+  }
+
+  @Test
+  void erasesADeletedReplicaFromAClosedWalAndKeepsTheOthers() throws IOException {
+    try (var journal = open(folder())) {
+      interleave(journal);
+      writePadded(journal, "gone", 41, 41, 2000);
+      assertThatThrownBy(() -> ClosedWalEraser.erase(folder(), "gone"::equals))
+          .hasMessageContaining("another journal has this folder open");
+    }
+    assertThat(holds(folder(), "gone#")).isTrue();
+
+    assertThat(ClosedWalEraser.erase(folder(), "gone"::equals)).containsExactly("kept");
+
+    assertThat(holds(folder(), "gone#")).isFalse();
+    try (var journal = open(folder())) {
+      assertOthersIntact(journal);
+      assertThat(numbers(journal, "gone")).isEmpty();
+    }
   }
 
   @Test

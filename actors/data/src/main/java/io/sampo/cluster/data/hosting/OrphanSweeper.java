@@ -7,12 +7,14 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.WalTruncator;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.PortableFileNames;
+import io.sampo.storage.journal.ClosedWalEraser;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -35,6 +37,9 @@ final class OrphanSweeper {
   private final CollectionInfoFileWriter copies;
   private final ShardFolderOwnerMarker owners;
   private final Map<Deletion, CompletableFuture<HeirProbe.Verdict>> verdicts = new HashMap<>();
+
+  /** The persistence ids in each former WAL, so that it is read once and not at each sweep. */
+  private final Map<Path, Set<String>> formerlyLogged = new HashMap<>();
 
   /** False until a sweep has left nothing to do in {@code collections/}. */
   private boolean isSwept;
@@ -86,7 +91,9 @@ final class OrphanSweeper {
         .filter(dependencies.isHosted().negate())
         .forEach(this::forget);
     sweepSalvaged(state, isDeleted);
-    sweepKept(id -> isDeleted.test(id) && proofs.apply(id).orElseThrow().coversCollection());
+    Predicate<ReplicaId> isCollectionDeleted =
+        id -> isDeleted.test(id) && proofs.apply(id).orElseThrow().coversCollection();
+    sweepKept(folders.orphans(), isCollectionDeleted);
     verdicts
         .values()
         .removeIf(verdict ->
@@ -94,6 +101,10 @@ final class OrphanSweeper {
     deferred.removeAll(waiting);
     dependencies.deletions().settle(deferred);
     isSwept = waiting.isEmpty();
+    // These come last, because they fail while an operator runs a node on such a folder.
+    for (var former : ShardFolders.subfolders(folders.storage().resolve("former"))) {
+      sweepFormer(former, isCollectionDeleted);
+    }
     return isSwept;
   }
 
@@ -147,16 +158,33 @@ final class OrphanSweeper {
   }
 
   /** Shards there may be from another history, in which only a collection's id means the same. */
-  private void sweepKept(Predicate<ReplicaId> isCollectionDeleted) {
-    var kept = owners.storedBelow(folders.orphans());
-    for (var former : ShardFolders.subfolders(folders.storage().resolve("former"))) {
-      kept.putAll(owners.storedBelow(new ShardFolders(former).collections()));
+  private void sweepKept(Path collections, Predicate<ReplicaId> isCollectionDeleted) {
+    owners
+        .storedBelow(collections)
+        .forEach((folder, id) -> {
+          if (isCollectionDeleted.test(id)) {
+            copies.remove(folder);
+          }
+        });
+  }
+
+  /** Sweeps the storage folder of a former membership, and deletes it with its last shard. */
+  private void sweepFormer(Path former, Predicate<ReplicaId> isCollectionDeleted) {
+    var wal = former.resolve("journal");
+    Predicate<String> isDeleted =
+        id -> ReplicaId.ofPersistenceId(id).filter(isCollectionDeleted).isPresent();
+    var logged = formerlyLogged.get(wal);
+    if ((logged == null || logged.stream().anyMatch(isDeleted))
+        && dependencies.disk().exists(wal)) {
+      formerlyLogged.put(wal, ClosedWalEraser.erase(wal, isDeleted));
     }
-    kept.forEach((folder, id) -> {
-      if (isCollectionDeleted.test(id)) {
-        copies.remove(folder);
-      }
-    });
+    var collections = new ShardFolders(former).collections();
+    sweepKept(collections, isCollectionDeleted);
+    if (dependencies.disk().exists(collections)
+        && ShardFolders.subfolders(collections).stream()
+            .allMatch(collection -> ShardFolders.shardsIn(collection).isEmpty())) {
+      dependencies.disk().delete(former);
+    }
   }
 
   private void sweepSalvaged(CatalogState state, Predicate<ReplicaId> isDeleted) {

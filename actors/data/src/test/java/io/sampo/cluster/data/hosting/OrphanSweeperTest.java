@@ -100,7 +100,9 @@ class OrphanSweeperTest {
 
     sweep();
 
-    assertThat(List.of(former, salvaged, storage.resolve("collections/c")))
+    assertThat(
+            List.of(
+                former, storage.resolve("former/1"), salvaged, storage.resolve("collections/c")))
         .noneMatch(Files::exists);
     assertThat(LocalDisk.INSTANCE.list(storage.resolve("orphans")))
         .containsExactly("collection-" + UNKNOWN);
