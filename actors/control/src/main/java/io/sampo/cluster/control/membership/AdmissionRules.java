@@ -165,11 +165,13 @@ public final class AdmissionRules {
                 found == null
                     || (replica.isAlteredIn(found) ? !replica.isLastCopy() : !replica.isIn(found)));
     boolean keepsReplicas = missing.size() < assigned.size();
+    // An altered replica is kept aside, and waits for no other: that one may have forked as well.
+    var absent = missing.stream().filter(replica -> !altered.contains(replica)).toList();
     var objection =
         evicted.stream()
             .flatMap(holder -> checkEviction(request, catalog, holder, isHeard).stream())
             .findFirst()
-            .or(() -> checkMissing(peer, missing, keepsReplicas, isHeard));
+            .or(() -> checkMissing(peer, absent, keepsReplicas, isHeard));
     if (objection.isPresent()) {
       return objection.get();
     }

@@ -208,6 +208,19 @@ class AdmissionRulesTest {
   }
 
   @Test
+  void twoForkedPeersWithAllReplicasOfAnAlteredShardDoNotWaitForEachOther() {
+    create("c", 2, 3);
+    alive.remove(new PeerId(2));
+    var resharded = new StoredReplica.Layout(0, 40, 40, 0, 2, false);
+
+    var decision = join(3, uri(3), new StoredReplica("c", uuid("c"), 0, 0, resharded));
+
+    assertThat(decision)
+        .isInstanceOfSatisfying(
+            Admit.class, admit -> assertThat(admit.commands()).containsExactly(dead("c")));
+  }
+
+  @Test
   void aRunningMemberIsNotDisplaced() {
     alive.add(THIRD);
 
