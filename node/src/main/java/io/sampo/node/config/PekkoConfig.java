@@ -8,6 +8,7 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
 import io.sampo.cluster.control.formation.RaftDowningProvider;
 import io.sampo.cluster.wire.ControlPortGuard;
 import io.sampo.cluster.wire.NetworkSettings;
+import io.sampo.storage.io.CpuQuota;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,9 @@ public final class PekkoConfig {
    * failures. Pekko's heartbeats matter only for members that this peer has never heard from.
    */
   private static final String HEARTBEAT = "2s";
+
+  /** Pekko's default, which a peer with a fraction of a core would exceed while it compiles. */
+  private static final Duration HEARTBEAT_PAUSE = CpuQuota.OWN.stretch(Duration.ofSeconds(3));
 
   /**
    * The tick duration of Pekko Cluster's timers. It should not be shorter than the main scheduler's
@@ -159,6 +163,7 @@ public final class PekkoConfig {
     // Pekko counts leader actions to time this status, so it would set it within a few fast ticks.
     own.put("pekko.cluster.allow-weakly-up-members", "off");
     own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
+    own.put("pekko.cluster.failure-detector.acceptable-heartbeat-pause", millis(HEARTBEAT_PAUSE));
     own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
     return compose(
         own, BASE.getConfig(CollectionSupervisorShardRegion.CONFIG_PATH).withFallback(BASE));
