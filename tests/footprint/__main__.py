@@ -55,13 +55,15 @@ def make_parser() -> argparse.ArgumentParser:
     add("--settings", type=json_object, metavar="JSON", help="more settings of the collection")
     add("--tenants", type=tenant_count, metavar="N", help="the number of collections or keys")
     add("--points", type=positive_count, metavar="N", help="the number of random points")
-    add("--peers", type=positive_count, metavar="N", help="for `fork` and each site of `standby`")
+    add("--peers", type=positive_count, metavar="N", help="the size of a scenario's cluster")
     add_source = partial(parser.add_mutually_exclusive_group().add_argument, metavar="DIR")
     add_source("--keep", help="keeps what each server has loaded, for later runs")
     add_source("--storage", type=storage, help="a loaded storage directory for all servers")
     add("--cache-share", type=positive, metavar="SHARE", help="of the files, for `scarce`")
     add("--limit-by", choices=LIMITS, help="how `scarce` limits the page cache")
     add("--time-scale", type=positive, metavar="FACTOR", help="scales rests, phases and repeats")
+    add("--seconds", type=positive, metavar="S", help="of a measured phase of a live collection")
+    add("--lead-seconds", type=positive, metavar="S", help="of the requests that warm up for it")
     add(
         "--time-limit", type=positive, default=60, metavar="MINUTES", help="per server and scenario"
     )

@@ -11,22 +11,33 @@ from .server import Server, wait_until
 from .workload import PATH
 
 RECOVERY_TIMEOUT_SECONDS = 120
+PORT_VARIABLE = "QDRANT__CLUSTER__P2P__PORT"
 
 
 def form(first: Server, size: int = 3, /, **environment: str) -> list[Server]:
     """Starts the server and its peers, and waits until all are voters with the same log."""
-    peers = [first, *(first.add_peer() for _ in range(size - 1))]
-    bootstrap: list[str] = []
-    for peer in peers:
-        port = free_port()
+    peers = assemble(first, [free_port() for _ in range(size)], **environment)
+    first.start()
+    for peer in peers[1:]:
+        peer.launch()
+    await_formed(peers)
+    return peers
+
+
+def assemble(first: Server, ports: list[int], /, **environment: str) -> list[Server]:
+    """Configures the server and its peers, each with one of the ports, and starts none."""
+    peers = [first, *(first.add_peer() for _ in ports[1:])]
+    for peer, port in zip(peers, ports, strict=True):
         peer.environment |= environment
         peer.environment["QDRANT__CLUSTER__ENABLED"] = "true"
-        peer.environment["QDRANT__CLUSTER__P2P__PORT"] = str(port)
-        peer.arguments = ["--uri", f"http://{HOST}:{port}", *bootstrap]
-        peer.launch()
-        if peer is first:
-            first.await_ready()
-            bootstrap = ["--bootstrap", f"http://{HOST}:{port}"]
+        peer.environment[PORT_VARIABLE] = str(port)
+        peer.arguments = ["--uri", f"http://{HOST}:{port}"]
+        if peer is not first:
+            peer.arguments += ["--bootstrap", f"http://{HOST}:{ports[0]}"]
+    return peers
+
+
+def await_formed(peers: list[Server]) -> None:
     for peer in peers:
         peer.await_ready()
 
@@ -40,7 +51,6 @@ def form(first: Server, size: int = 3, /, **environment: str) -> list[Server]:
         )
 
     wait_until(is_formed, 0.1, RECOVERY_TIMEOUT_SECONDS)
-    return peers
 
 
 def is_leader(peer: Server) -> bool:

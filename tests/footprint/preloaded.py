@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import zlib
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from qdrant_client import grpc as api
@@ -12,10 +13,12 @@ from qdrant_client.conversions.conversion import grpc_to_payload
 
 from .conditions import INDEXES, make_fields
 from .data import Dataset, normalized
+from .peers import PORT_VARIABLE, assemble, await_active, await_formed, form
 from .phases import await_quiet, cost
+from .rest import Json
 from .scenario import Options, Steps
 from .server import Server
-from .workload import PATH, await_index, count, create, index_field, upload
+from .workload import GREEN_SECONDS, PATH, await_index, count, create, index_field, upload
 
 SEALED_SECONDS = 15  # A collection is also green before its last seal.
 MIN_COSINE = 0.98  # Between a vector and what a coarse datatype stores of it.
@@ -37,6 +40,61 @@ def start_loaded(server: Server, data: Dataset, options: Options) -> Steps:
         raise ValueError(f"{original} holds other points than the data set")
     await_sealed(server, options)
     await_quiet(server, options)
+
+
+def launch_plain(server: Server, data: Dataset, options: Options) -> list[Server]:
+    """Launches a node, or `--peers`, on a collection of the data that has no payload index."""
+    size = options.peers or 1
+    original = kept(f"{server.name}-plain-{size}", data, options)
+    # It is written last. Peers know each other by their addresses, so they get the same again.
+    ports_file = original / "ports.json"
+    if ports_file.exists():
+        ports = json.loads(ports_file.read_text())
+        peers = assemble(server, ports) if ports else [server]
+        for number, peer in enumerate(peers):
+            peer.folder.mkdir(exist_ok=True)
+            copy(original / str(number), peer.storage)
+    else:
+        peers = load_plain(server, size, data, options)
+        shutil.rmtree(original, ignore_errors=True)
+        original.mkdir()
+        for number, peer in enumerate(peers):
+            copy(peer.storage, original / str(number))
+        ports = [int(peer.environment[PORT_VARIABLE]) for peer in peers if size > 1]
+        ports_file.write_text(json.dumps(ports))
+    for peer in peers:
+        peer.environment["QDRANT__STORAGE__SCRUB_MB_PER_SEC"] = "0"
+        peer.launch()
+    return peers
+
+
+def load_plain(server: Server, size: int, data: Dataset, options: Options) -> list[Server]:
+    """Returns the servers after they have stopped."""
+    if size == 1:
+        server.start()
+    peers = form(server, size) if size > 1 else [server]
+    create(server, data, **plain_layout(size) | options.settings)
+    upload(server, data)
+    for peer in peers:
+        await_sealed(peer, options)
+    with ThreadPoolExecutor(size) as pool:  # A peer that stopped early would be marked as dead.
+        list(pool.map(Server.stop, peers))
+    return peers
+
+
+def plain_layout(peers: int) -> Json:
+    return {"shard_number": peers, "replication_factor": min(peers, 2)}
+
+
+def await_started(peers: list[Server], options: Options) -> None:
+    """Waits until the servers of `launch_plain` are at rest."""
+    peers[0].await_ready()
+    if len(peers) > 1:
+        await_formed(peers)
+        await_active(peers[0])
+    for peer in peers:
+        await_index(peer, green_seconds=options.scaled(GREEN_SECONDS))
+        await_quiet(peer, options)
 
 
 def kept(name: str, data: Dataset, options: Options) -> Path:

@@ -29,6 +29,8 @@ class Options:
     points: int | None = None
     peers: int | None = None
     time_scale: float = 1
+    seconds: float | None = None
+    lead_seconds: float | None = None
     keep: str | None = None
     storage: str | None = None
     cache_share: float = 1 / 3
@@ -40,6 +42,12 @@ class Options:
 
     def scaled(self, seconds: float) -> float:
         return seconds * self.time_scale
+
+    def measured(self, seconds: float) -> float:
+        return self.seconds or self.scaled(seconds)
+
+    def lead(self, seconds: float) -> float:
+        return self.lead_seconds or self.scaled(seconds)
 
     def repeats(self, count: int) -> int:
         return math.ceil(count * self.time_scale)

@@ -8,6 +8,7 @@ import numpy as np
 from qdrant_client import grpc as api
 
 from .cluster import cluster, edits, election, failover, keys, restart
+from .cold import first_searches, quiet, writes
 from .commands import import_command, load_command
 from .copies import archive, fork
 from .curve import curve
@@ -17,6 +18,7 @@ from .filters import filters
 from .kinds import growth, kinds
 from .layouts import replicas, shards
 from .life import life, throughput, wide
+from .live import overwrites, rush, stream
 from .multivectors import multivectors
 from .narrow import narrow
 from .neighbours import neighbours
@@ -242,6 +244,7 @@ SCENARIOS: dict[str, Scenario] = {
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),
         *(shards, replicas, neighbours, trickle, sparse),
+        *(stream, rush, overwrites, writes, quiet, first_searches),
         *(cluster, failover, election, restart, edits, keys, reshard, standby),
     )
 }

@@ -19,6 +19,7 @@ from .filters import DRAWS, FILTERS, SHARES, draw_range, far, new, shared
 from .heavy_work import with_skipped
 from .kinds import exactly
 from .limits import START_ANONYMOUS_MB, Cgroup, find_parent
+from .live import Probe, Write, probed_recall
 from .preloaded import kept
 from .rest import HOST, Request
 from .scenario import Options, Turn
@@ -128,6 +129,22 @@ class TruthTest(unittest.TestCase):
         request = Request.of("POST", "/", {"searches": [{"prefetch": [{}]}]})
         (search,) = json.loads(exactly(request).body)["searches"]
         self.assertEqual([search["params"], search["prefetch"][0]["params"]], [{"exact": True}] * 2)
+
+
+class LiveTest(unittest.TestCase):
+    def test_a_probe_is_compared_with_the_points_that_were_acknowledged_by_then(self) -> None:
+        angles = np.radians(np.arange(30))
+        vectors = np.stack([np.cos(angles), np.sin(angles)], axis=1)
+        data = Dataset(vectors, vectors[[29]])
+        writes = [Write(np.array([20]), np.array([20])), Write(np.array([0]), np.array([29]))]
+        first, second = list(range(11, 21)), [0, *range(12, 21)]
+
+        def recall(*results: list[int]) -> float:
+            return probed_recall(data, 20, writes, [Probe(True, {0: ids}) for ids in results])
+
+        self.assertEqual(recall(first, second), 1)
+        self.assertEqual(recall(first, first), 0.95)
+        self.assertEqual(recall(second, second), 0.95)
 
 
 class PreloadedTest(unittest.TestCase):

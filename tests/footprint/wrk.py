@@ -26,8 +26,9 @@ function request() sent = sent + 1; return all[1 + sent % #all] end
 function done(summary, latency)
   local e = summary.errors
   local errors = e.connect + e.read + e.write + e.status + e.timeout
-  local p99, rejections = latency:percentile(99), threads[1]:get("rejected")
-  print(summary.requests - rejections, summary.duration, p99, errors - rejections, rejections)
+  local p50, p99 = latency:percentile(50), latency:percentile(99)
+  local rejections = threads[1]:get("rejected")
+  print(summary.requests - rejections, summary.duration, p50, p99, errors - rejections, rejections)
 end
 """
 # With this function, wrk copies every response, so it is defined only where it is needed.
@@ -35,9 +36,10 @@ COUNT_REJECTIONS = "function response(status) if status == 429 then rejected = r
 
 
 class Saturation(NamedTuple):
-    """Only the p99 includes the rejected requests."""
+    """Only the latencies include the rejected requests."""
 
     per_second: float
+    p50_ms: float
     p99_ms: float
     requests: int
     rejected: int
@@ -62,17 +64,17 @@ class Wrk:
     def run(self, seconds: float) -> Saturation:
         command = ["wrk", "-s", "send.lua", f"-d{max(1, round(seconds))}s", *self._arguments]
         report = subprocess.check_output(command, cwd=self._folder, text=True, timeout=seconds + 60)
-        requests, micros, p99_micros, errors, rejected = map(int, report.splitlines()[-1].split())
+        requests, micros, p50, p99, errors, rejected = map(int, report.splitlines()[-1].split())
         if not (errors or requests) and seconds < TIMEOUT_SECONDS:
             return self.run(2 * max(1, seconds))  # A cold server has not answered yet.
         if errors or not requests:
             raise RequestError(report)
-        return Saturation(1e6 * requests / micros, p99_micros / 1000, requests, rejected)
+        return Saturation(1e6 * requests / micros, p50 / 1000, p99 / 1000, requests, rejected)
 
 
 def run_together(clients: list[Wrk], seconds: float) -> Saturation:
-    """Returns the sums, and the worst p99."""
+    """Returns the sums, and the worst latencies."""
     with ThreadPoolExecutor(len(clients)) as pool:
         runs = pool.map(lambda each: each.run(seconds), clients)
-        rates, p99s, requests, rejected = zip(*runs, strict=True)
-    return Saturation(sum(rates), max(p99s), sum(requests), sum(rejected))
+        rates, p50s, p99s, requests, rejected = zip(*runs, strict=True)
+    return Saturation(sum(rates), max(p50s), max(p99s), sum(requests), sum(rejected))

@@ -66,6 +66,12 @@ class FootprintTest {
         "quantized",
         "neighbours",
         "trickle",
+        "stream",
+        "rush",
+        "overwrites",
+        "writes",
+        "quiet",
+        "first_searches",
         "sparse"
       })
   void smallTrialReportsFigures(String scenario) throws Exception {
