@@ -70,6 +70,7 @@ final class InboundRaftMessageFilter {
       return;
     }
     if (ofSender != null && isFromLeader(message)) {
+      forgetLeaderOfReusedTerm(message);
       truncateReusedTerm(message, ofSender);
     }
     switch (message) {
@@ -235,6 +236,17 @@ final class InboundRaftMessageFilter {
     return message.getTerm() >= state.term()
         && (message instanceof AppendEntriesRequest
             || (message instanceof InstallSnapshotRequest request && request.isSenderLeader()));
+  }
+
+  /** MicroRaft asserts that a term has one leader, but a restored majority can elect a second. */
+  private void forgetLeaderOfReusedTerm(RaftMessage message) {
+    var known = state.leader();
+    if (needed(
+        MicroRaftWorkaroundFlag.REUSED_TERM,
+        message.getTerm() == state.term() && known != null && !known.equals(message.getSender()))) {
+      node.toFollower(state.term());
+      node.leader(null);
+    }
   }
 
   /** Drops the unapplied entries that have the index and term of the leader's, but are others. */

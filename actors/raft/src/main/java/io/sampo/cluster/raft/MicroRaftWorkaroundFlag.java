@@ -130,8 +130,8 @@ enum MicroRaftWorkaroundFlag {
   FORKED_HISTORY,
 
   /**
-   * Such a majority also reuses terms, so a follower takes its own entries for the leader's. Fixed
-   * in {@link InboundRaftMessageFilter}.
+   * Such a majority also reuses terms, so a follower takes its own entries for the leader's, or
+   * rejects the second leader of a term. Fixed in {@link InboundRaftMessageFilter}.
    */
   REUSED_TERM;
 

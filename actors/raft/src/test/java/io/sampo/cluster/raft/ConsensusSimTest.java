@@ -29,6 +29,11 @@ class ConsensusSimTest {
   }
 
   @Test
+  void aMemberThatWasNotRestoredFollowsTheSecondLeaderOfItsTerm() {
+    runSeeds(3930, 3930);
+  }
+
+  @Test
   void aMemberThatVotesAfterALossMakesTheGroupForgetAnEntry() {
     var bug = RaftSimulation.InjectedBug.NO_REFILL;
     var violation =
