@@ -76,15 +76,17 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
         .gauge("sampo_resharding", "1 while the collection is being resharded.")
         .withTags(id)
         .update(collection.resharding() == null ? 0 : 1);
-    long diskBytes =
-        collection.local().stream()
-            .flatMap(local -> local.stats().segments().stream())
-            .mapToLong(ShardStats.SegmentStats::diskBytes)
-            .sum();
+    var stats = collection.local().stream().map(local -> local.stats()).toList();
+    long diskBytes = stats.stream().mapToLong(ShardStats::diskBytes).sum();
+    long tombstones = stats.stream().mapToLong(shard -> shard.tombstones().count()).sum();
     kamon
         .gauge("sampo_collection_disk_bytes", "Size of the collection's segments on this peer.")
         .withTags(id)
         .update((double) anonymity.count(diskBytes));
+    kamon
+        .gauge("sampo_collection_tombstones", "Deleted points whose ids this peer still keeps.")
+        .withTags(id)
+        .update((double) anonymity.count(tombstones));
   }
 
   /**

@@ -97,9 +97,30 @@ final class FlushScheduler {
    * state's last event.
    */
   void flush(ReplicaFsmState state) {
-    if (flushing || state.lastOperation() == flushed.lastOperation()) {
-      return;
+    if (!flushing && state.lastOperation() != flushed.lastOperation()) {
+      start(state);
     }
+  }
+
+  /** Flushes, and completes {@code done} with the state on disk once no flush is running. */
+  void flush(ReplicaFsmState state, CompletableFuture<ReplicaFsmState> done) {
+    flush(state);
+    if (flushing) {
+      waiting.add(done);
+    } else {
+      done.complete(flushed);
+    }
+  }
+
+  /** Like {@link #flush(ReplicaFsmState, CompletableFuture)}, even if nothing has changed. */
+  void purge(ReplicaFsmState state, CompletableFuture<ReplicaFsmState> done) {
+    if (!flushing) {
+      start(state);
+    }
+    waiting.add(done);
+  }
+
+  private void start(ReplicaFsmState state) {
     flushing = true;
     bytesSinceFlush = 0;
     long purgeBelow = settings.deletions().purgeBefore(replica.id(), tombstoneMillis(state));
@@ -112,16 +133,6 @@ final class FlushScheduler {
                     failure == null
                         ? new Outcome.Flushed(state, operation)
                         : new Outcome.Failed(failure))));
-  }
-
-  /** Flushes, and completes {@code done} with the state on disk once no flush is running. */
-  void flush(ReplicaFsmState state, CompletableFuture<ReplicaFsmState> done) {
-    flush(state);
-    if (flushing) {
-      waiting.add(done);
-    } else {
-      done.complete(flushed);
-    }
   }
 
   private long tombstoneMillis(ReplicaFsmState state) {

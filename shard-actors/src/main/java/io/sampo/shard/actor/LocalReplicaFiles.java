@@ -56,6 +56,11 @@ record LocalReplicaFiles(
   }
 
   @Override
+  public CompletionStage<?> purgeTombstones() {
+    return whileOpen(() -> mailbox.ask(ShardReplica.Command.Purge::new));
+  }
+
+  @Override
   public CompletionStage<Void> vacuum() {
     return whileOpen(() -> log.settled().thenComposeAsync(_ -> engine.engine().vacuum(), executor));
   }

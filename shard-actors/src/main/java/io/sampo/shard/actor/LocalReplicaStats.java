@@ -74,6 +74,11 @@ final class LocalReplicaStats implements ReplicaStats {
   }
 
   @Override
+  public ShardStats.Tombstones tombstones() {
+    return engine.describe(ShardEngine::tombstones, ReplicaSummary::tombstones);
+  }
+
+  @Override
   public List<ShardComponentMemoryUsage> memoryUsage() {
     return engine.describe(ShardEngine::memoryUsage, ReplicaSummary::memoryUsage);
   }

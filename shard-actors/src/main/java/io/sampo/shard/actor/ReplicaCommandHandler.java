@@ -221,6 +221,7 @@ public final class ReplicaCommandHandler {
       case Command.Freeze(var folder, var frozen) ->
           reconcile(state, now -> frozen.complete(flushes.freeze(now, folder)));
       case Command.Flush(var flushed) -> run(() -> flushes.flush(state, flushed));
+      case Command.Purge(var flushed) -> run(() -> purge(state, flushed));
       case Command.Stop(var done) -> run(() -> flushAndStop(state, done));
       case Command.Abandon _ -> new Step.Stop();
     };
@@ -343,6 +344,14 @@ public final class ReplicaCommandHandler {
             && settings.space().hasRoomForState()
         ? become(state, pendingStateChange)
         : Step.NONE;
+  }
+
+  private void purge(ReplicaFsmState state, CompletableFuture<ReplicaFsmState> flushed) {
+    if (worker.hasLongOperation()) {
+      flushed.complete(state); // the flush after that operation purges
+    } else {
+      flushes.purge(state, flushed);
+    }
   }
 
   private void flushEnded(FlushScheduler.Outcome outcome) {

@@ -121,6 +121,9 @@ public final class ShardReplica
     /** Flushes and truncates the WAL, and responds with the state that is then on disk. */
     record Flush(CompletableFuture<ReplicaFsmState> flushed) implements Command {}
 
+    /** Flushes even if nothing has changed, which purges the tombstones that have expired. */
+    record Purge(CompletableFuture<ReplicaFsmState> flushed) implements Command {}
+
     /** Flushes, then stops. */
     record Stop(CompletableFuture<Void> done) implements Command {}
 

@@ -25,6 +25,13 @@ public interface ReplicaFiles {
   /** Opens the replica, and rewrites the segments that hold any deleted or overwritten data. */
   CompletionStage<Void> vacuum();
 
+  /**
+   * Opens the replica, and purges the tombstones that have expired, even if nothing was written.
+   */
+  default CompletionStage<?> purgeTombstones() {
+    return CompletableFuture.completedStage(null);
+  }
+
   /** Opens the replica, and starts a graph build that is waiting for more points. */
   CompletionStage<Void> startIndexing();
 }

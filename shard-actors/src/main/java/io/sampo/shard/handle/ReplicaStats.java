@@ -24,6 +24,11 @@ public interface ReplicaStats {
    */
   ShardStats engine();
 
+  /** Returns the number and size of the tombstones. Cheap. */
+  default ShardStats.Tombstones tombstones() {
+    return ShardStats.Tombstones.NONE;
+  }
+
   /** Returns the disk and memory usage per component. */
   default List<ShardComponentMemoryUsage> memoryUsage() {
     return List.of();

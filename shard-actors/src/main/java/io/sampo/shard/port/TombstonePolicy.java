@@ -9,7 +9,8 @@ import io.sampo.shard.model.ReplicaId;
 public interface TombstonePolicy {
   /**
    * Returns the hybrid logical timestamp below which tombstones may be purged; {@link
-   * Long#MAX_VALUE} if all writes originate at this replica.
+   * Long#MAX_VALUE} if all writes originate at this replica. It may send requests, but waits for
+   * none.
    */
   long purgeBefore(ReplicaId replica, long nowMillis);
 }

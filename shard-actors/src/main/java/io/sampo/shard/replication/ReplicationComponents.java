@@ -14,7 +14,9 @@ public record ReplicationComponents(
     AntiEntropy antiEntropy,
     NetworkPartitionReconciler partitionHealing,
     WriteLeader writeLeader,
-    CommitVerifier verifier) {
+    CommitVerifier verifier,
+    TombstoneRetention tombstones,
+    TombstoneSweeper sweeper) {
 
   /**
    * Dependencies of replication.
@@ -99,7 +101,13 @@ public record ReplicationComponents(
             exchange,
             new WriteCoordinator(sets, deactivation, dependencies.scheduler()),
             dependencies.peers()),
-        new CommitVerifier(sets, dependencies.replicas(), dependencies.client()));
+        new CommitVerifier(sets, dependencies.replicas(), dependencies.client()),
+        new TombstoneRetention(
+            sets,
+            dependencies.peers(),
+            new ListenerWatermarks(dependencies.replicas(), sets, dependencies.client(), catchUp)),
+        new TombstoneSweeper(
+            dependencies.replicas(), dependencies.scheduler(), dependencies.executor()));
   }
 
   /** Starts the background checks of this peer's replicas. */
@@ -107,5 +115,6 @@ public record ReplicationComponents(
     caughtUp.start();
     deactivation.start();
     antiEntropy.start();
+    sweeper.start();
   }
 }

@@ -14,6 +14,7 @@ import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardComponentMemoryUsage.Kind;
 import io.sampo.storage.shard.ShardInfo;
 import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardStats.Tombstones;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -33,6 +34,7 @@ import java.util.zip.CRC32C;
  * @param details the encoded info and statistics, which take a fraction of the heap in this form
  * @param encodedSchema the vectors and payload indexes; empty in a summary of 0.3.0
  * @param settings the {@link SettingsHash} of the configuration that the replica last had
+ * @param tombstones none in a summary of 0.5.0 or earlier
  */
 public record ReplicaSummary(
     long lastOperation,
@@ -41,12 +43,14 @@ public record ReplicaSummary(
     ShardStatusAndSize size,
     byte[] details,
     byte[] encodedSchema,
-    long settings) {
+    long settings,
+    Tombstones tombstones) {
 
   /** A summary as it is stored, with the shard incarnation of the replica's files. */
   public record Stored(ReplicaSummary summary, long incarnation) {}
 
-  private static final byte FORMAT = 2;
+  private static final byte FORMAT = 3;
+  private static final byte FORMAT_WITHOUT_TOMBSTONES = 2;
   private static final byte FORMAT_WITHOUT_SCHEMA = 1;
 
   /** Covers the fields of a fixed size. */
@@ -66,7 +70,8 @@ public record ReplicaSummary(
         info.summary(),
         ShardStatsCodec.write(info, stats.segments()),
         encode(schema),
-        settings);
+        settings,
+        stats.tombstones());
   }
 
   private static byte[] encode(ShardSchema schema) {
@@ -90,7 +95,8 @@ public record ReplicaSummary(
         size,
         details,
         encode(schema),
-        otherSettings);
+        otherSettings,
+        tombstones);
   }
 
   public ShardInfo info() {
@@ -109,7 +115,8 @@ public record ReplicaSummary(
         ShardStats.Optimizations.NONE,
         segments,
         ShardStats.Usage.NONE,
-        new OptimizerReport(List.of(), List.of(), List.of(), idle));
+        new OptimizerReport(List.of(), List.of(), List.of(), idle),
+        tombstones);
   }
 
   /** Returns the disk usage. Indexes count towards the id tracker, and nothing is in memory. */
@@ -129,6 +136,7 @@ public record ReplicaSummary(
       }
       parts.add(onDisk(Kind.ID_TRACKER, "", Math.max(0, rest)));
     }
+    parts.add(onDisk(Kind.ID_TRACKER, "", tombstones.diskBytes()));
     return ShardComponentMemoryUsage.sum(parts.build());
   }
 
@@ -156,6 +164,7 @@ public record ReplicaSummary(
     out.putLong(earliestDatetimeMicros);
     ShardStatsCodec.putText(out, size.status().name());
     out.putLong(size.points()).putLong(size.bytes());
+    out.putLong(tombstones.count()).putLong(tombstones.diskBytes());
     out.putLong(settings).putInt(encodedSchema.length).put(encodedSchema).put(details);
     var bytes = Arrays.copyOf(out.array(), out.position());
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(checksum(bytes));
@@ -169,7 +178,8 @@ public record ReplicaSummary(
       return Optional.empty();
     }
     byte format = in.get();
-    if ((format != FORMAT && format != FORMAT_WITHOUT_SCHEMA)
+    if (format < FORMAT_WITHOUT_SCHEMA
+        || format > FORMAT
         || !new UUID(in.getLong(), in.getLong()).equals(id.collection())) {
       return Optional.empty();
     }
@@ -181,13 +191,18 @@ public record ReplicaSummary(
     var size =
         new ShardStatusAndSize(
             CollectionInfo.Status.valueOf(ShardStatsCodec.getText(in)), in.getLong(), in.getLong());
-    long settings = format == FORMAT ? in.getLong() : SettingsHash.UNKNOWN;
-    var schema = new byte[format == FORMAT ? in.getInt() : 0];
+    var tombstones =
+        format > FORMAT_WITHOUT_TOMBSTONES
+            ? new Tombstones(in.getLong(), in.getLong())
+            : Tombstones.NONE;
+    long settings = format > FORMAT_WITHOUT_SCHEMA ? in.getLong() : SettingsHash.UNKNOWN;
+    var schema = new byte[format > FORMAT_WITHOUT_SCHEMA ? in.getInt() : 0];
     in.get(schema);
     var details = Arrays.copyOfRange(bytes, in.position(), bytes.length);
     return Optional.of(
         new Stored(
-            new ReplicaSummary(lastOperation, position, earliest, size, details, schema, settings),
+            new ReplicaSummary(
+                lastOperation, position, earliest, size, details, schema, settings, tombstones),
             incarnation));
   }
 

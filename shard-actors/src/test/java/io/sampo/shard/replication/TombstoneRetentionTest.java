@@ -4,8 +4,12 @@ import static io.sampo.shard.replication.ThreeReplicas.SELF;
 import static io.sampo.shard.replication.ThreeReplicas.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.memory.MemoryBudget;
 import java.time.Duration;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TombstoneRetentionTest {
@@ -13,9 +17,16 @@ class TombstoneRetentionTest {
 
   private final ThreeReplicas committed =
       new ThreeReplicas(ReplicaState.ACTIVE, ReplicaState.ACTIVE, ReplicaState.ACTIVE);
+  private final ReplicaSetTracker sets = new ReplicaSetTracker(committed, SELF, true);
+  private final ReplicaRegistry replicas =
+      new ReplicaRegistry(
+          SystemScheduler.INSTANCE, MemoryBudget.unlimited(), _ -> Optional.empty());
+  private final ReplicaClient client = ReplicaClient.none();
   private final TombstoneRetention deletions =
       new TombstoneRetention(
-          new ReplicaSetTracker(committed, SELF, true), ClusterMembershipView.alone(SELF));
+          sets,
+          ClusterMembershipView.alone(SELF),
+          new ListenerWatermarks(replicas, sets, client, new WalCatchUp(replicas, sets, client)));
 
   @Test
   void deletionsAreForgottenWhenNothingOlderIsUnderWay() {
@@ -25,6 +36,13 @@ class TombstoneRetentionTest {
   @Test
   void noneIsForgottenWhileAReplicaIsAway() {
     committed.agree(ReplicaState.ACTIVE, ReplicaState.DEAD, ReplicaState.ACTIVE);
+    assertThat(deletions.purgeBefore(SHARD, NOW)).isEqualTo(Long.MIN_VALUE);
+    assertThat(deletions.hold(SHARD)).contains("the replica on peer 2 is Dead");
+  }
+
+  @Test
+  void noneIsForgottenWhileAFailedReplicaCannotBeMarkedDead() {
+    sets.disable(SHARD, sets.of(SHARD).othersInSync().getFirst());
     assertThat(deletions.purgeBefore(SHARD, NOW)).isEqualTo(Long.MIN_VALUE);
   }
 }

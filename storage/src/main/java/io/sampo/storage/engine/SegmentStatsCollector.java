@@ -10,6 +10,7 @@ import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.ShardStats.FieldIndexStats;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.SegmentStats;
+import io.sampo.storage.shard.ShardStats.Tombstones;
 import io.sampo.storage.shard.ShardStats.VectorStats;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +43,13 @@ public final class SegmentStatsCollector {
         view.payloads().bytes(),
         segment.diskBytes(),
         fieldIndexes(view));
+  }
+
+  static Tombstones tombstones(ShardSearcher shard) {
+    var views = shard.tombstones();
+    return new Tombstones(
+        views.stream().mapToLong(SegmentView::live).sum(),
+        views.stream().mapToLong(view -> view.segment().diskBytes()).sum());
   }
 
   /** Returns the number of indexed vectors, summed over all vector names. */

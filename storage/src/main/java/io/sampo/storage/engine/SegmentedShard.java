@@ -471,7 +471,13 @@ public final class SegmentedShard implements ShardEngine {
         optimizer.ended(),
         damageHandler.run(() -> SegmentStatsCollector.read(state.view())),
         writer.usage().usage(),
-        optimizer.report());
+        optimizer.report(),
+        tombstones());
+  }
+
+  @Override
+  public ShardStats.Tombstones tombstones() {
+    return SegmentStatsCollector.tombstones(state.view());
   }
 
   @Override

@@ -96,6 +96,11 @@ public interface ShardEngine extends AutoCloseable {
    */
   void purgeTombstones(long hltBelow);
 
+  /** Returns the number and size of the tombstones. Thread-safe and cheap. */
+  default ShardStats.Tombstones tombstones() {
+    return ShardStats.Tombstones.NONE;
+  }
+
   /**
    * Has the optimizer rewrite every segment that holds deleted or overwritten points, payloads or
    * vectors, whatever its thresholds. Fails if it is turned off, or a merge fails. Thread-safe.

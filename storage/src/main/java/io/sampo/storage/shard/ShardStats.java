@@ -27,7 +27,8 @@ public record ShardStats(
     Optimizations optimizations,
     List<SegmentStats> segments,
     Usage usage,
-    OptimizerReport optimizer) {
+    OptimizerReport optimizer,
+    Tombstones tombstones) {
 
   public static final ShardStats EMPTY =
       new ShardStats(0, Optimizations.NONE, List.of(), Usage.NONE);
@@ -41,7 +42,23 @@ public record ShardStats(
       Optimizations optimizations,
       List<SegmentStats> segments,
       Usage usage) {
-    this(runningOptimizations, optimizations, segments, usage, OptimizerReport.EMPTY);
+    this(
+        runningOptimizations,
+        optimizations,
+        segments,
+        usage,
+        OptimizerReport.EMPTY,
+        Tombstones.NONE);
+  }
+
+  /**
+   * The stamps of deleted points.
+   *
+   * @param count those that are not purged
+   * @param diskBytes size of their segments, including purged rows that are not yet vacuumed
+   */
+  public record Tombstones(long count, long diskBytes) {
+    public static final Tombstones NONE = new Tombstones(0, 0);
   }
 
   /**
@@ -199,7 +216,8 @@ public record ShardStats(
         optimizations.after(earlier.optimizations),
         segments,
         usage.plus(earlier.usage),
-        optimizer);
+        optimizer,
+        tombstones);
   }
 
   /** Returns only the totals. */
@@ -243,6 +261,11 @@ public record ShardStats(
         .flatMap(segment -> segment.vectors().values().stream())
         .mapToLong(VectorStats::bytes)
         .sum();
+  }
+
+  /** Returns the size of all segments, including those of tombstones. */
+  public long diskBytes() {
+    return segments.stream().mapToLong(SegmentStats::diskBytes).sum() + tombstones.diskBytes();
   }
 
   /** Returns the total size of the payload files. */

@@ -52,7 +52,6 @@ import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetReplicator;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
-import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
@@ -371,7 +370,7 @@ final class DataPlane {
         new PekkoWalTruncator(system),
         new WalOperationReader(system),
         new ReplicaSetReplicator(sets, client),
-        new TombstoneRetention(sets, services.peers()).ignoringSteps(clock),
+        replication.tombstones().ignoringSteps(clock),
         self,
         this::now);
   }

@@ -740,6 +740,7 @@ public final class LocalNode {
             data::unusedData,
             upkeep.issues()::damage,
             positions,
+            data.replication().tombstones(),
             settings.nanoTime(),
             executors.management()));
   }

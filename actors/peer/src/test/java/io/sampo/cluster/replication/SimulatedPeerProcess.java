@@ -313,9 +313,11 @@ final class SimulatedPeerProcess {
   }
 
   private TombstonePolicy deletions() {
-    return lacks(SafetyMechanism.TOMBSTONES)
-        ? (_, _) -> Long.MAX_VALUE
-        : new TombstoneRetention(sets, view);
+    return lacks(SafetyMechanism.TOMBSTONES) ? (_, _) -> Long.MAX_VALUE : tombstones();
+  }
+
+  TombstoneRetention tombstones() {
+    return replication.tombstones();
   }
 
   /** Without the mechanism, a dropped replica believes at once that others have its writes. */

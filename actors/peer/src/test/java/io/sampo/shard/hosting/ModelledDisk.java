@@ -128,6 +128,11 @@ public final class ModelledDisk implements RetainedWalReader {
     return Optional.ofNullable(logs.get(id.persistenceId())).map(log -> log.points().alive());
   }
 
+  /** Returns the replica's points and tombstones. */
+  public ModelledPoints stored(ReplicaId id) {
+    return log(id).points();
+  }
+
   @Override
   public long lastLogged(String persistenceId) {
     throw new UnsupportedOperationException("simulated replicas never close");

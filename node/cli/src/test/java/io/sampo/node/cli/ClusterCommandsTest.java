@@ -117,6 +117,23 @@ class ClusterCommandsTest {
     run("status").assertExit(0);
   }
 
+  @ParameterizedTest
+  @CsvSource({"12000, true", "9000, false"})
+  void statusNamesWhatHoldsManyTombstones(int count, boolean isShown) throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.results(
+        "GET /cluster/overview",
+        "{'peers': [], 'collections': [{'name': 'c', 'shards': [{'replicas': [{'tombstones_count': 50000},"
+            + "{'tombstones_count': %d, 'tombstones_held_by': 'peer 3 is down or behind'}]}]}]}"
+                .formatted(count));
+
+    var out = run("status").assertExit(0).out();
+
+    assertThat(out.contains("tombstones")).as(out).isEqualTo(isShown);
+    assertThat(out.contains("keep 12,000 tombstones of deleted points, because peer 3 is down"))
+        .isEqualTo(isShown);
+  }
+
   @Test
   void statusListsTheFilesThatPeersKeep() throws Exception {
     cluster("123", "");

@@ -36,6 +36,8 @@ public record CollectionOverview(
    * A replica. Its sizes are {@code null} if it has not started or its peer did not respond.
    *
    * @param closed true if its files are closed because it is idle
+   * @param tombstonesCount the deleted points whose ids it keeps
+   * @param tombstonesHeldBy why it keeps them beyond their retention, if it does
    */
   @JsonInclude(JsonInclude.Include.ALWAYS)
   public record Replica(
@@ -43,7 +45,9 @@ public record CollectionOverview(
       String state,
       @Nullable Long pointsCount,
       @Nullable Long sizeBytes,
-      boolean closed) {}
+      boolean closed,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long tombstonesCount,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tombstonesHeldBy) {}
 
   public record Transfer(
       @JsonUnwrapped TransferInfo transfer, TransferProgress.Stage stage, Progress progress) {}

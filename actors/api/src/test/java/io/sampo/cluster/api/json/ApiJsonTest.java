@@ -157,7 +157,7 @@ class ApiJsonTest {
 
   @Test
   void bindsTheCollectionsOfTheOverview() throws IOException {
-    var replica = new CollectionOverview.Replica(7, "Active", null, null, true);
+    var replica = new CollectionOverview.Replica(7, "Active", null, null, true, 0, null);
     var transfer =
         new CollectionOverview.Transfer(
             new TransferInfo(0, 1, null, 7, 8, true, TransferMethod.WAL_DELTA),

@@ -25,6 +25,7 @@ import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ClusterMembershipView;
+import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -90,6 +91,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
       Supplier<List<UnusedData>> unusedData,
       Supplier<List<ClusterOverview.Damage>> damage,
       ReplicaLagTracker lags,
+      TombstoneRetention tombstones,
       LongSupplier nanoTime,
       Executor executor) {}
 
@@ -97,7 +99,10 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
     this.dependencies = dependencies;
     local =
         new LocalReplicaStatsCollector(
-            dependencies.catalog(), dependencies.replicas(), dependencies.nanoTime());
+            dependencies.catalog(),
+            dependencies.replicas(),
+            dependencies.tombstones(),
+            dependencies.nanoTime());
     dependencies.queries().serve(REPORT, _ -> localReport());
     dependencies
         .queries()

@@ -102,7 +102,9 @@ record CollectionOverviewBuilder(
         replica.getValue().label(),
         summary.map(ShardStatusAndSize::points).orElse(null),
         summary.map(ShardStatusAndSize::bytes).orElse(null),
-        report.filter(PeerStatsReport.Replica::closed).isPresent());
+        report.filter(PeerStatsReport.Replica::closed).isPresent(),
+        report.map(PeerStatsReport.Replica::tombstones).orElse(0L),
+        report.map(PeerStatsReport.Replica::tombstoneHold).orElse(null));
   }
 
   private List<CollectionOverview.Transfer> transfers(Map<Long, TransferProgress> known) {

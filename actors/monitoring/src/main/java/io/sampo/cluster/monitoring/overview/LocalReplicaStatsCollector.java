@@ -5,6 +5,8 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.replication.TombstoneRetention;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.RejectedException;
@@ -29,12 +31,18 @@ final class LocalReplicaStatsCollector {
 
   private final Catalog catalog;
   private final ReplicaRegistry replicas;
+  private final TombstoneRetention retention;
   private final LongSupplier nanoTime;
 
   /** The start time of each running resharding, by its id. */
   private volatile Map<Long, Long> startNanos = Map.of();
 
-  LocalReplicaStatsCollector(Catalog catalog, ReplicaRegistry replicas, LongSupplier nanoTime) {
+  LocalReplicaStatsCollector(
+      Catalog catalog,
+      ReplicaRegistry replicas,
+      TombstoneRetention retention,
+      LongSupplier nanoTime) {
+    this.retention = retention;
     this.catalog = catalog;
     this.replicas = replicas;
     this.nanoTime = nanoTime;
@@ -69,7 +77,12 @@ final class LocalReplicaStatsCollector {
       for (var shard : entry.shardIds()) {
         replicas
             .find(entry.replica(shard))
-            .flatMap(replica -> report(replica, rings.flatMap(now -> now.staying(shard)), deadline))
+            .flatMap(replica ->
+                report(
+                    entry.replica(shard),
+                    replica,
+                    rings.flatMap(now -> now.staying(shard)),
+                    deadline))
             .ifPresent(replica ->
                 report
                     .computeIfAbsent(entry.uuid(), _ -> new HashMap<>())
@@ -79,18 +92,22 @@ final class LocalReplicaStatsCollector {
     return report;
   }
 
-  private static Optional<PeerStatsReport.Replica> report(
-      ReplicaHandle replica, Optional<Filter> staying, Deadline deadline) {
+  private Optional<PeerStatsReport.Replica> report(
+      ReplicaId id, ReplicaHandle replica, Optional<Filter> staying, Deadline deadline) {
     if (replica.damage().isPresent()) {
-      return Optional.of(new PeerStatsReport.Replica(DAMAGED, null, false));
+      return Optional.of(new PeerStatsReport.Replica(DAMAGED, null, false, 0, null));
     }
-    return replica.isOpen()
-        ? Optional.of(
-            new PeerStatsReport.Replica(
-                replica.stats().summary(),
-                staying.flatMap(filter -> count(replica, filter, deadline)).orElse(null),
-                !replica.isResident()))
-        : Optional.empty();
+    if (!replica.isOpen()) {
+      return Optional.empty();
+    }
+    long tombstones = replica.stats().tombstones().count();
+    return Optional.of(
+        new PeerStatsReport.Replica(
+            replica.stats().summary(),
+            staying.flatMap(filter -> count(replica, filter, deadline)).orElse(null),
+            !replica.isResident(),
+            tombstones,
+            tombstones == 0 ? null : retention.hold(id).orElse(null)));
   }
 
   private static Optional<Long> count(ReplicaHandle replica, Filter filter, Deadline deadline) {

@@ -82,11 +82,15 @@ record PeerStatsReport(
    * @param stayingPoints its points that the running resharding does not move; {@code null} if the
    *     shard is not in both hash rings, or counting failed
    * @param closed true if its files are closed because it is idle
+   * @param tombstones 0 from a peer of 0.5.0
+   * @param tombstoneHold why it keeps tombstones beyond their retention, if it does
    */
   record Replica(
       ShardStatusAndSize summary,
       @Nullable Long stayingPoints,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean closed) {}
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean closed,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long tombstones,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String tombstoneHold) {}
 
   Optional<Replica> replica(UUID collection, int shard) {
     return Optional.ofNullable(replicas.getOrDefault(collection, Map.of()).get(shard));

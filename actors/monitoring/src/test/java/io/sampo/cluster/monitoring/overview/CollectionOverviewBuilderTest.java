@@ -43,7 +43,11 @@ class CollectionOverviewBuilderTest {
       replicas.put(
           replicas.size(),
           new PeerStatsReport.Replica(
-              new ShardStatusAndSize(Status.GREEN, points, 10 * points), STAYING_POINTS, false));
+              new ShardStatusAndSize(Status.GREEN, points, 10 * points),
+              STAYING_POINTS,
+              false,
+              3,
+              "a reason"));
     }
     var unknown = PeerResources.Capacity.UNKNOWN;
     return new PeerStatsReport(
@@ -94,8 +98,8 @@ class CollectionOverviewBuilderTest {
     assertThat(whole.aliases()).containsExactly("a");
     assertThat(whole.shards().getLast().replicas())
         .containsExactly(
-            new CollectionOverview.Replica(1, "Active", 7L, 70L, false),
-            new CollectionOverview.Replica(2, "Dead", null, null, false));
+            new CollectionOverview.Replica(1, "Active", 7L, 70L, false, 3, "a reason"),
+            new CollectionOverview.Replica(2, "Dead", null, null, false, 0, null));
     assertThat(restricted.pointsCount()).isEqualTo(12);
     assertThat(restricted.aliases()).isEmpty();
     assertThat(restricted.shards()).isEmpty();

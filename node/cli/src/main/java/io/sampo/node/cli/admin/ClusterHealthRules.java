@@ -2,6 +2,7 @@ package io.sampo.node.cli.admin;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
+import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
@@ -9,6 +10,8 @@ import io.sampo.node.cli.admin.CollectionReplicaPlacement.Replica;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -28,6 +31,9 @@ final class ClusterHealthRules {
           Health.DEGRADED,
           "This node runs standalone, but other peers of its cluster have replicas",
           "Restart it with cluster.enabled set to true. To go on without them, also add --reinit");
+
+  /** Fewer take less than a megabyte. */
+  private static final long MIN_REPORTED_TOMBSTONES = 10_000;
 
   private ClusterHealthRules() {}
 
@@ -110,6 +116,35 @@ final class ClusterHealthRules {
                 Health.DEGRADED,
                 "The archive of '%s' was damaged: %s".formatted(archive.collection(), damage),
                 "Unless a member has run standalone or on an older volume, find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
+  }
+
+  /** Reports many tombstones that outlast their retention. They cost only disk space and memory. */
+  static Optional<Problem> tombstones(CollectionOverview collection) {
+    var held =
+        collection.shards().stream()
+            .flatMap(shard -> shard.replicas().stream())
+            .filter(replica -> replica.tombstonesHeldBy() != null)
+            .toList();
+    long count = held.stream().mapToLong(CollectionOverview.Replica::tombstonesCount).sum();
+    if (count < MIN_REPORTED_TOMBSTONES) {
+      return Optional.empty();
+    }
+    var reasons =
+        held.stream()
+            .map(replica -> Objects.requireNonNull(replica.tombstonesHeldBy()))
+            .distinct()
+            .sorted()
+            .toList();
+    return Optional.of(
+        new Problem(
+            Health.HEALTHY,
+            String.format(
+                Locale.ROOT,
+                "The replicas of '%s' keep %,d tombstones of deleted points, because %s",
+                collection.name(),
+                count,
+                String.join(", and ", reasons)),
+            "Their space returns once that has ended"));
   }
 
   /** Reports the files that a peer keeps without serving them. They cost only disk space. */

@@ -3,6 +3,7 @@ package io.sampo.node.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
+import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
@@ -32,6 +33,7 @@ public final class ClusterInspector {
   private final Membership cluster;
   private final JsonNode peerTelemetry;
   private final List<ClusterOverview.Peer> overview;
+  private final List<CollectionOverview> collectionOverviews;
   private final Set<Long> learners;
   private final Set<Long> draining;
   private final Set<Long> hosts;
@@ -46,7 +48,9 @@ public final class ClusterInspector {
     this.client = client;
     this.cluster = cluster;
     peerTelemetry = peerTelemetry(client, cluster);
-    overview = overview(client).map(ClusterOverview::peers).orElse(List.of());
+    var whole = overview(client);
+    overview = whole.map(ClusterOverview::peers).orElse(List.of());
+    collectionOverviews = whole.map(ClusterOverview::collections).orElse(List.of());
     learners = peersWith(peer -> Boolean.FALSE.equals(peer.voter()));
     plan = cluster.enabled() ? client.get("/cluster/plan") : MissingNode.getInstance();
     draining =
@@ -152,6 +156,9 @@ public final class ClusterInspector {
             .forEach(damage -> problems.add(ClusterHealthRules.damage(peer.peerId(), damage)));
       }
     }
+    collectionOverviews.stream()
+        .filter(collection -> isShown(collection.name(), named))
+        .forEach(collection -> ClusterHealthRules.tombstones(collection).ifPresent(problems::add));
     issues
         .valueStream()
         .filter(issue -> !PeerFaults.isFault(issue))
