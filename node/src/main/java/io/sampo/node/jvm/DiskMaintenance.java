@@ -1,56 +1,45 @@
 package io.sampo.node.jvm;
 
 import io.sampo.storage.io.DiskBudget;
-import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.Unmapper;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * Keeps the ballast of a node's {@link DiskBudget}, and collects garbage when its disk needs that.
- * A deleted file keeps its space until a collection unmaps it, and the periodic ones take minutes.
- */
+/** Keeps the ballast of a node's {@link DiskBudget}, and sweeps each busy {@link Unmapper}. */
 public final class DiskMaintenance {
-  private static final Duration INTERVAL = Duration.ofSeconds(5);
+  private static final Duration BALLAST_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(1);
 
-  /** A collection stops the process, so the next waits this many times as long as it took. */
-  private static final int PAUSE_PER_COLLECTION = 50;
+  private static final AtomicBoolean IS_SWEEPING = new AtomicBoolean();
 
-  /** A read may still use a deleted file during the first collection. */
-  private static final int COLLECTIONS_PER_RELEASE = 2;
+  private DiskMaintenance() {}
 
-  private final DiskBudget budget;
-  private long releases = LocalDisk.INSTANCE.releases();
-  private long earliestNanos = System.nanoTime();
-  private int dueCollections;
-
-  private DiskMaintenance(DiskBudget budget) {
-    this.budget = budget;
+  /** Starts timers that end with the actor system. */
+  public static void start(ActorSystem<?> system, DiskBudget budget) {
+    repeat(system, BALLAST_INTERVAL, budget::maintain);
+    repeat(system, SWEEP_INTERVAL, DiskMaintenance::startSweep);
   }
 
-  /** Starts a timer that ends with the actor system. */
-  public static void start(ActorSystem<?> system, DiskBudget budget) {
+  private static void repeat(ActorSystem<?> system, Duration interval, Runnable task) {
     var _ =
         system
             .scheduler()
-            .scheduleWithFixedDelay(
-                INTERVAL, INTERVAL, new DiskMaintenance(budget)::run, system.executionContext());
+            .scheduleWithFixedDelay(interval, interval, task, system.executionContext());
   }
 
-  private synchronized void run() {
-    budget.maintain();
-    long released = LocalDisk.INSTANCE.releases();
-    if (released != releases && budget.level() == DiskBudget.Level.FULL) {
-      releases = released;
-      dueCollections = COLLECTIONS_PER_RELEASE;
+  /** A sweep has its own thread, because freeing a large file can take seconds. */
+  private static void startSweep() {
+    if (!Unmapper.busy().isEmpty() && IS_SWEEPING.compareAndSet(false, true)) {
+      Thread.ofPlatform().daemon().name("sampo-unmap").start(DiskMaintenance::sweep);
     }
-    if (budget.takeDeniedCopies()) {
-      dueCollections = COLLECTIONS_PER_RELEASE;
-    }
-    long startNanos = System.nanoTime();
-    if (dueCollections > 0 && startNanos - earliestNanos >= 0) {
-      dueCollections--;
-      System.gc();
-      earliestNanos = startNanos + PAUSE_PER_COLLECTION * (System.nanoTime() - startNanos);
+  }
+
+  private static void sweep() {
+    try {
+      Unmapper.busy().forEach(Unmapper::sweep);
+    } finally {
+      IS_SWEEPING.set(false);
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.sampo.node.jvm;
 
 /**
- * Decides when the JVM's periodic garbage collections may pause. They shrink the heap and unmap
- * deleted files, but each marks the whole heap, so on an idle node they soon only cost CPU. Not
+ * Decides when the JVM's periodic garbage collections may pause. They shrink the heap and free
+ * memory outside it, but each marks the whole heap, so on an idle node they soon only cost CPU. Not
  * thread-safe.
  */
 final class PeriodicGcPolicy {
@@ -12,7 +12,7 @@ final class PeriodicGcPolicy {
    */
   static final int COLLECTIONS_AFTER_ACTIVITY = 5;
 
-  /** Bounds a pause, because a long read can keep a deleted file mapped. */
+  /** Bounds a pause, because a long read can make garbage long after its start. */
   static final int MAX_PAUSED_INTERVALS = 144;
 
   /**

@@ -2,6 +2,7 @@ package io.sampo.node.metrics;
 
 import com.sun.management.GarbageCollectorMXBean;
 import com.sun.management.GcInfo;
+import io.sampo.storage.io.Unmapper;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
 import java.nio.file.Path;
@@ -22,6 +23,12 @@ public record ProcessMetrics(Path storage, Path snapshots, String version, Strin
     garbageCollection(kamon);
     disk(kamon, "storage", storage);
     disk(kamon, "snapshots", snapshots);
+    kamon
+        .gauge(
+            "sampo_deleted_mapped_bytes",
+            "Deleted shard files that stay mapped, and so take disk space, until their last reader ends.")
+        .withoutTags()
+        .update((double) Unmapper.totalRetiredBytes());
   }
 
   private void process(MetricBuilding kamon) {

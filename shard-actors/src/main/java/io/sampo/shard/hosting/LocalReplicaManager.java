@@ -291,6 +291,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       return;
     }
     opened.engine().close();
+    opened.engine().retire();
     scheduler.remove(id);
     if (replica != null && isWanted) {
       remover.cannotOpen(replica, setup.registry().superseded(id));

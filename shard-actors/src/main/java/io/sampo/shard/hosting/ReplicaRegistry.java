@@ -299,6 +299,7 @@ public final class ReplicaRegistry {
     var removed = replicas.remove(id);
     if (removed != null) {
       overhead.shrink(ShardHeapOverhead.REPLICA_BYTES);
+      removed.resident().retire();
     }
     return removed;
   }

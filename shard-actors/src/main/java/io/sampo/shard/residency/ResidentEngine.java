@@ -87,14 +87,29 @@ public final class ResidentEngine {
 
   /** Installs an engine that has been opened, but has not replayed the WAL yet. */
   public void install(ShardEngine fresh, WalApplyWorker.Setup applying) {
+    retireUnless(engine, readEngine);
     engine = fresh;
     worker = new WalApplyWorker(fresh, applying);
   }
 
   /** Lets reads use the installed engine. */
   public void publish() {
+    var replaced = readEngine;
     readEngine = engine;
+    retireUnless(replaced, engine);
     touch();
+  }
+
+  /** Lets the files of a closed replica go after their last reader, since it is out of service. */
+  public void retire() {
+    retireUnless(engine, null);
+    retireUnless(readEngine, null);
+  }
+
+  private static void retireUnless(@Nullable ShardEngine closed, @Nullable ShardEngine used) {
+    if (closed != null && !closed.equals(used)) {
+      closed.retire();
+    }
   }
 
   /** Records a client's request, which restarts the idle time. */
@@ -251,7 +266,12 @@ public final class ResidentEngine {
   public void ifOpen(Consumer<LocalShardReader> work) {
     if (gate.acquireIfOpen() == null) {
       try {
-        work.accept(currentView());
+        var view = currentView();
+        try (var hold = view.tryEnter()) {
+          if (hold != null) {
+            work.accept(view);
+          }
+        }
       } finally {
         gate.release();
       }

@@ -310,7 +310,10 @@ public final class WalApplyWorker {
    * points that are hidden from searches until they are indexed.
    */
   public <T> T readOnCallingThread(Function<LocalShardReader, T> work) {
-    return errors.contain(() -> work.apply(engine.view().stored()));
+    var view = engine.view().stored();
+    try (var _ = view.tryEnter()) {
+      return errors.contain(() -> work.apply(view));
+    }
   }
 
   private void enqueue(Task task) {

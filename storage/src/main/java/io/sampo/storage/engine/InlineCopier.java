@@ -69,7 +69,9 @@ final class InlineCopier {
     for (int slot = 0; slot < segment.layout().slots().size(); slot++) {
       var graph = segment.vectors(slot).graph();
       if (graph != null && !wanted.contains(graph.inlineCopy())) {
+        var memory = graph.inlineCopy().memory();
         graph.inlineCopy().drop();
+        segment.place().retire(memory);
       }
     }
   }

@@ -150,7 +150,11 @@ final class RunningMerge {
    * @throws StorageException if a source is damaged, or the output cannot be written
    */
   boolean run() {
-    try (var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
+    try (var _ = owner.view().tryKeep();
+        var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
+      if (!hasSources()) { // so the view that is kept does not have them
+        return false;
+      }
       long points = merger.sources().stream().mapToLong(Segment::liveCount).sum();
       reserve(scratch, points * heapBytesPerRow());
       if (!copy(points)) {

@@ -298,9 +298,8 @@ final class SegmentMerger {
 
   /** Closes and deletes the output segment. */
   void discard() {
-    merged.close();
     try {
-      merged.place().disk().delete(merged.place().folder());
+      merged.delete();
     } catch (StorageException _) {
       // No manifest lists the directory, so the next startup deletes it.
     }

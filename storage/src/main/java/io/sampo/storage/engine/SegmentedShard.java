@@ -39,6 +39,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// The storage engine of one shard replica. It applies operations to segments, and connects the
 /// parts that flush, merge, index and repair them.
@@ -47,7 +48,8 @@ import java.util.function.Supplier;
 ///
 /// - The *appendable* segment takes new rows. When it is *sealed*, its rows stay as they are, and
 ///   it can get index files. Points and tombstones have separate sets of segments.
-/// - A *retired* segment was replaced by a merge or dropped by a reset. The next flush deletes it.
+/// - A *retired* segment was replaced by a merge or dropped by a reset. The next flush deletes it,
+///   and the {@link io.sampo.storage.io.Unmapper} frees its space after its last reader.
 /// - The *view* is an immutable {@link ShardSearcher}. Reads use it, and so never wait.
 /// - The *manifest* lists the files and their lengths at the last flush. A restart loads exactly
 ///   that, and the replica replays the later operations from its WAL.
@@ -118,7 +120,7 @@ public final class SegmentedShard implements ShardEngine {
             state.lock(), writer, settings, thresholds(config), new OptimizerOwner());
     damageHandler = new ShardDamageHandler(state, settings, optimizer, this::retryIndexes);
     committer = new ShardCommitter(state, flusher, optimizer, damageHandler);
-    cache = new ShardCacheClient(settings, state::view, this::retryIndexes);
+    cache = new ShardCacheClient(settings, state, this::retryIndexes);
     maintainer =
         new ShardIndexMaintainer(state, settings, optimizer, committer, damageHandler, cache);
   }
@@ -138,9 +140,15 @@ public final class SegmentedShard implements ShardEngine {
       shard.retryIndexes();
       shard.configure(config);
       shard.state.segments().forEach(Segment::forgetVerified);
-      SectorChecksumBackfill.of(shard.state.segments()).ifPresent(shard::readInBackground);
+      if (shard.findBackfill().isPresent()) {
+        shard.readInBackground(() -> shard.findBackfill().ifPresent(Runnable::run));
+      }
     }
     return shard;
+  }
+
+  private Optional<SectorChecksumBackfill> findBackfill() {
+    return SectorChecksumBackfill.of(state.segments());
   }
 
   /** Has the sealed segments of a shard that has just been opened loaded in the background. */
@@ -152,7 +160,7 @@ public final class SegmentedShard implements ShardEngine {
     sealed.forEach(
         view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
     cache.update();
-    readInBackground(() -> sealed.forEach(view -> view.segment().updates().index()));
+    readInBackground(() -> cache.sealed().forEach(view -> view.segment().updates().index()));
   }
 
   private void readInBackground(Runnable read) {
@@ -401,7 +409,7 @@ public final class SegmentedShard implements ShardEngine {
       });
     }
     new ShardScrub(settings.disk(), folder(), flusher.durable(), cursor)
-        .verifyOpen(state::segments, damageHandler::report);
+        .verifyOpen(state::segments, state::holdFiles, damageHandler::report);
   }
 
   @Override
@@ -416,11 +424,10 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public ShardInfo info() {
-    return damageHandler.run(this::collectInfo);
+    return damageHandler.run(() -> state.read(this::collectInfo));
   }
 
-  private ShardInfo collectInfo() {
-    var view = state.view();
+  private ShardInfo collectInfo(ShardSearcher view) {
     var indexed = new LinkedHashMap<JsonPath, Long>();
     for (var segment : view.segments()) {
       for (var field : segment.indexes().schemas().keySet()) {
@@ -432,7 +439,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public ShardStatusAndSize summary() {
-    return info(state.view(), 0, Map.of()).summary();
+    return state.read(view -> info(view, 0, Map.of())).summary();
   }
 
   private ShardInfo info(ShardSearcher view, long indexedVectors, Map<JsonPath, Long> indexed) {
@@ -469,7 +476,7 @@ public final class SegmentedShard implements ShardEngine {
     return new ShardStats(
         optimizer.running(),
         optimizer.ended(),
-        damageHandler.run(() -> SegmentStatsCollector.read(state.view())),
+        damageHandler.run(() -> state.read(SegmentStatsCollector::read)),
         writer.usage().usage(),
         optimizer.report(),
         tombstones());
@@ -487,7 +494,7 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public List<ShardComponentMemoryUsage> memoryUsage() {
-    return ShardMemoryUsageCollector.read(state.view());
+    return state.read(ShardMemoryUsageCollector::read);
   }
 
   @Override
@@ -516,18 +523,30 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public long earliestDatetime(ExpiryCutoff cutoff, Deadline deadline) {
-    return state.view().segments().stream()
-        .mapToLong(view -> damageHandler.run(() -> view.earliestDatetime(cutoff, deadline)))
-        .min()
-        .orElse(Long.MAX_VALUE);
+    return state.read(shard ->
+        shard.segments().stream()
+            .mapToLong(view -> damageHandler.run(() -> view.earliestDatetime(cutoff, deadline)))
+            .min()
+            .orElse(Long.MAX_VALUE));
   }
 
   @Override
   public void unload() {
     close();
-    if (!hasBackgroundTask()) { // otherwise the garbage collector unmaps the files
-      settings.disk().unmap(folder());
+    if (!hasBackgroundTask()) {
+      writer.unmapper().unmapShard();
     }
+    retire();
+  }
+
+  @Override
+  public void retire() {
+    var view = state.view();
+    long bytes =
+        Stream.concat(view.segments().stream(), view.tombstones().stream())
+            .mapToLong(one -> one.segment().diskBytes())
+            .sum();
+    writer.unmapper().retireShard(bytes);
   }
 
   boolean hasSealedSegments() {

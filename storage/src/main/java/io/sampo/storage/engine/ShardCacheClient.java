@@ -2,33 +2,30 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.memory.CacheLevel;
 import io.sampo.storage.memory.PageCache;
-import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Supplier;
 
 /** Presents a shard's sealed segments to the node's {@link PageCache}. Thread-safe. */
 final class ShardCacheClient implements PageCache.Client {
   private final EngineSettings settings;
-  private final Supplier<ShardSearcher> shard;
+  private final ShardState state;
   private final Runnable maintainIndexes;
   private final AtomicInteger actions = new AtomicInteger();
   private volatile boolean isClosed;
 
   /** Creates a client. {@code maintainIndexes} applies a new level to the shard's index files. */
-  ShardCacheClient(
-      EngineSettings settings, Supplier<ShardSearcher> shard, Runnable maintainIndexes) {
+  ShardCacheClient(EngineSettings settings, ShardState state, Runnable maintainIndexes) {
     this.settings = settings;
-    this.shard = shard;
+    this.state = state;
     this.maintainIndexes = maintainIndexes;
   }
 
   List<SegmentView> sealed() {
-    return shard.get().segments().stream().filter(view -> view.segment().isSealed()).toList();
+    return state.view().segments().stream().filter(view -> view.segment().isSealed()).toList();
   }
 
   /** Has the files placed in the background, after the segments or their settings have changed. */
@@ -53,7 +50,7 @@ final class ShardCacheClient implements PageCache.Client {
   @Override
   public void whileOpen(Runnable action) {
     actions.incrementAndGet();
-    try {
+    try (var _ = state.holdFiles()) {
       if (!isClosed) {
         action.run();
       }
@@ -74,7 +71,11 @@ final class ShardCacheClient implements PageCache.Client {
 
   @Override
   public void levelChanged() {
-    whileOpen(maintainIndexes);
+    whileOpen(this::applyLevel);
+  }
+
+  private void applyLevel() {
+    maintainIndexes.run();
     var sealed = sealed();
     sealed.forEach(InlineCopier::dropUnwanted);
     if (sealed.stream().anyMatch(view -> view.segment().cache().level() == CacheLevel.INLINE)) {
@@ -91,7 +92,7 @@ final class ShardCacheClient implements PageCache.Client {
   }
 
   private boolean isCurrent(Segment segment) {
-    return shard.get().segments().stream().anyMatch(view -> view.segment() == segment);
+    return state.view().segments().stream().anyMatch(view -> view.segment() == segment);
   }
 
   /** Runs an action on the mapped files with the shard's merges, unless the shard closes first. */

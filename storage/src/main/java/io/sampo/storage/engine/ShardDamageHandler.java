@@ -121,10 +121,14 @@ final class ShardDamageHandler implements ReadRecovery {
 
   private Optional<StorageException> reportCauseOf(
       Throwable error, Function<Stream<AppendFile>, Optional<StorageException>> search) {
-    var cause =
-        error instanceof StorageException named ? Optional.of(blame(named)) : search.apply(files());
-    cause.ifPresent(this::report);
-    return cause;
+    try (var _ = state.holdFiles()) {
+      var cause =
+          error instanceof StorageException named
+              ? Optional.of(blame(named))
+              : search.apply(files());
+      cause.ifPresent(this::report);
+      return cause;
+    }
   }
 
   /**

@@ -65,10 +65,7 @@ final class ShardFlusher {
               forceOrReport(segments, owner);
               replace(manifest);
               cleanups.forEach(Runnable::run);
-              for (var segment : retired) {
-                segment.close();
-                settings.disk().delete(segment.place().folder());
-              }
+              retired.forEach(Segment::delete);
               owner.flushed(retired);
               return manifest.logged();
             },

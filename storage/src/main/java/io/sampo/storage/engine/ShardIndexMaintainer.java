@@ -98,7 +98,7 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
   }
 
   private void run() {
-    try {
+    try (var _ = state.holdFiles()) {
       if (state.isServing()) {
         if (files.hasBecomeIdle(state.view())) {
           sealAppendable(writer.points());

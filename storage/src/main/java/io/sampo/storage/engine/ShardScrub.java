@@ -2,6 +2,7 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
+import io.sampo.storage.io.Hold;
 import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
@@ -39,9 +40,11 @@ record ShardScrub(Disk disk, Path folder, Manifest manifest, ScrubCursor cursor)
    * Verifies an open shard. Its growing files are verified as far as they are flushed.
    *
    * @param segments returns the shard's current segments
+   * @param holds keeps the shard's files mapped for one step
    * @param report acts on an error. The pass then throws it, unless an index file has caused it.
    */
-  void verifyOpen(Supplier<Stream<Segment>> segments, Consumer<StorageException> report) {
+  void verifyOpen(
+      Supplier<Stream<Segment>> segments, Supplier<Hold> holds, Consumer<StorageException> report) {
     Consumer<StorageException> failures =
         failure -> {
           report.accept(failure);
@@ -57,12 +60,15 @@ record ShardScrub(Disk disk, Path folder, Manifest manifest, ScrubCursor cursor)
                 .flatMap(segment -> segment.files().values().stream())
                 .map(file -> file.verifier().or(() -> Optional.ofNullable(listed.get(file.path()))))
                 .flatMap(Optional::stream),
+        holds,
         failures);
     var sealed = segments.get().filter(Segment::isSealed);
     for (var segment : sealed.sorted(Comparator.comparingLong(Segment::number)).toList()) {
       if (isDue(STRUCTURE + segment.number()) && segments.get().anyMatch(segment::equals)) {
-        try {
-          checkStructure(segment);
+        try (var _ = holds.get()) {
+          if (segments.get().anyMatch(segment::equals)) { // it may have gone before the hold
+            checkStructure(segment);
+          }
         } catch (StorageException e) {
           if (segments.get().anyMatch(segment::equals)) {
             failures.accept(e);
@@ -79,6 +85,7 @@ record ShardScrub(Disk disk, Path folder, Manifest manifest, ScrubCursor cursor)
   void verifyClosed() {
     verifyBlocks(
         listedFiles().values()::stream,
+        () -> Hold.NONE,
         failure -> {
           throw failure;
         });
@@ -109,7 +116,9 @@ record ShardScrub(Disk disk, Path folder, Manifest manifest, ScrubCursor cursor)
   }
 
   private void verifyBlocks(
-      Supplier<Stream<SealedFileVerifier>> current, Consumer<StorageException> failures) {
+      Supplier<Stream<SealedFileVerifier>> current,
+      Supplier<Hold> holds,
+      Consumer<StorageException> failures) {
     var extents = current.get().map(SealedFileVerifier::extent).distinct();
     for (var extent : extents.sorted(Comparator.comparingInt(ShardScrub::rank)).toList()) {
       for (int block = 0; block < extent.blockCrcs().size(); block++) {
@@ -118,12 +127,14 @@ record ShardScrub(Disk disk, Path folder, Manifest manifest, ScrubCursor cursor)
           continue;
         }
         long bytes = 0;
-        for (var file : current.get().filter(one -> one.extent().equals(extent)).toList()) {
-          try {
-            bytes += file.verifyUncached(block);
-          } catch (StorageException e) {
-            if (current.get().anyMatch(file::equals)) {
-              failures.accept(e);
+        try (var _ = holds.get()) {
+          for (var file : current.get().filter(one -> one.extent().equals(extent)).toList()) {
+            try {
+              bytes += file.verifyUncached(block);
+            } catch (StorageException e) {
+              if (current.get().anyMatch(file::equals)) {
+                failures.accept(e);
+              }
             }
           }
         }

@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.io.Hold;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.scheduling.WritePool;
 import io.sampo.storage.search.ReadRecovery;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +82,7 @@ final class ShardState {
       synchronized (postponed) {
         isApplying = true;
       }
-      try {
+      try (var _ = holdFiles()) {
         return operation.get();
       } finally {
         runPostponed();
@@ -141,6 +143,18 @@ final class ShardState {
 
   ShardSearcher view() {
     return view;
+  }
+
+  /** Keeps the files that a task finds from now on mapped, until it closes the result. */
+  Hold holdFiles() {
+    return writer.unmapper().enter();
+  }
+
+  /** Runs a task on the current view, whose files stay mapped meanwhile. Needs no lock. */
+  <T> T read(Function<ShardSearcher, T> task) {
+    try (var _ = holdFiles()) {
+      return task.apply(view);
+    }
   }
 
   /** Shows readers a change of the segments that is not an operation. Requires the lock. */

@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.io.Unmapper;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -41,6 +42,7 @@ final class ShardWriter {
   private static final int ROWS_PER_TURN = 1024;
 
   private final Path folder;
+  private final Unmapper unmapper;
   private final EngineSettings settings;
   private final ShardIoUsageMeter usage = new ShardIoUsageMeter();
   private final UsageCounter tally = usage.tally();
@@ -79,6 +81,7 @@ final class ShardWriter {
       VectorIndexPolicy indexing,
       int nextSegment) {
     this.folder = folder;
+    unmapper = new Unmapper(settings.disk(), folder);
     this.settings = settings;
     this.schema = schema;
     this.indexing = indexing;
@@ -159,7 +162,13 @@ final class ShardWriter {
         usage,
         memory,
         settings.memory()::hasRoomForCache,
-        settings.damage());
+        settings.damage(),
+        unmapper);
+  }
+
+  /** Thread-safe. */
+  Unmapper unmapper() {
+    return unmapper;
   }
 
   /** Returns a number above those of all segments so far. */
@@ -420,6 +429,7 @@ final class ShardWriter {
         settings,
         usage,
         recovery,
+        unmapper.generation(segments().stream().map(one -> one.place().folder()).toList()),
         null);
   }
 
@@ -498,5 +508,6 @@ final class ShardWriter {
     segments().forEach(segment -> segment.indexes().unloadAll());
     retired.forEach(Segment::close);
     memory.close();
+    unmapper.close();
   }
 }

@@ -49,6 +49,8 @@ public final class AppendFile implements AutoCloseable {
   /** True until the first append to an opened file, whose copies may continue differently. */
   private boolean sharesId;
 
+  private boolean isReadBeforeSealing = true;
+
   private AppendFile(
       Disk disk,
       Path path,
@@ -69,6 +71,16 @@ public final class AppendFile implements AutoCloseable {
   public static AppendFile create(Disk disk, Path path, long chunkBytes) {
     return new AppendFile(
         disk, path, chunkBytes, disk.create(path), new Checksums(), new MemorySegment[0], 0);
+  }
+
+  /**
+   * Creates a file that is not read before it is sealed. {@link #whole} is then its only mapping,
+   * so that {@link Unmapper#retireFile} can free its space.
+   */
+  public static AppendFile createUnmapped(Disk disk, Path path, long chunkBytes) {
+    var created = create(disk, path, chunkBytes);
+    created.isReadBeforeSealing = false;
+    return created;
   }
 
   /**
@@ -228,7 +240,9 @@ public final class AppendFile implements AutoCloseable {
     var end = lengthBytes + length;
     fetchLargePage(end);
     writable().write(bytes, lengthBytes);
-    mapUpTo(end);
+    if (isReadBeforeSealing) {
+      mapUpTo(end);
+    }
     extend(content);
   }
 

@@ -77,10 +77,17 @@ public interface Disk {
   void delete(Path path);
 
   /**
-   * Unmaps the files in the subdirectories of a closed shard's directory. Later reads of their
-   * memory throw {@link IllegalStateException}.
+   * Returns the present mappings of the files in a segment's directory, or in the subdirectories of
+   * a shard's. No later call returns them again.
    */
-  default void unmap(Path shard) {}
+  default Mappings detach(Path folder) {
+    return Mappings.NONE;
+  }
+
+  /** Like {@link #detach(Path)}, for the mapping of one whole file in a segment's directory. */
+  default Mappings detach(Path folder, MemorySegment whole) {
+    return Mappings.NONE;
+  }
 
   /** Returns the sorted names in a directory. */
   List<String> list(Path folder);

@@ -133,7 +133,6 @@ public final class DiskBudget implements AutoCloseable {
   private final Executor background;
   private final LongSupplier nanoTime;
   private final AtomicBoolean isSampling = new AtomicBoolean();
-  private final AtomicBoolean hasDeniedCopies = new AtomicBoolean();
 
   private volatile long totalBytes;
   private volatile long freeBytes;
@@ -342,15 +341,7 @@ public final class DiskBudget implements AutoCloseable {
         grows
             ? Math.min((free + heldBytes) / NEW_COPY_PARTS, (headroom + heldBytes) / 2)
             : Math.min((free + heldBytes) / COPY_PARTS, headroom + heldBytes);
-    if (!grows && heldBytes > Math.max(0, room)) {
-      hasDeniedCopies.set(true);
-    }
     return Math.max(0, room);
-  }
-
-  /** Returns true if copies of busy graphs had to give way since the last call. */
-  public boolean takeDeniedCopies() {
-    return hasDeniedCopies.getAndSet(false);
   }
 
   /**

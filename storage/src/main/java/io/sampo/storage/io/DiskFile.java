@@ -19,8 +19,8 @@ public interface DiskFile extends AutoCloseable {
 
   /**
    * Maps a range read-only; later writes are visible in it. A shorter file is extended with a hole.
-   * The mapping lives until it is garbage collected or {@linkplain Disk#unmap unmapped}, even if
-   * the file is deleted.
+   * The mapping lives until it is garbage collected or {@linkplain Mappings#unmap unmapped}, even
+   * if the file is deleted.
    */
   MemorySegment map(long offsetBytes, long lengthBytes);
 

@@ -214,9 +214,14 @@ public final class LocalDisk implements Disk {
   }
 
   @Override
-  public void unmap(Path shard) {
+  public Mappings detach(Path folder) {
     releases.incrementAndGet();
-    MAPPINGS.unmap(shard);
+    return MAPPINGS.detach(folder);
+  }
+
+  @Override
+  public Mappings detach(Path folder, MemorySegment whole) {
+    return MAPPINGS.detach(folder, whole);
   }
 
   @Override

@@ -28,6 +28,9 @@ final class MemorySyscalls {
 
   private static final int ANONYMOUS = 0x22;
 
+  private static final int READ = 1;
+  private static final int FIXED = 0x10;
+
   private static final FunctionDescriptor RANGE =
       FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG);
 
@@ -75,5 +78,12 @@ final class MemorySyscalls {
 
   static void unmap(MemorySegment memory) {
     UNMAP.call(memory, memory.byteSize());
+  }
+
+  /** Puts read-only anonymous pages in the place of a whole mapping. Linux only. */
+  static void replaceWithZeros(MemorySegment mapped) {
+    if (LibcFunction.IS_LINUX) {
+      MAP.call(mapped, mapped.byteSize(), READ, ANONYMOUS | FIXED, -1, 0L);
+    }
   }
 }

@@ -233,7 +233,7 @@ public final class PageCache {
       var entry = entries.get(i);
       var claim = entry.claim();
       var level = levels.get(i);
-      entry.client().whileOpen(() -> claim.files().limit(claim.parts(), level, isRoomy, nowNanos));
+      whileMapped(entry, () -> claim.files().limit(claim.parts(), level, isRoomy, nowNanos));
       if (claim.files().changeInlineBytes(claim.inlineBytes()) || level != entry.demand().level()) {
         entry.client().levelChanged();
       }
@@ -252,7 +252,18 @@ public final class PageCache {
     var client = entry.client();
     var files = entry.claim().files();
     int version = files.version();
-    client.whileOpen(() -> files.load(entry.claim().parts(), level, client::isClosed));
+    whileMapped(entry, () -> files.load(entry.claim().parts(), level, client::isClosed));
     return files.version() != version;
+  }
+
+  /** Runs an action on an entry's parts, which may have been unmapped since the review began. */
+  private static void whileMapped(Entry entry, Runnable action) {
+    try {
+      entry.client().whileOpen(action);
+    } catch (IllegalStateException e) {
+      if (entry.claim().parts().stream().allMatch(part -> part.memory().scope().isAlive())) {
+        throw e;
+      }
+    }
   }
 }

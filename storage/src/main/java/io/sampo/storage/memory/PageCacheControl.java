@@ -50,6 +50,14 @@ public final class PageCacheControl {
     }
   }
 
+  /**
+   * Lets go of the file behind a whole mapping, which then reads as zeros. Unlike unmapping, that
+   * is safe while a library may still use its raw address. Does nothing except on Linux.
+   */
+  public static void disconnect(MemorySegment mapped) {
+    MemorySyscalls.replaceWithZeros(mapped);
+  }
+
   /** Preloads the mapping into the page cache, polling {@code cancelled} periodically. */
   public static void warm(MemorySegment mapped, BooleanSupplier cancelled) {
     for (long at = 0; at < mapped.byteSize() && !cancelled.getAsBoolean(); at += PART) {

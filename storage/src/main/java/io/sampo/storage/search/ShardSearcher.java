@@ -4,6 +4,8 @@ import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.filter.FilterAccess;
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.io.Hold;
+import io.sampo.storage.io.Unmapper;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.FacetHit;
@@ -60,6 +62,7 @@ import org.jspecify.annotations.Nullable;
  * @param tombstones the tombstone segments, which point reads ignore
  * @param usage meters the bytes read
  * @param recovery deals with the damage that reads find
+ * @param generation keeps the files of the segments mapped
  * @param expiry the points that {@link #read} and {@link #readSync} hide, or {@code null}
  */
 public record ShardSearcher(
@@ -72,6 +75,7 @@ public record ShardSearcher(
     EngineSettings settings,
     ShardIoUsageMeter usage,
     ReadRecovery recovery,
+    Unmapper.Generation generation,
     @Nullable ExpiryCutoff expiry)
     implements LocalShardReader {
   /** Heap bytes per collected point id: the object plus the references to it. */
@@ -151,6 +155,16 @@ public record ShardSearcher(
   }
 
   @Override
+  public @Nullable Hold tryEnter() {
+    return generation.tryEnter();
+  }
+
+  @Override
+  public @Nullable Hold tryKeep() {
+    return generation.tryKeep();
+  }
+
+  @Override
   public Optional<JsonPath> expiryField() {
     return Optional.ofNullable(expiry).map(ExpiryCutoff::field);
   }
@@ -165,7 +179,17 @@ public record ShardSearcher(
     var views =
         unexpired(request instanceof ShardReadRequest.MatchingIds ? segments : seen, deadline);
     return new ShardSearcher(
-        operation, schema, views, views, 0, tombstones, settings, usage, recovery, null);
+        operation,
+        schema,
+        views,
+        views,
+        0,
+        tombstones,
+        settings,
+        usage,
+        recovery,
+        generation,
+        null);
   }
 
   private List<SegmentView> unexpired(List<SegmentView> views, Deadline deadline) {
@@ -178,7 +202,17 @@ public record ShardSearcher(
   @Override
   public ShardSearcher withoutExpired(ExpiryCutoff cutoff) {
     return new ShardSearcher(
-        operation, schema, segments, seen, deferred, tombstones, settings, usage, recovery, cutoff);
+        operation,
+        schema,
+        segments,
+        seen,
+        deferred,
+        tombstones,
+        settings,
+        usage,
+        recovery,
+        generation,
+        cutoff);
   }
 
   @Override
@@ -224,6 +258,7 @@ public record ShardSearcher(
             settings,
             usage.charging(account),
             recovery,
+            generation,
             expiry);
   }
 
@@ -269,6 +304,7 @@ public record ShardSearcher(
             settings,
             usage,
             recovery,
+            generation,
             expiry);
   }
 

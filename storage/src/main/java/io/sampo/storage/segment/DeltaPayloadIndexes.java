@@ -6,7 +6,9 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.schema.FieldSchema;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
@@ -25,6 +27,9 @@ final class DeltaPayloadIndexes {
   private volatile @Nullable SegmentPayloadIndexes indexes;
   private volatile int indexed;
   private boolean released;
+
+  /** The temporary file of each spilled index. */
+  private final Map<JsonPath, AppendFile> files = new HashMap<>();
 
   /** True while some of the indexes are files, which cannot grow. */
   private boolean isMapped;
@@ -97,6 +102,11 @@ final class DeltaPayloadIndexes {
         }
       });
     }
+    for (var field : List.copyOf(files.keySet())) {
+      if (!wanted.containsKey(field) || !wanted.get(field).equals(present.get(field))) {
+        retire(files.remove(field));
+      }
+    }
     return known;
   }
 
@@ -132,9 +142,16 @@ final class DeltaPayloadIndexes {
               verify.run();
               return error;
             });
+        retire(files.put(index.getKey(), file));
         isMapped = true;
         spilledCount = Math.min(spilledCount, indexed);
       }
+    }
+  }
+
+  private void retire(@Nullable AppendFile file) {
+    if (file != null) {
+      segment.place().retire(file.whole());
     }
   }
 

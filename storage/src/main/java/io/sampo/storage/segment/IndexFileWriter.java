@@ -41,7 +41,9 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
         });
   }
 
-  /** Writes a temporary file, whose space is freed when the mapping is garbage collected. */
+  /**
+   * Writes a temporary file, whose space is freed once it is {@linkplain SegmentIo#retire retired}.
+   */
   AppendFile spill(Consumer<IndexFileSectionWriter> content) {
     return write(SPILL, content, file -> place.disk().delete(file.path()));
   }
@@ -57,7 +59,7 @@ record IndexFileWriter(SegmentIo place, BooleanSupplier cancelled) {
     var path = place.file(name);
     var meter = place.disk().budget(path).meter(DiskBudget.Use.REWRITE, path);
     try (var arena = Arena.ofConfined();
-        var file = AppendFile.create(place.disk(), path, CHUNK_BYTES)) {
+        var file = AppendFile.createUnmapped(place.disk(), path, CHUNK_BYTES)) {
       content.accept(
           new IndexFileSectionWriter(
               bytes -> {

@@ -72,8 +72,13 @@ final class PayloadIndexFileBuilder {
                 .map(index ->
                     new Build(index.getKey(), index.getValue(), heapBytes / perPass, memory))
                 .toList();
-        addRows(builds);
-        builds.forEach(build -> output.accept(build.field, build.schema, build::finish));
+        try {
+          addRows(builds);
+          builds.forEach(build -> output.accept(build.field, build.schema, build::finish));
+        } finally {
+          builds.forEach(
+              build -> build.parts.forEach(part -> segment.place().retire(part.whole())));
+        }
       }
     }
   }

@@ -588,4 +588,11 @@ public final class Segment {
     releaseMemory();
     files().values().forEach(AppendFile::close);
   }
+
+  /** Closes the segment and deletes its files, whose space returns after their last reader. */
+  public void delete() {
+    close();
+    place.disk().delete(place.folder());
+    place.unmapper().retireSegment(place.folder(), diskBytes());
+  }
 }

@@ -6,9 +6,11 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.Unmapper;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.vector.VariableLengthRows;
+import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -216,7 +218,8 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
       ShardIoUsageMeter usage,
       Reservation memory,
       LongPredicate mayCache,
-      Consumer<StorageFailure> damage) {
+      Consumer<StorageFailure> damage,
+      Unmapper unmapper) {
 
     /** Creates the resources of a segment that serves no requests. */
     public SegmentIo(
@@ -226,11 +229,26 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
         ShardIoUsageMeter usage,
         Reservation memory,
         LongPredicate mayCache) {
-      this(disk, folder, vectorChunkBytes, usage, memory, mayCache, _ -> {});
+      this(
+          disk,
+          folder,
+          vectorChunkBytes,
+          usage,
+          memory,
+          mayCache,
+          _ -> {},
+          new Unmapper(disk, folder.resolveSibling("")));
     }
 
     public Path file(String name) {
       return folder.resolve(name);
+    }
+
+    /** Has the mapping of a deleted file end after the reads that have already found it. */
+    public void retire(MemorySegment whole) {
+      if (whole.byteSize() > 0) {
+        unmapper.retireFile(folder, whole);
+      }
     }
   }
 

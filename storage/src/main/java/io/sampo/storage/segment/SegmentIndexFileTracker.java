@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class SegmentIndexFileTracker {
   private final Map<String, AppendFile> files = new ConcurrentHashMap<>();
   private final Map<String, Memory> modes = new ConcurrentHashMap<>();
-  private final Set<String> obsolete = ConcurrentHashMap.newKeySet();
+  private final Map<String, AppendFile> obsolete = new ConcurrentHashMap<>();
 
   /**
    * Names of all files opened so far. A new file must not reuse one, because a pending flush may
@@ -70,8 +70,9 @@ final class SegmentIndexFileTracker {
    */
   void remove(String name) {
     resetMode(name);
-    if (files.remove(name) != null) {
-      obsolete.add(name);
+    var file = files.remove(name);
+    if (file != null) {
+      obsolete.put(name, file);
     }
   }
 
@@ -82,12 +83,15 @@ final class SegmentIndexFileTracker {
   }
 
   Set<String> obsolete() {
-    return Set.copyOf(obsolete);
+    return Set.copyOf(obsolete.keySet());
   }
 
   void deleteObsolete(SegmentIo place, String name) {
     place.disk().delete(place.file(name));
-    obsolete.remove(name);
+    var file = obsolete.remove(name);
+    if (file != null) {
+      place.retire(file.whole());
+    }
   }
 
   boolean hasMode(String name, Memory mode) {

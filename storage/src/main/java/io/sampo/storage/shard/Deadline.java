@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     remaining points without them
  * @param profile the step below which the read records its work
  * @param ticket the collection and tenant in whose turns the read runs
+ * @param views keeps the local views for later steps, or {@code null} if none follows
  */
 public record Deadline(
     String operation,
@@ -33,7 +34,8 @@ public record Deadline(
     Reservation memory,
     long maxContentBytes,
     ProfileStep profile,
-    ReadTicket ticket) {
+    ReadTicket ticket,
+    @Nullable ViewKeeper views) {
   /** The value of {@code maxContentBytes} that lets a read load all payloads and vectors. */
   public static final long ALL_CONTENT = Long.MAX_VALUE;
 
@@ -49,7 +51,8 @@ public record Deadline(
         Reservation.UNLIMITED,
         ALL_CONTENT,
         ProfileStep.NONE,
-        ReadTicket.INTERNAL);
+        ReadTicket.INTERNAL,
+        null);
   }
 
   public static Deadline in(String operation, Duration allowed) {
@@ -60,7 +63,7 @@ public record Deadline(
   /** Returns the same deadline, with {@code account} attached to record the read's I/O usage. */
   public Deadline chargedTo(@Nullable HardwareUsageCounter account) {
     return new Deadline(
-        operation, allowed, atNanos, account, memory, maxContentBytes, profile, ticket);
+        operation, allowed, atNanos, account, memory, maxContentBytes, profile, ticket, views);
   }
 
   /**
@@ -69,27 +72,36 @@ public record Deadline(
    */
   public Deadline reserving(Reservation reservation) {
     return new Deadline(
-        operation, allowed, atNanos, usage, reservation, maxContentBytes, profile, ticket);
+        operation, allowed, atNanos, usage, reservation, maxContentBytes, profile, ticket, views);
   }
 
   /**
    * Returns the same deadline with a limit on the payload and vector bytes that the read may load.
    */
   public Deadline loadingAtMost(long bytes) {
-    return new Deadline(operation, allowed, atNanos, usage, memory, bytes, profile, ticket);
+    return new Deadline(operation, allowed, atNanos, usage, memory, bytes, profile, ticket, views);
   }
 
   /** Returns a copy that expires {@code nanos} later, to exclude a pause from the timeout. */
   public Deadline postponed(long nanos) {
     return new Deadline(
-        operation, allowed, atNanos + nanos, usage, memory, maxContentBytes, profile, ticket);
+        operation,
+        allowed,
+        atNanos + nanos,
+        usage,
+        memory,
+        maxContentBytes,
+        profile,
+        ticket,
+        views);
   }
 
   /** Returns the same deadline for work that is recorded below {@code step}. */
   public Deadline within(ProfileStep step) {
     return step.equals(profile)
         ? this
-        : new Deadline(operation, allowed, atNanos, usage, memory, maxContentBytes, step, ticket);
+        : new Deadline(
+            operation, allowed, atNanos, usage, memory, maxContentBytes, step, ticket, views);
   }
 
   /** Returns the remaining time, which is negative after expiry. */
@@ -100,7 +112,15 @@ public record Deadline(
   /** Returns the same deadline for a read that runs in the turns of {@code other}. */
   public Deadline scheduledAs(ReadTicket other) {
     return new Deadline(
-        operation, allowed, atNanos, usage, memory, maxContentBytes, profile, other);
+        operation, allowed, atNanos, usage, memory, maxContentBytes, profile, other, views);
+  }
+
+  /**
+   * Returns the same deadline for a step whose local views must last until {@code keeper} closes.
+   */
+  public Deadline keptBy(@Nullable ViewKeeper keeper) {
+    return new Deadline(
+        operation, allowed, atNanos, usage, memory, maxContentBytes, profile, ticket, keeper);
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.sampo.storage.shard;
 
+import io.sampo.storage.io.Hold;
 import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ReplicatedPoint;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A point-in-time view of a shard on this node. Reads never block writers. */
 public interface LocalShardReader extends ShardReader {
@@ -53,5 +55,18 @@ public interface LocalShardReader extends ShardReader {
   /** Returns how far client reads lag behind applied operations. Cheap and thread-safe. */
   default WriteVisibilityWatermark visibility() {
     return WriteVisibilityWatermark.ALL;
+  }
+
+  /**
+   * Holds the files of an engine's view for one read, or returns {@code null} if they are gone. The
+   * readers that a replica gives out do this themselves.
+   */
+  default @Nullable Hold tryEnter() {
+    return Hold.NONE;
+  }
+
+  /** Like {@link #tryEnter}, to keep the view between reads. Delays no file of a later view. */
+  default @Nullable Hold tryKeep() {
+    return Hold.NONE;
   }
 }

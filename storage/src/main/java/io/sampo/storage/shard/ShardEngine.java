@@ -227,7 +227,13 @@ public interface ShardEngine extends AutoCloseable {
     close();
   }
 
-  /** Stops background work and releases files; does not flush. */
+  /**
+   * Tells a closed shard that it gets no new readers, so that its files are unmapped after the
+   * last.
+   */
+  default void retire() {}
+
+  /** Stops background work and closes files, but leaves its view readable. Does not flush. */
   @Override
   void close();
 }

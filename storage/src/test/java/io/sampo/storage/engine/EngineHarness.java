@@ -266,6 +266,14 @@ public final class EngineHarness implements AutoCloseable {
     runBackground();
   }
 
+  /** Unmaps the deleted files that have no reader, as a node does within seconds. */
+  public void sweep() {
+    var unmapper = engine.view().segments().getFirst().segment().place().unmapper();
+    for (int i = 0; i < 5; i++) {
+      unmapper.sweep();
+    }
+  }
+
   public Queue<Runnable> background() {
     return background;
   }

@@ -190,10 +190,8 @@ class DiskBudgetTest implements DiskBudget.Volume {
     leave(9 * R);
     assertThat(budget.copyRoom(R, false, 100)).isEqualTo(R);
     assertThat(budget.copyRoom(R, true, 100)).isBetween(R / 2, R - 1);
-    assertThat(budget.takeDeniedCopies()).isFalse();
 
     assertThat(budget.copyRoom(R, false, 50)).isZero();
-    assertThat(budget.takeDeniedCopies()).isTrue();
 
     leave(4 * R);
     assertThat(budget.copyRoom(0, true, 100)).isZero();

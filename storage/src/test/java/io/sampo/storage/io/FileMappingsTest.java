@@ -39,7 +39,7 @@ class FileMappingsTest {
     var slices = List.of(map("a/0/small", 10), map("a/0/large", 2 << 20), map("a/1/small", 10));
     var other = map("b/0/small", 10);
 
-    DISK.unmap(folder.resolve("a"));
+    DISK.detach(folder.resolve("a")).unmap();
 
     assertThat(isMapped("a")).isFalse();
     for (var slice : slices) {

@@ -104,8 +104,11 @@ class InlineCopyTest {
       searchOften(rig);
       assertThat(copy(rig).index()).isNotNull();
 
+      var memory = copy(rig).memory();
       rig.engine().limitInlineCopies(copy(rig).bytes() - 1);
       assertThat(copy(rig).index()).isNull();
+      rig.engine().sweep();
+      assertThat(memory.scope().isAlive()).isFalse();
 
       rig.engine().limitInlineCopies(copy(rig).bytes());
       searchOften(rig);

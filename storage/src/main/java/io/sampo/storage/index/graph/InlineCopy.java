@@ -86,7 +86,7 @@ public final class InlineCopy {
     var graph = content.graph();
     Path source = content.file().path();
     var path = source.resolveSibling(source.getFileName() + ".inline");
-    try (var file = AppendFile.create(disk, path, GraphFile.CHUNK);
+    try (var file = AppendFile.createUnmapped(disk, path, GraphFile.CHUNK);
         var workspace = GraphBuildMemoryAllocator.beside(disk, path)) {
       disk.delete(path);
       var sections = new GraphFileSectionEncoder(graph, settings, workers, workspace);

@@ -39,7 +39,7 @@ record PerQueryShardReaders(CollectionRouting collection, ScatterGather all, Dea
 
   /** Returns the same shards with another deadline, for a later step of the read. */
   PerQueryShardReaders with(Deadline other) {
-    return new PerQueryShardReaders(collection, all, other);
+    return new PerQueryShardReaders(collection, all, other.keptBy(deadline.views()));
   }
 
   /**

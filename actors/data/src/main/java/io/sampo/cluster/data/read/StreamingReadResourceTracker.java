@@ -10,6 +10,7 @@ import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ViewKeeper;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
@@ -34,6 +35,7 @@ final class StreamingReadResourceTracker {
 
   private final Progress progress;
   private final Reservation memory;
+  private final ViewKeeper views;
 
   /** What all parts of a read share. */
   private static final class Progress {
@@ -55,21 +57,27 @@ final class StreamingReadResourceTracker {
    * @param isStreamed true if the client gets each page before the next one is loaded
    */
   StreamingReadResourceTracker(Deadline deadline, boolean isStreamed) {
-    this(new Progress(deadline, isStreamed), ChildMemoryReservation.buffered(deadline.memory()));
+    this(
+        new Progress(deadline, isStreamed),
+        ChildMemoryReservation.buffered(deadline.memory()),
+        new ViewKeeper());
   }
 
-  private StreamingReadResourceTracker(Progress progress, Reservation memory) {
+  private StreamingReadResourceTracker(Progress progress, Reservation memory, ViewKeeper views) {
     this.progress = progress;
+    this.views = views;
     this.memory = memory;
   }
 
   /** Starts a part of the read, whose memory and views {@link #close} releases. */
   StreamingReadResourceTracker part() {
-    return new StreamingReadResourceTracker(progress, ChildMemoryReservation.within(memory));
+    return new StreamingReadResourceTracker(
+        progress, ChildMemoryReservation.within(memory), views.part());
   }
 
   void close() {
     memory.close();
+    views.close();
   }
 
   /** Returns a supplier that runs each attempt as a part, and closes that of the attempt before. */
@@ -89,7 +97,7 @@ final class StreamingReadResourceTracker {
    * Returns the deadline for the next step of the read, based on the unused part of its timeout.
    */
   Deadline deadline() {
-    return progress.deadline.reserving(memory);
+    return progress.deadline.reserving(memory).keptBy(views);
   }
 
   boolean isStreamed() {
@@ -122,6 +130,21 @@ final class StreamingReadResourceTracker {
   /** Releases the views of all parts. The memory stays reserved for the response. */
   void end() {
     progress.hasEnded = true;
+    views.close();
+  }
+
+  /** A client that disconnects between two pages only closes the request's reservation. */
+  private void endAfterDisconnection() {
+    CoarseTimeoutScheduler.later(
+        TOUCH_INTERVAL,
+        () -> !progress.hasEnded,
+        () -> {
+          if (memory.isClosed()) {
+            end();
+          } else {
+            endAfterDisconnection();
+          }
+        });
   }
 
   /**
@@ -137,6 +160,7 @@ final class StreamingReadResourceTracker {
         .thenApply(_ -> {
           memory.shrink(HEADROOM_BYTES);
           pause();
+          endAfterDisconnection();
           return first.intercept(this::resume);
         });
   }

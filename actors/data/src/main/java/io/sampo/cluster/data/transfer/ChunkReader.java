@@ -1,14 +1,17 @@
 package io.sampo.cluster.data.transfer;
 
+import io.sampo.cluster.wire.CoarseTimeoutScheduler;
 import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.storage.engine.ImageSource.Chunk;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.memory.PageCacheControl;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -26,6 +29,9 @@ final class ChunkReader {
    * thousands of small shards could exhaust the process's limit.
    */
   private static final int MAX_UNMAPPED_BYTES = 256 << 10;
+
+  /** Chunks that wait in a connection's queue when the copy is deleted get this long to leave. */
+  private static final Duration LINGER = Duration.ofSeconds(5);
 
   private static final int BLOCK = FileLengthAndChecksums.BLOCK;
 
@@ -67,6 +73,17 @@ final class ChunkReader {
       content.load(); // otherwise a network thread would block on the disk
     }
     return content.asByteBuffer();
+  }
+
+  /**
+   * Frees the space of the deleted copy. Its mappings cannot end yet, because the network reads the
+   * chunks by their addresses. A later chunk has zeros, which the receiver's checksum rejects.
+   */
+  void close() {
+    CoarseTimeoutScheduler.later(
+        LINGER,
+        () -> !mapped.isEmpty(),
+        () -> mapped.values().forEach(PageCacheControl::disconnect));
   }
 
   private MemorySegment map(ShardSnapshotFileEntry file, Path path) {

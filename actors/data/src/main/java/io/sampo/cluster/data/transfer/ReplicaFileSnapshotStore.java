@@ -148,6 +148,7 @@ public final class ReplicaFileSnapshotStore {
       // manifest
       // after a release. That one lacks a damaged index.
       frozen.replace(transfer, kept, new Frozen(null, kept.sinceNanos()));
+      kept.reader().close();
       return ByteBuffer.allocate(0);
     }
   }
@@ -183,7 +184,10 @@ public final class ReplicaFileSnapshotStore {
   }
 
   private void remove(long transfer) {
-    frozen.remove(transfer);
+    var kept = frozen.remove(transfer);
+    if (kept != null && kept.reader() != null) {
+      kept.reader().close();
+    }
     DISK.delete(place(transfer));
   }
 

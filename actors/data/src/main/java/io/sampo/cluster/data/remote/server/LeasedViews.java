@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * The views of local replicas that this peer keeps for the reads of other peers. Thread-safe.
@@ -35,6 +37,7 @@ final class LeasedViews<V> {
 
   private final int maxLeases;
   private final Scheduler scheduler;
+  private final Consumer<V> release;
 
   /** Oldest first. */
   private final LinkedHashMap<Key, Lease> leases = new LinkedHashMap<>();
@@ -56,7 +59,9 @@ final class LeasedViews<V> {
     }
   }
 
-  LeasedViews(int maxLeases, Scheduler scheduler) {
+  /** Creates the registry. {@code release} gets each view whose lease ends, and must not block. */
+  LeasedViews(int maxLeases, Scheduler scheduler, Consumer<V> release) {
+    this.release = release;
     this.maxLeases = maxLeases;
     this.scheduler = scheduler;
   }
@@ -105,6 +110,7 @@ final class LeasedViews<V> {
         entry.getValue().renewedNanos = nowNanos;
         extended.add(entry.getValue().view);
       } else {
+        release.accept(entry.getValue().view);
         entries.remove();
       }
     }
@@ -112,7 +118,7 @@ final class LeasedViews<V> {
   }
 
   private void revoke(Key key) {
-    leases.remove(key);
+    release.accept(Objects.requireNonNull(leases.remove(key)).view);
     revoked.merge(key.holder(), key.number(), Math::max);
     if (revoked.size() > MAX_HOLDERS) {
       revoked.pollFirstEntry();

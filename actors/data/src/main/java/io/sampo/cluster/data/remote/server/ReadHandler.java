@@ -21,6 +21,7 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ViewKeeper;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -40,7 +41,11 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
   private record Target(ReplicaHandle replica, @Nullable ViewLease lease) {}
 
   /** What a lease keeps. The replica may no longer be registered. */
-  record View(ReplicaHandle replica, LocalShardReader reader) {}
+  record View(ReplicaHandle replica, LocalShardReader reader, ViewKeeper keeper) {
+    void release() {
+      keeper.close();
+    }
+  }
 
   CompletionStage<ShardResponse> handle(
       RequestEnvelope envelope,
@@ -206,22 +211,23 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
   private <A> CompletionStage<A> readNow(
       Target target, ShardReadRequest<A> read, Deadline deadline) {
     var replica = target.replica();
-    var view = view(target);
+    var lease = target.lease();
+    if (lease == null) {
+      return readNow(replica, currentView(replica), read, deadline);
+    }
+    var view =
+        lease.isGranted()
+            ? leases.get(lease)
+            : leases.grant(lease, new View(replica, currentView(replica), new ViewKeeper()));
+    return readNow(replica, view.reader(), read, deadline.keptBy(view.keeper()));
+  }
+
+  private static <A> CompletionStage<A> readNow(
+      ReplicaHandle replica, LocalShardReader view, ShardReadRequest<A> read, Deadline deadline) {
     return read instanceof ShardReadRequest.SingleThreaded<A> direct
             && (replica.isResident() || replica.damage().isPresent())
         ? readInTurn(view, direct, deadline)
         : view.read(read, deadline);
-  }
-
-  private LocalShardReader view(Target target) {
-    var replica = target.replica();
-    var lease = target.lease();
-    if (lease == null) {
-      return currentView(replica);
-    }
-    return lease.isGranted()
-        ? leases.get(lease).reader()
-        : leases.grant(lease, new View(replica, currentView(replica))).reader();
   }
 
   private static LocalShardReader currentView(ReplicaHandle replica) {

@@ -101,7 +101,8 @@ public final class ShardServer {
       MemoryBudget budget,
       Scheduler scheduler) {
     var served = new LocalReplicaLookup(replicas, scheduler, management);
-    var leases = new LeasedViews<ReadHandler.View>(MAX_LEASES, scheduler);
+    var leases =
+        new LeasedViews<ReadHandler.View>(MAX_LEASES, scheduler, ReadHandler.View::release);
     network.onMessage(
         PeerRpcService.VIEW_LEASES,
         renewal ->

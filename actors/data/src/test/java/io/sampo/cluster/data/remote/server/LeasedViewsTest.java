@@ -8,6 +8,7 @@ import io.sampo.cluster.data.remote.codec.ViewLease;
 import io.sampo.cluster.data.routing.VirtualScheduler;
 import io.sampo.cluster.raft.EventScheduler;
 import io.sampo.storage.shard.ViewLostException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -17,7 +18,9 @@ class LeasedViewsTest {
   private static final long HOLDER = 7;
 
   private final EventScheduler time = new EventScheduler();
-  private final LeasedViews<Object> views = new LeasedViews<>(3, new VirtualScheduler(time));
+  private final List<Object> released = new ArrayList<>();
+  private final LeasedViews<Object> views =
+      new LeasedViews<>(3, new VirtualScheduler(time), released::add);
 
   private Object first(long holder, long number) {
     return views.grant(new ViewLease(holder, number, false), new Object());
@@ -84,5 +87,18 @@ class LeasedViewsTest {
 
     assertLost(1);
     assertThat(later(HOLDER, 2)).isSameAs(all.get(1));
+  }
+
+  @Test
+  void releasesTheViewOfEachLeaseThatEndsOrIsRevoked() {
+    var oldest = first(HOLDER, 1);
+    var ended = first(HOLDER, 2);
+    first(HOLDER, 3);
+    renew(3, Set.of(1L, 3L));
+    assertThat(released).containsExactly(ended);
+
+    first(HOLDER, 4);
+    first(HOLDER, 5);
+    assertThat(released).containsExactly(ended, oldest);
   }
 }

@@ -80,7 +80,7 @@ public final class SimulatedShardServer {
   private CompletionStage<ShardResponse> begin(ReplicaId id, ShardRequest<?> ask, Duration limit) {
     return switch (ask) {
       case ReadRequest<?> r ->
-          new ReadHandler(served, new LeasedViews<>(1, process), process)
+          new ReadHandler(served, new LeasedViews<>(1, process, ReadHandler.View::release), process)
               .handle(
                   new RequestEnvelope(
                       id.collection(), id.shard().value(), "Read", limit.toMillis(), r),
