@@ -17,7 +17,9 @@ import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.row.IntColumn;
 import io.sampo.storage.segment.write.PayloadCompaction;
 import io.sampo.storage.segment.write.WritableSegmentSet;
+import java.lang.foreign.Arena;
 import java.util.List;
+import java.util.PrimitiveIterator;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -27,10 +29,10 @@ import java.util.stream.Stream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
- * Merges sealed segments into a new one, sorted by id, concurrently with writes. Copies the rows
- * that are live or client-visible at the start, then replays later deletions and payload updates
- * from the sources' logs. The output is private until {@link ShardWriter#replace}. Used by the
- * merge thread, then under the shard's lock.
+ * Merges sealed segments into a new one, in the {@link MergeOrder}, concurrently with writes.
+ * Copies the rows that are live or client-visible at the start, then replays later deletions and
+ * payload updates from the sources' logs. The output is private until {@link ShardWriter#replace}.
+ * Used by the merge thread, then under the shard's lock.
  */
 final class SegmentMerger {
   private final WritableSegmentSet group;
@@ -44,6 +46,7 @@ final class SegmentMerger {
    * deletions and payload updates have been carried over.
    */
   private static final class Input {
+    private final int index;
     private final Segment segment;
     private final long operation;
     private final RoaringBitmap former;
@@ -53,7 +56,8 @@ final class SegmentMerger {
     private int followedUpdates;
     private int place;
 
-    Input(Segment segment, long operation, RoaringBitmap former) {
+    Input(int index, Segment segment, long operation, RoaringBitmap former) {
+      this.index = index;
       this.segment = segment;
       this.operation = operation;
       this.former = former;
@@ -111,7 +115,11 @@ final class SegmentMerger {
     inputs =
         sources.stream()
             .map(source ->
-                new Input(source, operation, former.getOrDefault(source, new RoaringBitmap())))
+                new Input(
+                    sources.indexOf(source),
+                    source,
+                    operation,
+                    former.getOrDefault(source, new RoaringBitmap())))
             .toList();
   }
 
@@ -157,23 +165,44 @@ final class SegmentMerger {
         return false;
       }
     }
-    var appender = new SegmentAppender(merged, tally);
+    try (var arena = Arena.ofConfined()) {
+      return copyRows(MergeOrder.of(positionsById(), sources(), merged, arena), cancelled);
+    }
+  }
+
+  /** Returns the {@linkplain MergeOrder#position positions} of the rows to copy, in id order. */
+  private PrimitiveIterator.OfLong positionsById() {
     var next =
         new PriorityQueue<Input>(
             (a, b) -> a.segment.rows().compareIds(a.row(), b.segment.rows(), b.row()));
-    for (var input : inputs) {
-      if (input.isAtRow()) {
-        next.add(input);
+    inputs.stream().filter(Input::isAtRow).forEach(next::add);
+    return new PrimitiveIterator.OfLong() {
+      @Override
+      public boolean hasNext() {
+        return !next.isEmpty();
       }
-    }
+
+      @Override
+      public long nextLong() {
+        var input = next.remove();
+        long position = MergeOrder.position(input.index, input.row());
+        input.place++;
+        if (input.isAtRow()) {
+          next.add(input);
+        }
+        return position;
+      }
+    };
+  }
+
+  private boolean copyRows(PrimitiveIterator.OfLong positions, BooleanSupplier cancelled) {
+    var appender = new SegmentAppender(merged, tally);
     int row = 0;
-    for (var input = next.poll(); input != null; input = next.poll()) {
-      add(appender, input.payloads, input.row());
-      input.movedTo.set(input.row(), ++row);
-      input.place++;
-      if (input.isAtRow()) {
-        next.add(input);
-      }
+    while (positions.hasNext()) {
+      long position = positions.nextLong();
+      var input = inputs.get(MergeOrder.source(position));
+      add(appender, input.payloads, MergeOrder.row(position));
+      input.movedTo.set(MergeOrder.row(position), ++row);
       if (appender.isFull()) {
         if (cancelled.getAsBoolean()) {
           return false;

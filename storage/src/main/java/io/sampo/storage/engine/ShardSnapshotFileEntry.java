@@ -88,7 +88,7 @@ public record ShardSnapshotFileEntry(
     if (settled && ImmutableFileOperations.size(frozen) == extent.lengthBytes()) {
       ImmutableFileOperations.link(frozen, to);
     } else {
-      copy(frozen, to, ImmutableFileOperations::write);
+      copy(frozen, to, ImmutableFileOperations::writeWithHoles);
     }
   }
 
@@ -98,7 +98,7 @@ public record ShardSnapshotFileEntry(
    */
   public void copy(Path from, Path to) {
     var fsync = new IncrementalFsync(LocalDisk.INSTANCE);
-    copy(from, to, fsync::write);
+    copy(from, to, fsync::writeWithHoles);
     fsync.await();
   }
 

@@ -84,6 +84,19 @@ public final class ImmutableFileOperations {
     }
   }
 
+  /**
+   * Like {@link #write}, but blocks of zeros become holes. Not for content of unknown length, whose
+   * zeros no full disk would stop.
+   */
+  public static OutputStream writeWithHoles(Path file) {
+    try {
+      return FileHoles.stream(
+          FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    }
+  }
+
   /** Hard-links {@code file} as {@code name}, or copies it if the file system cannot link. */
   public static void link(Path file, Path name) {
     try {
@@ -104,7 +117,7 @@ public final class ImmutableFileOperations {
   /** Copies a prefix, which must be within the file, to a new file. */
   public static void copy(Path file, long lengthBytes, Path to) {
     try (var in = read(file, 0, lengthBytes);
-        var out = write(to)) {
+        var out = writeWithHoles(to)) {
       long copied = in.transferTo(out);
       if (copied < lengthBytes) {
         throw new StorageException(

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 
 /**
  * Fsyncs large files incrementally while they are written. One large fsync at the end would stall
@@ -52,8 +53,17 @@ public final class IncrementalFsync {
    * bulk writers. Fails if the file exists.
    */
   public OutputStream write(Path file) {
+    return write(file, ImmutableFileOperations::write);
+  }
+
+  /** Like {@link #write(Path)}, with {@link ImmutableFileOperations#writeWithHoles}. */
+  public OutputStream writeWithHoles(Path file) {
+    return write(file, ImmutableFileOperations::writeWithHoles);
+  }
+
+  private OutputStream write(Path file, Function<Path, OutputStream> create) {
     var meter = DiskBudget.meterBulk(file);
-    return new FilterOutputStream(ImmutableFileOperations.write(file)) {
+    return new FilterOutputStream(create.apply(file)) {
       @Override
       public void write(byte[] bytes, int from, int length) throws IOException {
         meter.accept(length);

@@ -93,11 +93,12 @@ public final class ResumableDownload implements AutoCloseable {
         file.fetch(lengthBytes, Math.min(left, extent.lengthBytes() - lengthBytes));
       }
       lengthBytes += part.remaining();
-      file.write(part.duplicate(), lengthBytes - part.remaining());
+      FileHoles.write(part, lengthBytes - part.remaining(), file::write);
       checksums.update(part);
       if (!checksums.isLastBlockGood(extent)) {
         checksums.dropLastBlock();
         lengthBytes -= FileLengthAndChecksums.BLOCK;
+        file.truncate(lengthBytes); // the next attempt will not overwrite where it has zeros
         throw damaged("checksum mismatch in a received block");
       }
     }
@@ -105,9 +106,13 @@ public final class ResumableDownload implements AutoCloseable {
   }
 
   private boolean finish() {
+    if (file.size() < lengthBytes) {
+      file.write(ByteBuffer.allocate(1), lengthBytes - 1); // the file ends with a hole
+    }
     if (!checksums.values().equals(extent.blockCrcs())) {
       checksums = Checksums.ofGoodBlocks(file, extent);
       lengthBytes = (long) checksums.values().size() * FileLengthAndChecksums.BLOCK;
+      file.truncate(lengthBytes);
       throw damaged("the checksum of the last block that came differs");
     }
     file.close();

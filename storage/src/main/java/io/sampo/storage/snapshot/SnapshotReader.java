@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * of files. Not thread-safe.
  */
 public final class SnapshotReader {
+  /** Marks the names of vector files, in which absent vectors are holes. */
+  private static final String VECTORS = "/vectors-";
+
   /** Size limit for entries that are read into memory, far above any collection's metadata. */
   private static final int MAX_SMALL_BYTES = 64 << 20;
 
@@ -85,7 +88,9 @@ public final class SnapshotReader {
           behind.await();
           return;
         }
-        try (var out = behind.write(place(folder, entry.name()))) {
+        var file = place(folder, entry.name());
+        try (var out =
+            entry.name().contains(VECTORS) ? behind.writeWithHoles(file) : behind.write(file)) {
           found.put(entry.name(), copy(entry, out));
         }
       }

@@ -1,6 +1,7 @@
 package io.sampo.storage.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
@@ -46,6 +47,37 @@ class AbsentVectorsTest {
           .extracting(PointRecord::vectors)
           .usingRecursiveComparison()
           .isEqualTo(points.stream().map(Point::vectors).toList());
+    }
+  }
+
+  @Test
+  void aMergeMakesTheGapsOfSmallVectorsWholeBlocksAndKeepsTheIdOrderOfReads(@TempDir Path folder) {
+    var params = VectorParams.of(SIZE, Distance.DOT);
+    var config =
+        EngineHarness.config(
+            new VectorsConfig(false, Map.of("a", params, "b", params, "c", params)));
+    var points =
+        IntStream.range(0, POINTS)
+            .mapToObj(id -> point(id, String.valueOf("abc".charAt(id % 3))))
+            .toList();
+    try (var rig = new EngineHarness(folder, config)) {
+      rig.apply(new UpdateOperation.Upsert(points));
+      for (int deleted = 0; deleted < 2; deleted++) { // the second merge has a grouped source
+        long before = rig.engine().stats().usage().vectorBytesWritten();
+        rig.apply(new UpdateOperation.DeletePoints(SegmentedShardTest.ids(deleted)));
+        var _ = rig.engine().vacuum();
+        rig.runBackground();
+
+        long written = rig.engine().stats().usage().vectorBytesWritten() - before;
+        assertThat(written).isCloseTo((long) POINTS * SIZE * Float.BYTES, withinPercentage(5));
+      }
+      rig.flush();
+      rig.reopen();
+
+      assertThat(rig.all())
+          .extracting(PointRecord::vectors)
+          .usingRecursiveComparison()
+          .isEqualTo(points.stream().skip(2).map(Point::vectors).toList());
     }
   }
 

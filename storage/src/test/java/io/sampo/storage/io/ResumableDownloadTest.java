@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,5 +94,25 @@ class ResumableDownloadTest {
       assertThatThrownBy(() -> file.append(ByteBuffer.allocate(LENGTH + 1)))
           .hasMessageContaining("more came");
     }
+  }
+
+  @Test
+  void zerosReplaceTheBytesOfADamagedAttempt() {
+    var noise = ByteBuffer.wrap(content.clone());
+    Arrays.fill(content, 5000, LENGTH, (byte) 0);
+    var checksums = new Checksums();
+    checksums.update(ByteBuffer.wrap(content));
+    extent = new FileLengthAndChecksums(LENGTH, checksums.values());
+    int last = 2 * FileLengthAndChecksums.BLOCK;
+
+    try (var file = open()) {
+      assertThatThrownBy(() -> file.append(noise.slice())).isInstanceOf(StorageException.class);
+      file.append(bytes(0, last));
+      assertThatThrownBy(() -> file.append(noise.slice(last, LENGTH - last)))
+          .isInstanceOf(StorageException.class);
+      assertThat(file.append(bytes(file.lengthBytes(), LENGTH))).isTrue();
+    }
+
+    assertThat(Arrays.mismatch(LocalDisk.INSTANCE.read(path), content)).isEqualTo(-1);
   }
 }
