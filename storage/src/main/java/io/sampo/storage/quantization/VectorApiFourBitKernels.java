@@ -44,11 +44,16 @@ final class VectorApiFourBitKernels implements FourBitKernels {
               : ShortVector.fromMemorySegment(WORDS, levels, offset + 2L * i, ORDER, HALF);
       // The products overflow, but their sum fits in 16 bits.
       var pairs =
-          word.mul(ShortVector.fromArray(WORDS, query, i))
-              .add(word.lanewise(LSHR, 4).mul(ShortVector.fromArray(WORDS, query, plane + i)))
-              .add(word.lanewise(LSHR, 8).mul(ShortVector.fromArray(WORDS, query, 2 * plane + i)))
-              .add(word.lanewise(LSHR, 12).mul(ShortVector.fromArray(WORDS, query, 3 * plane + i)))
-              .reinterpretAsInts();
+          (IntVector)
+              word.mul(ShortVector.fromArray(WORDS, query, i))
+                  .add(word.lanewise(LSHR, 4).mul(ShortVector.fromArray(WORDS, query, plane + i)))
+                  .add(
+                      word.lanewise(LSHR, 8)
+                          .mul(ShortVector.fromArray(WORDS, query, 2 * plane + i)))
+                  .add(
+                      word.lanewise(LSHR, 12)
+                          .mul(ShortVector.fromArray(WORDS, query, 3 * plane + i)))
+                  .reinterpretShape(INTS, 0);
       sum = sum.add(pairs.add(pairs.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
     }
     return sum.reduceLanes(VectorOperators.ADD);
@@ -124,35 +129,39 @@ final class VectorApiFourBitKernels implements FourBitKernels {
       var fourth = ShortVector.fromArray(WORDS, query, 3 * plane + i);
       var a = ShortVector.fromMemorySegment(WORDS, levels, atA + 2L * i, ORDER);
       var pairsA =
-          a.mul(first)
-              .add(a.lanewise(LSHR, 4).mul(second))
-              .add(a.lanewise(LSHR, 8).mul(third))
-              .add(a.lanewise(LSHR, 12).mul(fourth))
-              .reinterpretAsInts();
+          (IntVector)
+              a.mul(first)
+                  .add(a.lanewise(LSHR, 4).mul(second))
+                  .add(a.lanewise(LSHR, 8).mul(third))
+                  .add(a.lanewise(LSHR, 12).mul(fourth))
+                  .reinterpretShape(INTS, 0);
       sumA = sumA.add(pairsA.add(pairsA.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
       var b = ShortVector.fromMemorySegment(WORDS, levels, atB + 2L * i, ORDER);
       var pairsB =
-          b.mul(first)
-              .add(b.lanewise(LSHR, 4).mul(second))
-              .add(b.lanewise(LSHR, 8).mul(third))
-              .add(b.lanewise(LSHR, 12).mul(fourth))
-              .reinterpretAsInts();
+          (IntVector)
+              b.mul(first)
+                  .add(b.lanewise(LSHR, 4).mul(second))
+                  .add(b.lanewise(LSHR, 8).mul(third))
+                  .add(b.lanewise(LSHR, 12).mul(fourth))
+                  .reinterpretShape(INTS, 0);
       sumB = sumB.add(pairsB.add(pairsB.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
       var c = ShortVector.fromMemorySegment(WORDS, levels, atC + 2L * i, ORDER);
       var pairsC =
-          c.mul(first)
-              .add(c.lanewise(LSHR, 4).mul(second))
-              .add(c.lanewise(LSHR, 8).mul(third))
-              .add(c.lanewise(LSHR, 12).mul(fourth))
-              .reinterpretAsInts();
+          (IntVector)
+              c.mul(first)
+                  .add(c.lanewise(LSHR, 4).mul(second))
+                  .add(c.lanewise(LSHR, 8).mul(third))
+                  .add(c.lanewise(LSHR, 12).mul(fourth))
+                  .reinterpretShape(INTS, 0);
       sumC = sumC.add(pairsC.add(pairsC.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
       var d = ShortVector.fromMemorySegment(WORDS, levels, atD + 2L * i, ORDER);
       var pairsD =
-          d.mul(first)
-              .add(d.lanewise(LSHR, 4).mul(second))
-              .add(d.lanewise(LSHR, 8).mul(third))
-              .add(d.lanewise(LSHR, 12).mul(fourth))
-              .reinterpretAsInts();
+          (IntVector)
+              d.mul(first)
+                  .add(d.lanewise(LSHR, 4).mul(second))
+                  .add(d.lanewise(LSHR, 8).mul(third))
+                  .add(d.lanewise(LSHR, 12).mul(fourth))
+                  .reinterpretShape(INTS, 0);
       sumD = sumD.add(pairsD.add(pairsD.lanewise(LSHL, Short.SIZE)).lanewise(ASHR, Short.SIZE));
     }
     sums[from] = sumA.reduceLanes(VectorOperators.ADD);

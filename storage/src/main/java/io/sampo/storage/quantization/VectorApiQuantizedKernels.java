@@ -109,7 +109,7 @@ final class VectorApiQuantizedKernels implements QuantizedKernels {
 
   /** Adds adjacent 16-bit lanes into 32-bit lanes. */
   private static IntVector pairs(ShortVector numbers) {
-    var both = numbers.reinterpretAsInts();
+    var both = (IntVector) numbers.reinterpretShape(INTS, 0);
     return both.lanewise(VectorOperators.LSHL, Short.SIZE)
         .lanewise(VectorOperators.ASHR, Short.SIZE)
         .add(both.lanewise(VectorOperators.ASHR, Short.SIZE));

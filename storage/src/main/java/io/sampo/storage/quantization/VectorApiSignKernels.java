@@ -95,7 +95,7 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
               .mul(slack)
               .add(FloatVector.fromArray(FLOATS, query.estimates, place));
       bound.intoArray(bounds, to + place);
-      highest = highest.max(ordered(bound.reinterpretAsInts()));
+      highest = highest.max(ordered((IntVector) bound.reinterpretShape(INTS, 0)));
     }
     int bits = highest.reduceLanes(VectorOperators.MAX);
     return Float.intBitsToFloat(bits ^ ((bits >> 31) & Integer.MAX_VALUE));
@@ -144,19 +144,21 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
       var table2 = ByteVector.fromArray(BYTES, tables, table + 32);
       var table3 = ByteVector.fromArray(BYTES, tables, table + 48);
       var low =
-          signs0
-              .selectFrom(table0)
-              .add(signs1.selectFrom(table1))
-              .add(signs2.selectFrom(table2))
-              .add(signs3.selectFrom(table3))
-              .reinterpretAsShorts();
+          (ShortVector)
+              signs0
+                  .selectFrom(table0)
+                  .add(signs1.selectFrom(table1))
+                  .add(signs2.selectFrom(table2))
+                  .add(signs3.selectFrom(table3))
+                  .reinterpretShape(SHORTS, 0);
       var high =
-          upper(signs0)
-              .selectFrom(table0)
-              .add(upper(signs1).selectFrom(table1))
-              .add(upper(signs2).selectFrom(table2))
-              .add(upper(signs3).selectFrom(table3))
-              .reinterpretAsShorts();
+          (ShortVector)
+              upper(signs0)
+                  .selectFrom(table0)
+                  .add(upper(signs1).selectFrom(table1))
+                  .add(upper(signs2).selectFrom(table2))
+                  .add(upper(signs3).selectFrom(table3))
+                  .reinterpretShape(SHORTS, 0);
       even0 = even0.add(low.and((short) 255));
       odd0 = odd0.add(low.lanewise(VectorOperators.LSHR, 8));
       even1 = even1.add(high.and((short) 255));
@@ -177,7 +179,8 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
 
   /** Shifts each byte's high nibble down. The table lookup ignores the bits above it. */
   private static ByteVector upper(ByteVector signs) {
-    return signs.reinterpretAsShorts().lanewise(VectorOperators.LSHR, 4).reinterpretAsBytes();
+    var shorts = (ShortVector) signs.reinterpretShape(SHORTS, 0);
+    return (ByteVector) shorts.lanewise(VectorOperators.LSHR, 4).reinterpretShape(BYTES, 0);
   }
 
   @Override

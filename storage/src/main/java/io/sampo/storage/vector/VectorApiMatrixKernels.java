@@ -93,10 +93,11 @@ final class VectorApiMatrixKernels {
    */
   static void toKeys(float[] products, float rowNorm, float[] columnNorms, int end, int[] keys) {
     for (int i = 0; i != end; i += LANES) {
-      FloatVector.fromArray(FLOATS, columnNorms, i)
-          .add(rowNorm)
-          .sub(FloatVector.fromArray(FLOATS, products, i))
-          .reinterpretAsInts()
+      var distances =
+          FloatVector.fromArray(FLOATS, columnNorms, i)
+              .add(rowNorm)
+              .sub(FloatVector.fromArray(FLOATS, products, i));
+      ((IntVector) distances.reinterpretShape(INTS, 0))
           .and(Integer.MAX_VALUE & ~COLUMN_MASK)
           .or(IntVector.fromArray(INTS, COLUMNS, i))
           .intoArray(keys, i);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,7 +52,9 @@ class ProcessorFlagsTest {
     kernelsWithoutAvxAllocateNothing(flags, floatKernels);
   }
 
+  /** Since JDK 27, the JVM itself checks that the processor can run the cached code. */
   @Test
+  @EnabledForJreRange(maxVersion = 26)
   void theAotCacheHoldsNoMachineCode() throws Exception {
     assertThat(java(List.of("-XX:+PrintFlagsFinal", "-version")))
         .filteredOn(line -> line.matches(".* AOT(Adapter|Stub)Caching .*"))

@@ -2,11 +2,13 @@ package io.sampo.storage.vector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,5 +36,20 @@ class KernelInliningTest {
             .collect(Collectors.joining(","));
     assertThat(Files.readString(Path.of("../bin/jvm")))
         .contains("inline,*%s::'{%s}".formatted(kernels.getSimpleName(), helpers));
+  }
+
+  /**
+   * In JDK 27, {@code reinterpretAsInts} and its siblings make a virtual call that all kernels
+   * share. For some mixes of kernels, the compiler then allocates each result. {@code
+   * reinterpretShape} makes no such call.
+   */
+  @Test
+  void kernelsReinterpretVectorsOnlyByShape() throws IOException {
+    try (var files = Files.walk(Path.of("src/main/java"))) {
+      assertThat(files.filter(file -> file.toString().contains("VectorApi")))
+          .isNotEmpty()
+          .allSatisfy(
+              file -> assertThat(file).content().doesNotContain(".reinterpretAs", ".viewAs"));
+    }
   }
 }
