@@ -279,6 +279,7 @@ class LauncherTest {
   }
 
   @Test
+  @EnabledOnOs(OS.LINUX)
   void aSmallContainerHasASmallHeapAndGetsNativeMemoryBack() throws IOException {
     limitMemory("0::/", "cgroup/memory.max", 512L << 20);
     var environment =

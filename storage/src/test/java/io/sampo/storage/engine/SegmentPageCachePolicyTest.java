@@ -8,6 +8,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.CacheLevel;
 import io.sampo.storage.memory.Eviction;
+import io.sampo.storage.memory.PageSize;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Point;
@@ -159,7 +160,8 @@ class SegmentPageCachePolicyTest {
       rig.reopen();
       assertThat(vectors(rig).resident()).isLessThan(VECTORS_KB);
       rig.runBackground();
-      assertThat(vectors(rig).resident()).isEqualTo(VECTORS_KB);
+      long pageKb = PageSize.BYTES / 1024;
+      assertThat(vectors(rig).resident()).isEqualTo(Math.ceilDiv(VECTORS_KB, pageKb) * pageKb);
       assertThat(vectors(rig).flags()).doesNotContain(READ_AT_RANDOM, LOCKED);
       assertThat(graph(rig).resident()).isPositive();
     }

@@ -21,6 +21,7 @@ import java.util.zip.GZIPOutputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,11 +85,9 @@ class SnapshotReaderTest {
   void otherToolsCanReadIt() throws Exception {
     write("a", "b/c");
     Files.createDirectory(extracted);
-    var check =
-        new ProcessBuilder(
-                "sh", "-c", "tar xf '" + file + "' && sha256sum --status -c " + SnapshotWriter.SUMS)
-            .directory(extracted.toFile())
-            .start();
+    var sum = OS.MAC.isCurrentOs() ? "shasum -a 256" : "sha256sum";
+    var script = "tar xf '%s' && %s --status -c %s".formatted(file, sum, SnapshotWriter.SUMS);
+    var check = new ProcessBuilder("sh", "-c", script).directory(extracted.toFile()).start();
 
     assertThat(check.waitFor()).isZero();
     assertThat(extracted.resolve("b/c")).hasContent("what is in b/c");
