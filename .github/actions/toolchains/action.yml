@@ -1,13 +1,18 @@
 name: Toolchains
 description: Installs the JDK, Maven, Python, Go and Node.js into a Debian container.
 
+inputs:
+  jdk:
+    description: The JDK's feature version.
+    default: "25"
+
 runs:
   using: composite
   steps:
     - uses: actions/setup-java@b6effb05e454b25005698d916606bdc6ffcbf961 # v5.7.0
       with:
         distribution: temurin
-        java-version: "25"
+        java-version: ${{ inputs.jdk }}
         cache: maven
     - uses: actions/setup-go@924ae3a1cded613372ab5595356fb5720e22ba16 # v6.5.0
       with:
