@@ -29,6 +29,11 @@ class MembershipSimTest {
   }
 
   @Test
+  void aLateJoinRequestDoesNotBringBackARemovedPeer() {
+    runClean(2160, 2160);
+  }
+
+  @Test
   void leavingTheRegistryFirstIsCaught() {
     assertThat(run(1, Guard.STAGED_REMOVAL.others()).violation())
         .hasValueSatisfying(what -> assertThat(what).startsWith("Registered"));

@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -71,6 +72,7 @@ final class SimMemberProcess {
   private final Set<MemberId> heard = new HashSet<>();
 
   private boolean isReconciling;
+  private final Set<UUID> putOff = new HashSet<>();
   private boolean isAdmitting;
   private boolean hasLeft;
 
@@ -284,8 +286,15 @@ final class SimMemberProcess {
             request,
             state(),
             new AdmissionRules.LeaderView(
-                SimCluster.ID, this::isAlive, _ -> Optional.empty(), cluster.isUpgraded()));
+                SimCluster.ID,
+                this::isAlive,
+                _ -> Optional.empty(),
+                cluster.isUpgraded(),
+                putOff::remove));
     cluster.trace().add("decide", self, decision);
+    if (decision instanceof JoinDecision.Retry) {
+      putOff.add(request.token());
+    }
     CompletionStage<?> steps = CompletableFuture.completedStage(true);
     if (decision instanceof JoinDecision.Admit admit) {
       for (var command : admit.commands()) {

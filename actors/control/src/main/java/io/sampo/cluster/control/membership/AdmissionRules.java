@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>No member is displaced while its heartbeats arrive.
  *   <li>A joiner is in sync only for the replicas that its request lists.
  *   <li>No admission removes the last in-sync replica of a shard from the catalog.
+ *   <li>A removed peer returns only if it asks twice. A single request may be a late one of a
+ *       process that has ended, and would register a member that nobody runs.
  *   <li>An applicant that is not admitted has changed nothing.
  * </ul>
  */
@@ -92,12 +94,14 @@ public final class AdmissionRules {
    * @param isHeard tests whether heartbeats arrive from a registered peer
    * @param liveRun returns the id of the process that is heard as a member
    * @param isUpgraded false while a peer runs 0.4.0, which tells peers apart only by address
+   * @param hasAsked tests whether this leader has put off a request with this token
    */
   public record LeaderView(
       UUID cluster,
       Predicate<PeerId> isHeard,
       Function<MemberId, Optional<UUID>> liveRun,
-      boolean isUpgraded) {}
+      boolean isUpgraded,
+      Predicate<UUID> hasAsked) {}
 
   public static JoinDecision decide(JoinRequest request, ClusterState state, LeaderView view) {
     var peer = new PeerId(request.peer());
@@ -110,9 +114,14 @@ public final class AdmissionRules {
                   + " upgrade it before it joins")
               .formatted(peer));
     }
-    return request.member() == null
-        ? join(request, peer, state, view.isHeard())
-        : move(request, new MemberId(request.member()), state.peers(), view);
+    if (request.member() != null) {
+      return move(request, new MemberId(request.member()), state.peers(), view);
+    }
+    var decision = join(request, peer, state, view.isHeard());
+    boolean returns = state.peers().nextIncarnation(peer) > 0 && state.peers().of(peer).isEmpty();
+    return decision instanceof Admit && returns && !view.hasAsked().test(request.token())
+        ? new Retry("peer %s was removed, and has to confirm that it returns".formatted(peer))
+        : decision;
   }
 
   private static JoinDecision move(

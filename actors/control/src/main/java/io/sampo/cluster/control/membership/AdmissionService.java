@@ -16,8 +16,10 @@ import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,6 +42,9 @@ public final class AdmissionService {
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(10);
 
+  /** An applicant repeats its request within seconds, in which far fewer peers ask. */
+  private static final int MAX_PUT_OFF = 256;
+
   /** Tells the operator what to do about a cluster without a leader. */
   public static final String NO_LEADER_ADVICE =
       "Start a majority of its peers. If they are lost for good, start a survivor with --reinit"
@@ -53,6 +58,9 @@ public final class AdmissionService {
    * queued again, which would delay other joining peers.
    */
   private final Map<JoinRequest, CompletableFuture<JoinReply>> pending = new ConcurrentHashMap<>();
+
+  /** The tokens of the latest requests that must be repeated. Confined to the executor of joins. */
+  private final SequencedSet<UUID> putOff = new LinkedHashSet<>();
 
   /**
    * The collaborators of the admission service.
@@ -117,10 +125,16 @@ public final class AdmissionService {
             dependencies.lineage().cluster(),
             dependencies.alive(),
             dependencies.liveRun(),
-            dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_5));
+            dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_5),
+            putOff::remove);
     return switch (AdmissionRules.decide(request, state, view)) {
       case JoinDecision.Refuse(var reason) -> JoinReply.reject(reason);
-      case JoinDecision.Retry(var reason) -> throw new IllegalStateException(reason);
+      case JoinDecision.Retry(var reason) -> {
+        if (putOff.add(request.token()) && putOff.size() > MAX_PUT_OFF) {
+          putOff.removeFirst();
+        }
+        throw new IllegalStateException(reason);
+      }
       case JoinDecision.Admit admit -> commit(admit, request.protocol());
     };
   }

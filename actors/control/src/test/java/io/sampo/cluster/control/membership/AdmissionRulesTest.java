@@ -101,7 +101,8 @@ class AdmissionRulesTest {
         new JoinRequest(
             peer, uri, "1", member, TOKEN, PeerProtocolVersions.CURRENT, cluster, replicas),
         state,
-        new AdmissionRules.LeaderView(CLUSTER, alive::contains, _ -> liveRun, isUpgraded));
+        new AdmissionRules.LeaderView(
+            CLUSTER, alive::contains, _ -> liveRun, isUpgraded, _ -> true));
   }
 
   private static CatalogCommand dead(String name) {
