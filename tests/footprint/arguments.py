@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from importlib.util import find_spec
 from pathlib import Path
 
+from .aging import LAYOUTS
 from .catalog import KINDS, select
 from .filters import FILTERS
 from .heavy_work import PAIRS
@@ -23,6 +24,7 @@ SELECTABLE: dict[str, Iterable[str]] = {
     "kinds": KINDS,
     "growth": KINDS,
     "filters": FILTERS,
+    "aging": LAYOUTS,
     "quantized": SHARD_COUNTS,
     "shards": NODE_LAYOUTS,
     "replicas": CLUSTER_LAYOUTS,

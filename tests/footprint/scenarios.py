@@ -7,6 +7,7 @@ from typing import Any
 import numpy as np
 from qdrant_client import grpc as api
 
+from .aging import aging
 from .cluster import cluster, edits, election, failover, keys, restart
 from .cold import first_searches, quiet, writes
 from .commands import import_command, load_command
@@ -244,7 +245,7 @@ SCENARIOS: dict[str, Scenario] = {
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),
         *(shards, replicas, neighbours, trickle, sparse),
-        *(stream, rush, overwrites, writes, quiet, first_searches),
+        *(stream, rush, overwrites, writes, quiet, first_searches, aging),
         *(cluster, failover, election, restart, edits, keys, reshard, standby),
     )
 }

@@ -178,15 +178,25 @@ class Server:
     def written_mb(self) -> float:
         return self._field("io", "write_bytes") / MB
 
-    def disk_mb(self) -> float:
+    def disk_mb(self, subfolder: str = "") -> float:
         blocks = 0
-        for file in self._files():
+        for file in self._files(subfolder):
             with suppress(FileNotFoundError):  # A merge has just deleted it.
                 blocks += file.stat().st_blocks
         return blocks * 512 / MB
 
-    def _files(self) -> list[Path]:
-        folders = os.walk(self.storage)
+    def deleted_mapped_mb(self) -> float:
+        """What deleted files still take because they are mapped, by the mappings' extents."""
+        ends: dict[str, int] = {}
+        for line in self._proc("maps").read_text().splitlines():
+            if line.endswith(" (deleted)") and str(self.storage) in line:
+                addresses, _, offset, _, inode = line.split()[:5]
+                first, end = (int(address, 16) for address in addresses.split("-"))
+                ends[inode] = max(ends.get(inode, 0), int(offset, 16) + end - first)
+        return sum(ends.values()) / MB
+
+    def _files(self, subfolder: str = "") -> list[Path]:
+        folders = os.walk(self.storage / subfolder)
         return [Path(folder, name) for folder, _, names in folders for name in names]
 
     def _field(self, file: str, name: str) -> int:

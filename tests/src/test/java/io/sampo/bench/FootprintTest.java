@@ -72,6 +72,7 @@ class FootprintTest {
         "writes",
         "quiet",
         "first_searches",
+        "aging",
         "sparse"
       })
   void smallTrialReportsFigures(String scenario) throws Exception {

@@ -85,7 +85,8 @@ final class ListenerWatermarks {
 
   /** Returns a peer that kept the last round from raising the watermark. */
   Optional<PeerId> awaited(ReplicaId id) {
-    return Optional.ofNullable(shards.get(id)).map(progress -> progress.awaited);
+    var progress = shards.get(id);
+    return progress == null ? Optional.empty() : Optional.ofNullable(progress.awaited);
   }
 
   private synchronized Progress add(ReplicaId id) {
