@@ -21,6 +21,8 @@
     <module>node/network</module>
     <module>node/cli</module>
     <module>node</module>
+    <module>node/server</module>
+    <module>node/junit</module>
     <module>tests</module>
   </modules>
 

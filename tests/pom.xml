@@ -8,6 +8,7 @@
 
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId><scope>test</scope></dependency>
@@ -30,6 +31,8 @@
             <QDRANT__STORAGE__WARM_UP>false</QDRANT__STORAGE__WARM_UP>
             <SAMPO_BUILD>never</SAMPO_BUILD>
           </environmentVariables>
+          <!-- Keeps the servers that sampo-junit unpacks out of the home directory. -->
+          <systemPropertyVariables><sampo.cache>${project.basedir}/../node/server/target/unpacked</sampo.cache></systemPropertyVariables>
           <!-- Keeps the packages that use SharedCluster together and late, so that it is seldom idle. -->
           <runOrder>reversealphabetical</runOrder>
         </configuration>

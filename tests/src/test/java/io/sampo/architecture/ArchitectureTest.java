@@ -112,6 +112,7 @@ class ArchitectureTest {
                     "io.sampo.storage.io..",
                     "io.sampo.storage.journal..",
                     "io.sampo.cluster.raft..",
+                    "io.sampo.junit..",
                     "io.sampo.node..")))
         .should()
         .dependOnClassesThat(
@@ -131,7 +132,10 @@ class ArchitectureTest {
   void wallClockAndRandomnessAreInjectedThroughPorts() {
     noClasses()
         // Pekko instantiates the journal plugin, so ports cannot be injected into it.
-        .that(not(resideInAnyPackage("io.sampo.node..", "io.sampo.storage.journal")))
+        .that(
+            not(
+                resideInAnyPackage(
+                    "io.sampo.node..", "io.sampo.junit", "io.sampo.storage.journal")))
         .should(
             callMethodWhere(
                 describe(

@@ -41,7 +41,8 @@ class ModulesTest {
     GRPC("grpc", "grpc", API, LISTENER),
     NETWORK("node/network", "node.network", STORAGE),
     CLI("node/cli", "node.cli", NETWORK, BACKUP, HTTP),
-    NODE("node", "node", PEER, HTTP, GRPC, CLI);
+    NODE("node", "node", PEER, HTTP, GRPC, CLI),
+    JUNIT("node/junit", "junit");
 
     private final String directory;
     private final String prefix;
@@ -101,6 +102,18 @@ class ModulesTest {
             "com.fasterxml.jackson..",
             "org.slf4j..",
             "org.jspecify..")
+        .check(ProductClasses.ALL);
+  }
+
+  /** The extension runs in the JVM of a user's tests, beside any version of any library. */
+  @Test
+  void theExtensionNeedsOnlyTheJdkAndJunit() {
+    classes()
+        .that()
+        .resideInAPackage("io.sampo.junit..")
+        .should()
+        .onlyDependOnClassesThat()
+        .resideInAnyPackage("io.sampo.junit..", "java..", "org.junit..", "org.jspecify..")
         .check(ProductClasses.ALL);
   }
 

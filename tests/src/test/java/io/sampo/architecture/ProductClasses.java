@@ -17,7 +17,8 @@ final class ProductClasses {
               "io.sampo.cluster",
               "io.sampo.http",
               "io.sampo.grpc",
-              "io.sampo.node");
+              "io.sampo.node",
+              "io.sampo.junit");
 
   private ProductClasses() {}
 }

@@ -1,25 +1,18 @@
 package io.sampo.contract;
 
 import io.sampo.cluster.wire.FreePortAllocator;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.URI;
+import io.sampo.junit.process.ServerProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/**
- * A real server process, started through {@code bin/sampo} on free local ports with all files in
- * one directory. It can be stopped, killed and restarted on the same ports and files. Not
- * thread-safe. A process still running when the tests end is killed.
- */
-public final class SampoProcess implements AutoCloseable {
+/** A server of this source tree, or of another build, started through {@code bin/sampo}. */
+public final class SampoProcess extends ServerProcess {
   /**
    * Restores the optimizing compiler and the warm-up, which the build turns off for the servers of
    * tests. Without that compiler, the vector kernels are about a hundred times slower.
@@ -27,27 +20,16 @@ public final class SampoProcess implements AutoCloseable {
   public static final Map<String, String> PRODUCTION =
       Map.of("SAMPO_BUILD", "never", "JAVA_OPTS", "", "QDRANT__STORAGE__WARM_UP", "true");
 
-  private static final Duration START_LIMIT = Duration.ofMinutes(2);
-  private static final Duration STOP_LIMIT = Duration.ofMinutes(1);
-
   /** The exit code of a process that SIGABRT has ended. */
   private static final int ABORTED = 134;
 
-  private static final int POLL_MILLIS = 50;
-
-  private final Path folder;
-  private final int httpPort;
-  private final int grpcPort;
   private final Map<String, String> environment;
   private Map<String, String> more = Map.of();
   private List<String> arguments = List.of();
   private Optional<Path> launcher = launcher();
-  private @Nullable Process process;
 
   private SampoProcess(Path folder, Map<String, String> environment) {
-    this.folder = folder;
-    this.httpPort = FreePortAllocator.next();
-    this.grpcPort = FreePortAllocator.next();
+    super(folder, FreePortAllocator.next(), FreePortAllocator.next());
     this.environment = Map.copyOf(environment);
   }
 
@@ -121,65 +103,9 @@ public final class SampoProcess implements AutoCloseable {
     awaitReady();
   }
 
-  /** Starts the server without waiting for readiness. */
-  public void launch() {
-    var command =
-        new ArrayList<>(
-            command(launcher.orElseThrow(() -> new IllegalStateException("no bin/sampo"))));
-    command.addAll(arguments);
-    var builder = new ProcessBuilder(command);
-    builder.directory(folder.toFile());
-    builder.redirectErrorStream(true);
-    builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
-    var env = builder.environment();
-    env.put("QDRANT__SERVICE__HOST", "127.0.0.1");
-    env.put("QDRANT__SERVICE__HTTP_PORT", Integer.toString(httpPort));
-    env.put("QDRANT__SERVICE__GRPC_PORT", Integer.toString(grpcPort));
-    env.put("QDRANT__STORAGE__STORAGE_PATH", folder.resolve("storage").toString());
-    env.put("QDRANT__STORAGE__SNAPSHOTS_PATH", folder.resolve("snapshots").toString());
-    env.putAll(environment);
-    env.putAll(more);
-    try {
-      var started = builder.start();
-      process = started;
-      Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /**
-   * Returns the launch command. A shell that runs the tests in the background ignores SIGINT, and
-   * the server would inherit that, so on Linux the command restores the default handler.
-   */
-  private static List<String> command(Path launcher) {
-    return System.getProperty("os.name").equals("Linux")
-        ? List.of("env", "--default-signal=INT", launcher.toString())
-        : List.of(launcher.toString());
-  }
-
-  /** Waits until {@code /readyz} succeeds. */
-  public void awaitReady() {
-    awaitReady(START_LIMIT);
-  }
-
   /** Waits up to {@code limit} until {@code /readyz} succeeds. */
   public void awaitReady(Duration limit) {
-    long deadline = System.nanoTime() + limit.toNanos();
-    while (!isReady()) {
-      if (!running().isAlive() || System.nanoTime() > deadline) {
-        throw new IllegalStateException("did not become ready:\n" + output());
-      }
-      pause();
-    }
-  }
-
-  private boolean isReady() {
-    try (var http = new RawHttpClient(url())) {
-      return http.send("GET", "/readyz", Optional.empty()).status() == 200;
-    } catch (IOException _) {
-      return false;
-    }
+    awaitProbe("/readyz", limit);
   }
 
   /** Stops the server gracefully and returns its exit code. */
@@ -188,68 +114,10 @@ public final class SampoProcess implements AutoCloseable {
     return awaitExit();
   }
 
-  /** Sends the process a signal, such as {@code STOP}. */
-  public void signal(String name) {
-    try {
-      var kill = new ProcessBuilder("kill", "-" + name, Long.toString(pid())).start();
-      if (kill.waitFor() != 0) {
-        throw new IllegalStateException("no signal " + name + " to " + pid());
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
-  }
-
-  /** Kills the process, as {@code kill -9} does. */
-  public void kill() {
-    running().destroyForcibly();
-    awaitExit();
-  }
-
-  /** Waits for the server to exit and returns its exit code. */
-  public int awaitExit() {
-    var ending = running();
-    try {
-      if (!ending.waitFor(STOP_LIMIT.toMillis(), TimeUnit.MILLISECONDS)) {
-        ending.destroyForcibly();
-        throw new IllegalStateException("did not end in " + STOP_LIMIT + ":\n" + output());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
-    process = null;
-    return ending.exitValue();
-  }
-
   /** Returns true if the JVM has aborted, as it does after a fatal signal in native code. */
   public boolean hasCrashed() {
-    var running = process;
-    return running != null && !running.isAlive() && running.exitValue() == ABORTED;
-  }
-
-  public boolean isAlive() {
-    var running = process;
-    return running != null && running.isAlive();
-  }
-
-  public URI url() {
-    return URI.create("http://127.0.0.1:" + httpPort);
-  }
-
-  public int httpPort() {
-    return httpPort;
-  }
-
-  public int grpcPort() {
-    return grpcPort;
-  }
-
-  public long pid() {
-    return running().pid();
+    var started = process;
+    return started != null && !started.isAlive() && started.exitValue() == ABORTED;
   }
 
   /** Returns the CPU time that the process has used. */
@@ -257,45 +125,31 @@ public final class SampoProcess implements AutoCloseable {
     return running().info().totalCpuDuration().orElseThrow();
   }
 
-  /** Returns the directory that holds all of the server's files. */
-  public Path folder() {
-    return folder;
-  }
-
-  /** Returns the server's output so far, across all restarts. */
-  public String output() {
-    try {
-      return Files.exists(log()) ? Files.readString(log()) : "";
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  /**
+   * A shell that runs the tests in the background ignores SIGINT, and the server would inherit
+   * that, so on Linux the command restores the default handler.
+   */
+  @Override
+  protected List<String> command() {
+    var command = new ArrayList<String>();
+    if (System.getProperty("os.name").equals("Linux")) {
+      command.addAll(List.of("env", "--default-signal=INT"));
     }
-  }
-
-  private Path log() {
-    return folder.resolve("sampo.log");
-  }
-
-  private Process running() {
-    var running = process;
-    if (running == null) {
-      throw new IllegalStateException("not started");
-    }
-    return running;
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(POLL_MILLIS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    command.add(launcher.orElseThrow(() -> new IllegalStateException("no bin/sampo")).toString());
+    command.addAll(arguments);
+    return command;
   }
 
   @Override
-  public void close() {
-    if (isAlive()) {
-      kill();
-    }
+  protected Map<String, String> variables() {
+    var variables = new HashMap<>(environment);
+    variables.putAll(more);
+    return variables;
+  }
+
+  /** The build and the soak test configure all servers through their own environment. */
+  @Override
+  protected boolean inherits(String variable) {
+    return true;
   }
 }

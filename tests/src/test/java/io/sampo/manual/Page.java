@@ -69,6 +69,14 @@ record Page(Path file, Node document) {
         .toList();
   }
 
+  /** Returns the text of all blocks of one language. */
+  List<String> blocks(String language) {
+    return nodes(FencedCodeBlock.class)
+        .filter(block -> block.getInfo().equals(language))
+        .map(FencedCodeBlock::getLiteral)
+        .toList();
+  }
+
   private static boolean isExcluded(Node block) {
     return block.getPrevious() instanceof HtmlBlock comment
         && comment.getLiteral().startsWith("<!-- not run: ");

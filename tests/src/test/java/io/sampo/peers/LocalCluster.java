@@ -1,5 +1,6 @@
 package io.sampo.peers;
 
+import io.sampo.junit.process.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -126,16 +127,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Deletes a directory with all its files. */
   public static void delete(Path folder) {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (var files = Files.walk(folder)) {
-      for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    Shell.delete(folder);
   }
 
   /** Starts all peers at once, waits until they form one cluster and returns the time waited. */

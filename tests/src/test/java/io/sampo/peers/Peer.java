@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,7 +36,6 @@ public final class Peer implements AutoCloseable {
   private Optional<PeerClock> clock = Optional.empty();
   private Optional<SmallDisk> disk = Optional.empty();
   private String scheme = "http";
-  private volatile boolean paused;
 
   Peer(int number, String host, Path folder, Optional<String> bootstrap) {
     this.number = number;
@@ -85,12 +83,12 @@ public final class Peer implements AutoCloseable {
 
   /** Sets a configuration key, such as {@code storage.node_type}, for later starts. */
   public void set(String key, String value) {
-    settings.put("QDRANT__" + key.toUpperCase(Locale.ROOT).replace(".", "__"), value);
+    settings.put(SampoProcess.variable(key), value);
   }
 
   /** Resets a configuration key to its default for later starts. */
   public void unset(String key) {
-    settings.remove("QDRANT__" + key.toUpperCase(Locale.ROOT).replace(".", "__"));
+    settings.remove(SampoProcess.variable(key));
   }
 
   /** Sets an environment variable for later starts. */
@@ -193,7 +191,6 @@ public final class Peer implements AutoCloseable {
     process.environment(environment);
     process.launch();
     clock.ifPresent(own -> own.attach(process.pid()));
-    paused = false;
   }
 
   /** Starts the peer and waits until it is ready. */
@@ -204,7 +201,6 @@ public final class Peer implements AutoCloseable {
 
   public void kill() {
     process.kill();
-    paused = false;
   }
 
   /** Stops the peer gracefully and returns its exit code. */
@@ -214,13 +210,11 @@ public final class Peer implements AutoCloseable {
 
   /** Freezes the process with SIGSTOP. Its connections stay open. */
   public void pause() {
-    process.signal("STOP");
-    paused = true;
+    process.pause();
   }
 
   public void resume() {
-    process.signal("CONT");
-    paused = false;
+    process.resume();
   }
 
   /** Returns whether the peer's log contains the text. */
@@ -229,12 +223,12 @@ public final class Peer implements AutoCloseable {
   }
 
   public boolean isPaused() {
-    return paused;
+    return process.isAlive() && !process.isRunning();
   }
 
   /** Returns whether the process is alive and not paused. */
   public boolean isRunning() {
-    return process.isAlive() && !paused;
+    return process.isRunning();
   }
 
   public boolean isReady() {
