@@ -27,6 +27,12 @@ import org.slf4j.LoggerFactory;
 final class Journal implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
 
+  /**
+   * The events that one commit truncates. Each takes about 6 microseconds in the index, while all
+   * writes wait, and a flush may cover tens of thousands.
+   */
+  static final int DELETION_STEP = 512;
+
   private final WalSegmentStore files;
   private final WalWriter log;
   private final WalIndexHolder indexes;
@@ -38,6 +44,9 @@ final class Journal implements AutoCloseable {
 
   /** The segments whose damage has been reported. */
   private final Set<Integer> damaged = ConcurrentHashMap.newKeySet();
+
+  /** The latest truncation of each replica that still has steps to go. */
+  private final Map<String, CompletableFuture<Void>> deletions = new ConcurrentHashMap<>();
 
   /** True while a step is due or running, and for good after the last one. */
   private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -144,15 +153,44 @@ final class Journal implements AutoCloseable {
    * Long#MAX_VALUE} and nothing holds them. They are then {@linkplain WalEraser erased} too.
    */
   CompletableFuture<Void> deleteTo(String persistenceId, long upTo) {
+    long firstStep = firstLive(persistenceId) - 1 + DELETION_STEP;
+    if (upTo == Long.MAX_VALUE || firstStep >= Math.min(upTo, lastLogged(persistenceId))) {
+      return deleteAtOnce(persistenceId, upTo);
+    }
+    var done = deleteInSteps(persistenceId, firstStep, upTo);
+    deletions.put(persistenceId, done);
+    return done.whenComplete((_, _) -> deletions.remove(persistenceId, done));
+  }
+
+  /** A step is submitted from a thread of its own, since that waits while the queue is full. */
+  private CompletableFuture<Void> deleteInSteps(String persistenceId, long step, long upTo) {
+    return step >= Math.min(upTo, lastLogged(persistenceId))
+        ? deleteAtOnce(persistenceId, upTo)
+        : deleteAtOnce(persistenceId, step)
+            .thenComposeAsync(
+                _ -> deleteInSteps(persistenceId, step + DELETION_STEP, upTo),
+                Thread::startVirtualThread);
+  }
+
+  private CompletableFuture<Void> deleteAtOnce(String persistenceId, long upTo) {
     var response = new CompletableFuture<Void>();
     submit(new CommitRequest.Delete(persistenceId, upTo, response));
     return response;
   }
 
-  /** Returns the highest sequence number ever logged, or 0, after all earlier requests complete. */
+  /**
+   * Returns the highest sequence number ever logged, or 0, after all earlier requests complete. A
+   * replay begins with this call, and so never runs beside a truncation of its replica.
+   */
   CompletableFuture<Long> highest(String persistenceId) {
     var response = new CompletableFuture<Long>();
-    submit(new CommitRequest.Highest(persistenceId, response));
+    var request = new CommitRequest.Highest(persistenceId, response);
+    var deletion = deletions.get(persistenceId);
+    if (deletion == null) {
+      submit(request);
+    } else {
+      deletion.whenCompleteAsync((_, _) -> submit(request), Thread::startVirtualThread);
+    }
     return response;
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -85,6 +86,24 @@ class JournalTest {
       assertThat(get(journal.highest("never"))).isZero();
       write(journal, "a", 11, 12);
       assertThat(numbers(journal, "a")).containsExactly(11L, 12L);
+    }
+  }
+
+  @Test
+  void aLongTruncationLetsWritesPassButNotAReplay() {
+    int events = 3 * Journal.DELETION_STEP;
+    var files = new FaultyFiles(folder);
+    try (var journal = open(files, JournalFixture.settings(folder))) {
+      get(journal.append(TestEvent.singles("a", 1, events + 1)));
+      var firstLiveAtForces = new CopyOnWriteArrayList<Long>();
+      files.beforeForce = () -> firstLiveAtForces.add(journal.firstLive("a"));
+
+      var truncated = journal.deleteTo("a", events);
+
+      assertThat(get(journal.highest("a"))).isEqualTo(events + 1);
+      assertThat(numbers(journal, "a")).containsExactly(events + 1L);
+      get(truncated);
+      assertThat(firstLiveAtForces).contains(1L, 513L, 1025L);
     }
   }
 
