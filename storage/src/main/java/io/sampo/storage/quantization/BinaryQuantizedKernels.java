@@ -48,19 +48,20 @@ public interface BinaryQuantizedKernels {
   }
 
   /**
-   * Returns the kernels that are currently fastest for scans. Call this for every scan, because the
+   * Returns the kernels that are fastest for estimates now. Call this for every search, because the
    * SIMD kernels become the fastest only after JIT compilation.
    */
-  static BinaryQuantizedKernels forScan() {
-    return Holder.WARMING.isOver() ? Holder.BEST : Holder.WARMING;
+  static BinaryQuantizedKernels forEstimates() {
+    return VectorApiAvailability.isUsableForConversions()
+        ? JitAwareBinaryQuantizedKernels.forEstimates()
+        : best();
   }
 
-  /**
-   * Returns the kernels that are currently fastest for graph searches. The result changes once the
-   * SIMD kernels are JIT-compiled.
-   */
-  static BinaryQuantizedKernels forWalk() {
-    return Holder.WARMING.estimatesFast() ? Holder.BEST : Holder.WARMING;
+  /** Like {@link #forEstimates}, for {@link #butterfly}. */
+  static BinaryQuantizedKernels forRotations() {
+    return VectorApiAvailability.isUsableForConversions()
+        ? JitAwareBinaryQuantizedKernels.forRotations()
+        : best();
   }
 
   final class Holder {
@@ -68,8 +69,6 @@ public interface BinaryQuantizedKernels {
         VectorApiAvailability.isUsableForConversions()
             ? new VectorApiSignKernels()
             : new NonSimdBinaryKernels();
-    private static final JitAwareBinaryQuantizedKernels WARMING =
-        new JitAwareBinaryQuantizedKernels(BEST, System::nanoTime);
 
     private Holder() {}
   }

@@ -77,6 +77,11 @@ interface FourBitKernels {
     return Holder.BEST;
   }
 
+  /** Returns the kernels that are fastest now, which changes once the JIT has compiled them. */
+  static FourBitKernels current() {
+    return VectorApiAvailability.isUsable() ? JitAwareFourBitKernels.current() : best();
+  }
+
   final class Holder {
     private static final FourBitKernels BEST =
         VectorApiAvailability.isUsable()

@@ -62,7 +62,6 @@ public final class QuantizedQuery {
   /** The standard error of rounding to whole steps: 1/√12. */
   private static final float ROUNDING_ERROR = 0.289f;
 
-  private final QuantizedKernels kernels = QuantizedKernels.best();
   private final QuantizedRows rows;
   private final short[] numbers;
   private final long[] planes;
@@ -230,9 +229,9 @@ public final class QuantizedQuery {
     long sum =
         switch (rows.bits()) {
           case 1 -> QuantizedKernels.signs(planes, memory, levels);
-          case 8 -> kernels.bytes(numbers, memory, levels);
-          case 4 -> FourBitKernels.best().dot(arranged, memory, levels, numbers.length);
-          default -> kernels.twoBits(numbers, memory, levels);
+          case 8 -> QuantizedKernels.best().bytes(numbers, memory, levels);
+          case 4 -> FourBitKernels.current().dot(arranged, memory, levels, numbers.length);
+          default -> QuantizedKernels.best().twoBits(numbers, memory, levels);
         };
     return estimate(memory, at, sum);
   }
@@ -250,7 +249,7 @@ public final class QuantizedQuery {
       return;
     }
     var memory = rows.memory();
-    FourBitKernels.best()
+    FourBitKernels.current()
         .dots(
             arranged,
             memory,

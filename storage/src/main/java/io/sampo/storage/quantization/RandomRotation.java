@@ -78,12 +78,17 @@ public final class RandomRotation {
     var target = spare;
     for (int round = 0; round < ROUNDS; round++) {
       shuffle(source, from[round], sign[round], target);
-      for (int half = size / 2; half >= NEAREST && half % NEAREST == 0; half /= 2) {
-        BinaryQuantizedKernels.best().butterfly(target, size, half);
-      }
+      transform(BinaryQuantizedKernels.forRotations(), target, size);
       var swap = source;
       source = target;
       target = swap;
+    }
+  }
+
+  /** Runs the stages of a Hadamard transform that pair values from different blocks. */
+  static void transform(BinaryQuantizedKernels kernels, float[] numbers, int size) {
+    for (int half = size / 2; half >= NEAREST && half % NEAREST == 0; half /= 2) {
+      kernels.butterfly(numbers, size, half);
     }
   }
 

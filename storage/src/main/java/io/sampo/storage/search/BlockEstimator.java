@@ -10,7 +10,7 @@ import io.sampo.storage.shard.Deadline;
 final class BlockEstimator {
   private static final int BLOCKS_PER_CHECK = 1024;
 
-  private final BinaryQuantizedKernels codes = BinaryQuantizedKernels.forScan();
+  private final BinaryQuantizedKernels codes = BinaryQuantizedKernels.forEstimates();
   private final BinaryQuantizedVectorTable table;
   private final BinaryQuantizedQuery signs;
   private final Deadline deadline;

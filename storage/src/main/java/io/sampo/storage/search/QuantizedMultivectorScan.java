@@ -130,7 +130,7 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
 
   /** Computes upper bounds on MaxSim scores from 1-bit codes. Not thread-safe. */
   private final class Bounds {
-    private final BinaryQuantizedKernels kernels = BinaryQuantizedKernels.forScan();
+    private final BinaryQuantizedKernels kernels = BinaryQuantizedKernels.forEstimates();
     private final BinaryQuantizedVectorTable table;
     private final BinaryQuantizedQuery[] parts;
     private final float[] centroidSimilarities;

@@ -1,34 +1,44 @@
 package io.sampo.storage.vector;
 
 import io.sampo.storage.schema.Distance;
+import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
-import java.util.function.LongSupplier;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Uses {@link BitExactScalarScorer} for scans until the JIT has compiled the Vector API kernels,
- * which are many times slower before that. Meanwhile a few rows of each scan go to the SIMD kernels
- * to warm them up and time them. Scores are bit-identical either way.
+ * Scores with {@link BitExactScalarScorer} until a metric's {@link KernelGate} opens, so scores are
+ * bit-identical either way. The kernels of builds and multivectors always use SIMD.
  */
 final class AdaptiveDistanceKernels implements DistanceKernels {
-  /** Until the SIMD kernels are JIT-compiled, they score only one row in this many, to warm up. */
-  private static final int ROWS_PER_PROBE = 32;
+  private static final Logger LOG = LoggerFactory.getLogger(DistanceKernels.class);
+  private static final DistanceKernels SCALAR = new ScalarKernels();
 
-  // Time limits that detect whether a SIMD kernel is JIT-compiled. Compiled kernels stay well below
-  // them, and interpreted ones are far above.
-  private static final long MAX_NANOS_PER_ROW = 200;
-  private static final long MAX_NANOS_PER_DIMENSION = 4;
+  /** A sample has a group of four rows and a single one, which the kernels treat differently. */
+  private static final int SAMPLE_ROWS = 5;
 
-  private final DistanceKernels simd;
-  private final int lanes;
-  private final LongSupplier nanoTime;
+  private final List<KernelGate<DistanceKernels>> gates;
 
-  /** Per metric, true once its SIMD kernel is JIT-compiled. Unsynchronized; races are harmless. */
-  private final boolean[] isFast = new boolean[Distance.values().length];
+  /** Defers the initialization of the Vector API, which takes longer than a first search. */
+  private static final class Simd {
+    static final DistanceKernels KERNELS = new VectorApiKernels();
+    static final int LANES = VectorApiKernels.LANES;
 
-  AdaptiveDistanceKernels(DistanceKernels simd, int lanes, LongSupplier nanoTime) {
-    this.simd = simd;
-    this.lanes = lanes;
-    this.nanoTime = nanoTime;
+    static {
+      LOG.info("Using SIMD distance kernels with {} float lanes", LANES);
+    }
+  }
+
+  AdaptiveDistanceKernels() {
+    this(() -> new KernelGate<>(() -> Simd.KERNELS, SCALAR));
+  }
+
+  AdaptiveDistanceKernels(Supplier<KernelGate<DistanceKernels>> newGate) {
+    gates = Arrays.stream(Distance.values()).map(_ -> newGate.get()).toList();
   }
 
   @Override
@@ -39,71 +49,83 @@ final class AdaptiveDistanceKernels implements DistanceKernels {
       long offsetBytes,
       int count,
       float[] scores) {
-    if (isFast(distance)) {
+    var simd = count == 0 ? SCALAR : compiled(distance, query, rows, offsetBytes);
+    if (simd != null) {
       simd.scan(distance, query, rows, offsetBytes, count, scores);
       return;
     }
-    int probed = Math.ceilDiv(count, ROWS_PER_PROBE);
-    long start = nanoTime.getAsLong();
-    simd.scan(distance, query, rows, offsetBytes, probed, scores);
-    noteSpeed(distance, query, probed, start);
-    var plain = new BitExactScalarScorer(distance, query, lanes);
-    for (int i = probed; i < count; i++) {
-      scores[i] = plain.score(rows, offsetBytes + (long) i * query.length * Float.BYTES);
+    var plain = new BitExactScalarScorer(distance, query, Simd.LANES);
+    for (int i = 0; i < count; i++) {
+      scores[i] = plain.score(rows, offsetBytes + i * rowBytes(query.length));
     }
   }
 
   @Override
   public void gather(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
-    if (isFast(distance)) {
+    var simd = count == 0 ? SCALAR : compiled(distance, query, rows, 0);
+    if (simd != null) {
       simd.gather(distance, query, rows, at, count, scores);
       return;
     }
-    int probed = Math.ceilDiv(count, ROWS_PER_PROBE);
-    long start = nanoTime.getAsLong();
-    simd.gather(distance, query, rows, at, probed, scores);
-    noteSpeed(distance, query, probed, start);
-    var plain = new BitExactScalarScorer(distance, query, lanes);
-    for (int i = probed; i < count; i++) {
-      scores[i] = plain.score(rows, (long) at[i] * query.length * Float.BYTES);
-    }
-  }
-
-  @SuppressWarnings("EnumOrdinal") // indexing by ordinal keeps this hot path fast
-  private boolean isFast(Distance distance) {
-    return isFast[distance.ordinal()];
-  }
-
-  /** Marks the SIMD kernel as JIT-compiled if the call timed from {@code startNanos} was fast. */
-  @SuppressWarnings("EnumOrdinal") // isFast is indexed by ordinal
-  private void noteSpeed(Distance distance, float[] query, int rows, long startNanos) {
-    long most = rows * (MAX_NANOS_PER_ROW + MAX_NANOS_PER_DIMENSION * query.length);
-    if (nanoTime.getAsLong() - startNanos < most) {
-      isFast[distance.ordinal()] = true;
+    var plain = new BitExactScalarScorer(distance, query, Simd.LANES);
+    for (int i = 0; i < count; i++) {
+      scores[i] = plain.score(rows, at[i] * rowBytes(query.length));
     }
   }
 
   @Override
   public float score(Distance distance, float[] query, MemorySegment rows, long offsetBytes) {
-    return simd.score(distance, query, rows, offsetBytes);
-  }
-
-  @Override
-  public void scoreAll(
-      Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
-    simd.scoreAll(distance, queries, rows, offsetBytes, scores);
+    var simd = compiled(distance, query, rows, offsetBytes);
+    return simd != null
+        ? simd.score(distance, query, rows, offsetBytes)
+        : new BitExactScalarScorer(distance, query, Simd.LANES).score(rows, offsetBytes);
   }
 
   @Override
   public void gatherScattered(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
-    simd.gatherScattered(distance, query, rows, at, count, scores);
+    var simd = count == 0 ? SCALAR : compiled(distance, query, rows, 0);
+    (simd == null ? SCALAR : simd).gatherScattered(distance, query, rows, at, count, scores);
+  }
+
+  /** Returns the metric's SIMD kernels, or {@code null} after offering this row as a sample. */
+  @SuppressWarnings("EnumOrdinal") // indexing by ordinal keeps this hot path fast
+  private @Nullable DistanceKernels compiled(
+      Distance distance, float[] query, MemorySegment rows, long offsetBytes) {
+    var gate = gates.get(distance.ordinal());
+    var simd = gate.compiled();
+    if (simd == null) {
+      var row = rows.asSlice(offsetBytes, rowBytes(query.length));
+      if (gate.isDue()) {
+        train(gate, distance, query.clone(), row);
+      }
+    }
+    return simd;
+  }
+
+  /** Copies a row that is not in a file, because its memory may be confined to this thread. */
+  private static void train(
+      KernelGate<DistanceKernels> gate, Distance distance, float[] query, MemorySegment given) {
+    var row = given.isMapped() ? given : Arena.ofAuto().allocate(given.byteSize()).copyFrom(given);
+    var at = new int[SAMPLE_ROWS];
+    var scores = new float[SAMPLE_ROWS];
+    gate.train(kernels -> {
+      kernels.gatherScattered(distance, query, row, at, SAMPLE_ROWS, scores);
+      kernels.gather(distance, query, row, at, 1, scores);
+      kernels.scan(distance, query, row, 0, 1, scores);
+    });
+  }
+
+  @Override
+  public void scoreAll(
+      Distance distance, float[][] queries, MemorySegment rows, long offsetBytes, float[] scores) {
+    Simd.KERNELS.scoreAll(distance, queries, rows, offsetBytes, scores);
   }
 
   @Override
   public float between(
       Distance distance, MemorySegment rows, long offsetBytes, long otherBytes, int dimension) {
-    return simd.between(distance, rows, offsetBytes, otherBytes, dimension);
+    return Simd.KERNELS.between(distance, rows, offsetBytes, otherBytes, dimension);
   }
 }

@@ -2,8 +2,6 @@ package io.sampo.storage.vector;
 
 import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Distance kernels that score one query against many rows per call. Rows are packed little-endian
@@ -76,18 +74,9 @@ public interface DistanceKernels {
   }
 
   final class Holder {
-    private static final Logger LOG = LoggerFactory.getLogger(DistanceKernels.class);
-    private static final DistanceKernels BEST = choose();
+    private static final DistanceKernels BEST =
+        VectorApiAvailability.isUsable() ? new AdaptiveDistanceKernels() : new ScalarKernels();
 
     private Holder() {}
-
-    private static DistanceKernels choose() {
-      if (!VectorApiAvailability.isUsable()) {
-        return new ScalarKernels();
-      }
-      LOG.info("Using SIMD distance kernels with {} float lanes", VectorApiKernels.LANES);
-      return new AdaptiveDistanceKernels(
-          new VectorApiKernels(), VectorApiKernels.LANES, System::nanoTime);
-    }
   }
 }

@@ -6,6 +6,8 @@ import io.sampo.storage.vector.BlockNeighborFinder;
 import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.DistanceKernels;
 import io.sampo.storage.vector.ScalarKernels;
+import io.sampo.storage.vector.VectorApiAvailability;
+import io.sampo.storage.vector.VectorApiKernels;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
@@ -65,8 +67,8 @@ final class KernelProbe {
   }
 
   private static void probeFloats(MemorySegment rows) {
-    var best = DistanceKernels.best();
     var scalar = new ScalarKernels();
+    var best = VectorApiAvailability.isUsable() ? new VectorApiKernels() : scalar;
     var query = vector(DIMENSION);
     for (var distance : List.of(Distance.DOT, Distance.EUCLID)) {
       probe(

@@ -6,8 +6,6 @@ import io.sampo.storage.schema.Distance;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.lang.reflect.Proxy;
-import java.time.Duration;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -20,13 +18,7 @@ class AdaptiveDistanceKernelsTest {
 
   private final Random random = new Random(1);
   private final DistanceKernels warming =
-      new AdaptiveDistanceKernels(counted(), VectorApiKernels.LANES, this::now);
-
-  /** The simulated duration of one SIMD kernel call. */
-  private Duration call = Duration.ofSeconds(1);
-
-  private long nanos;
-  private int rowsOfLastCall;
+      new AdaptiveDistanceKernels(() -> new KernelGate<>(() -> SIMD, SIMD, _ -> {}, () -> 0));
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3, 7, 8, 9, 16, 17, 31, 32, 33, 40, 63, 64, 65, 100, 127, 384, 1001})
@@ -39,63 +31,23 @@ class AdaptiveDistanceKernelsTest {
     for (var distance : Distance.values()) {
       SIMD.scan(distance, query, rows, 4L * dimension, ROWS, expected);
       warming.scan(distance, query, rows, 4L * dimension, ROWS, scores);
-      assertThat(rowsOfLastCall).isLessThan(ROWS);
       assertThat(scores).as("%s, in order", distance).isEqualTo(expected);
 
       SIMD.gather(distance, query, rows, at, ROWS, expected);
       warming.gather(distance, query, rows, at, ROWS, scores);
-      assertThat(rowsOfLastCall).isLessThan(ROWS);
       assertThat(scores).as("%s, chosen", distance).isEqualTo(expected);
+      assertThat(warming.score(distance, query, rows, 4L * dimension * at[0]))
+          .isEqualTo(expected[0]);
     }
   }
 
   @Test
-  void slowKernelsGetAFewRowsAndOptimisedOnesAll() {
-    assertThat(simdRows(Distance.DOT)).isEqualTo(2);
-    assertThat(simdRows(Distance.DOT)).isEqualTo(2);
+  void noRowsAreNoSample() {
+    var scores = new float[] {7};
 
-    call = Duration.ofNanos(100);
-    assertThat(simdRows(Distance.DOT)).as("the probe that finds it out").isEqualTo(2);
-    assertThat(simdRows(Distance.DOT)).isEqualTo(ROWS);
+    warming.scan(Distance.DOT, numbers(8), MemorySegment.NULL, 0, 0, scores);
 
-    call = Duration.ofSeconds(1);
-    assertThat(simdRows(Distance.DOT)).isEqualTo(ROWS);
-    assertThat(simdRows(Distance.DOT)).as("after a pause of the thread").isEqualTo(ROWS);
-    assertThat(simdRows(Distance.EUCLID)).as("another kernel").isEqualTo(2);
-  }
-
-  @Test
-  void noRowsTellNothingOfTheSpeed() {
-    call = Duration.ZERO;
-    warming.scan(Distance.DOT, numbers(8), MemorySegment.NULL, 0, 0, new float[0]);
-
-    assertThat(simdRows(Distance.DOT)).isEqualTo(2);
-  }
-
-  private int simdRows(Distance distance) {
-    var rows = rows(ROWS * 8);
-    warming.scan(distance, numbers(8), rows, 0, ROWS, new float[ROWS]);
-    return rowsOfLastCall;
-  }
-
-  private long now() {
-    return nanos;
-  }
-
-  /**
-   * Returns kernels that record the row count, which is the fifth argument of {@code scan} and
-   * {@code gather}.
-   */
-  private DistanceKernels counted() {
-    return (DistanceKernels)
-        Proxy.newProxyInstance(
-            DistanceKernels.class.getClassLoader(),
-            new Class<?>[] {DistanceKernels.class},
-            (_, method, arguments) -> {
-              nanos += call.toNanos();
-              rowsOfLastCall = (int) arguments[4];
-              return method.invoke(SIMD, arguments);
-            });
+    assertThat(scores).containsExactly(7);
   }
 
   private MemorySegment rows(int numbers) {

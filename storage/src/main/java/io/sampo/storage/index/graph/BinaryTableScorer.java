@@ -38,7 +38,7 @@ final class BinaryTableScorer implements GraphQueryScorer {
   @Override
   public float score(int row) {
     var _ =
-        BinaryQuantizedKernels.forWalk()
+        BinaryQuantizedKernels.forEstimates()
             .estimate(
                 query,
                 table.memory(),

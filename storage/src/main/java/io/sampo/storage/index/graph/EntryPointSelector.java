@@ -46,7 +46,7 @@ final class EntryPointSelector {
    * estimated from their binary-quantized vectors.
    */
   static void choose(Graph graph, BinaryQuantizedQuery query, int most, BeamCandidateList beam) {
-    var codes = BinaryQuantizedKernels.forWalk();
+    var codes = BinaryQuantizedKernels.forEstimates();
     var entries = graph.entries();
     float middle = query.centroidSimilarity();
     beam.reset(Math.min(most, ROWS));

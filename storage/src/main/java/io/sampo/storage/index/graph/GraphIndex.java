@@ -206,7 +206,7 @@ public final class GraphIndex {
   public boolean search(float[] query, int ef, GraphSearchFilter scope, int limit, Hits hits) {
     // Raise ef to compensate for quantization error. Filtered searches do not need this, because
     // they never stop early.
-    boolean isWidened = isGuidedByFourBits() && scope.accepted() == null;
+    boolean isWidened = isGuidedByFourBits() && scope.allowsEarlyStop();
     return search(exact, query, isWidened ? ef + ef / 3 : ef, scope, limit, hits);
   }
 
@@ -264,7 +264,7 @@ public final class GraphIndex {
     int wanted = width(ef, scope, most);
     var isRough = searches == estimating && settings().bits() < MIN_EARLY_STOP_BITS;
     var reach =
-        scope.accepted() == null && !isRough
+        scope.allowsEarlyStop() && !isRough
             ? GraphSearchStopCriteria.of(
                 settings(), wanted, most, content.graph().rows().distance())
             : GraphSearchStopCriteria.of(settings().width(wanted));

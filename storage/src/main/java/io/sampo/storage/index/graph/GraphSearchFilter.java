@@ -13,14 +13,26 @@ import org.jspecify.annotations.Nullable;
  * @param maxWidening the factor by which rejected rows may widen the beam before the search gives
  *     up
  * @param hints further entry points, which are probably near the query
+ * @param rejectsFew true if only a few deleted rows are rejected. The accepted ones are then as
+ *     well connected as all rows, so the search may stop as early as one without a filter.
  */
 public record GraphSearchFilter(
     @Nullable IntPredicate accepted,
     int @Nullable [] first,
     boolean skips,
     double maxWidening,
-    int[] hints) {
+    int[] hints,
+    boolean rejectsFew) {
   public static final GraphSearchFilter ALL = new GraphSearchFilter(null, null, false, 1);
+
+  public GraphSearchFilter(
+      @Nullable IntPredicate accepted,
+      int @Nullable [] first,
+      boolean skips,
+      double maxWidening,
+      int[] hints) {
+    this(accepted, first, skips, maxWidening, hints, false);
+  }
 
   public GraphSearchFilter(
       @Nullable IntPredicate accepted, int @Nullable [] first, boolean skips, double maxWidening) {
@@ -42,6 +54,10 @@ public record GraphSearchFilter(
   /** Returns the largest beam in which to look for {@code width} accepted rows. */
   int maxWidth(int width) {
     return accepted == null ? width : (int) Math.max(width, width * maxWidening);
+  }
+
+  boolean allowsEarlyStop() {
+    return accepted == null || rejectsFew;
   }
 
   boolean has(int row) {

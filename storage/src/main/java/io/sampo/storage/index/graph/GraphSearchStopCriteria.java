@@ -38,13 +38,17 @@ record GraphSearchStopCriteria(int rows, float beyond, int rank) {
         width + more, Math.max(0.04f, 0.061f * growth - 0.145f), rank);
   }
 
+  boolean stopsEarly() {
+    return beyond != Float.POSITIVE_INFINITY;
+  }
+
   /**
    * Returns the minimum similarity of a row worth expanding. It never decreases during a search.
    *
    * @param worst score of the worst result, or negative infinity while there are too few
    */
   float floor(Distance distance, float worst) {
-    if (worst == Float.NEGATIVE_INFINITY || beyond == Float.POSITIVE_INFINITY) {
+    if (worst == Float.NEGATIVE_INFINITY || !stopsEarly()) {
       return Float.NEGATIVE_INFINITY;
     }
     return ScaledDistanceScoreConverter.of(distance, worst, 1 + beyond);

@@ -20,7 +20,7 @@ final class InlineStorageGraphSearch implements GraphTraversal {
   private final BeamCandidateList beam = new BeamCandidateList();
 
   private final BeamCandidateList rejected = new BeamCandidateList();
-  private BinaryQuantizedKernels codes = BinaryQuantizedKernels.forWalk();
+  private BinaryQuantizedKernels codes = BinaryQuantizedKernels.forEstimates();
 
   /** Filtered-out neighbors whose own neighbors are still to be visited (ACORN). */
   private int[] between = new int[0];
@@ -47,18 +47,19 @@ final class InlineStorageGraphSearch implements GraphTraversal {
       GraphSearchFilter scope,
       BeamCandidateList found) {
     var links = graph.links();
-    codes = BinaryQuantizedKernels.forWalk();
+    codes = BinaryQuantizedKernels.forEstimates();
     query.set(vector);
     comparison.set(vector, query);
     expanded.reset(graph.rows().count());
     EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
     int wanted = found.capacity();
-    boolean isFiltered = scope.accepted() != null;
+    boolean isFiltered = scope.accepted() != null && !reach.stopsEarly();
     if (isFiltered) {
       found.resize(Math.max(wanted, reach.rows() / 2));
     }
     rejected.reset(0);
     rejected.resize(1 + scope.maxWidth(reach.rows()) / 2);
+    int visits = 0;
     for (int row = beam.expand(); row >= 0 && !isOverflowing(); row = beam.expand()) {
       if (!expanded.add(row)) {
         continue;
@@ -71,6 +72,7 @@ final class InlineStorageGraphSearch implements GraphTraversal {
         break;
       }
       float score = compare(links, row);
+      visits++;
       if (scope.has(row)) {
         found.offer(BeamCandidateList.entry(score, row));
       } else {
@@ -84,7 +86,7 @@ final class InlineStorageGraphSearch implements GraphTraversal {
         follow(links, row, score, floor);
       }
     }
-    var outcome = isFiltered ? judge(found, reach.rows()) : SearchOutcome.COMPLETE;
+    var outcome = isFiltered ? judge(found, reach.rows()) : judgeEarlyStop(found, visits);
     found.resize(wanted);
     return outcome;
   }
@@ -97,6 +99,16 @@ final class InlineStorageGraphSearch implements GraphTraversal {
     return isOverflowing() || found.size() < width / (2 * ENTRIES_PER_ROW)
         ? SearchOutcome.INCOMPLETE
         : SearchOutcome.of(rejected.countAbove(found.scoreAt(1)), rejected.size() + found.size());
+  }
+
+  /** Few rows are rejected in all, but a deletion by filter may have taken those near the query. */
+  private SearchOutcome judgeEarlyStop(BeamCandidateList found, int visits) {
+    if (rejected.size() == 0) {
+      return SearchOutcome.COMPLETE;
+    }
+    return isOverflowing() || found.size() < found.capacity()
+        ? SearchOutcome.INCOMPLETE
+        : SearchOutcome.of(rejected.countAbove(found.scoreAt(1)), visits);
   }
 
   @Override
