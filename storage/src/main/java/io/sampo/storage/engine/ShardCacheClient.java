@@ -6,6 +6,7 @@ import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -79,7 +80,7 @@ final class ShardCacheClient implements PageCache.Client {
     var sealed = sealed();
     sealed.forEach(InlineCopier::dropUnwanted);
     if (sealed.stream().anyMatch(view -> view.segment().cache().level() == CacheLevel.INLINE)) {
-      runInBackground(this::writeInlineCopies);
+      runOn(settings.urgent(), this::writeInlineCopies); // only searches ask for a copy
     }
   }
 
@@ -97,8 +98,12 @@ final class ShardCacheClient implements PageCache.Client {
 
   /** Runs an action on the mapped files with the shard's merges, unless the shard closes first. */
   void runInBackground(Runnable action) {
+    runOn(settings.background(), action);
+  }
+
+  private void runOn(Executor executor, Runnable action) {
     try {
-      settings.background().execute(() -> whileOpen(action));
+      executor.execute(() -> whileOpen(action));
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
     }

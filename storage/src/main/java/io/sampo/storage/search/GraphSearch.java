@@ -31,10 +31,15 @@ public final class GraphSearch implements SegmentSearchStrategy {
   /** Rows that enter the beam, and are tested, for each one that stays in it. */
   private static final int TESTS_PER_BEAM_ROW = 4;
 
-  /** For more hits, or if more rows are rejected, an inline copy is no faster than its graph. */
+  /**
+   * For more hits, or if a filter rejects more rows, an inline copy is no faster than its graph.
+   */
   private static final int MAX_INLINE_LIMIT = 20;
 
   private static final double MIN_INLINE_ACCEPTED = 0.9;
+
+  /** The share of live rows from which deletions count as few. A vacuum is due at 0.8. */
+  private static final double MIN_FEW_DELETED = 0.75;
 
   /** With this part of a small shard's default beam, a copy finds as much as its graph. */
   private static final double SMALL_INLINE_EF = 0.85;
@@ -154,7 +159,7 @@ public final class GraphSearch implements SegmentSearchStrategy {
   private GraphIndex fastestForm() {
     if (params.wanted() > MAX_INLINE_LIMIT
         || params.ef() < SearchPlan.FILTERED_EF_PER_HIT * params.wanted()
-        || params.accepted() < MIN_INLINE_ACCEPTED) {
+        || (params.accepted() < MIN_INLINE_ACCEPTED && !rejectsFew())) {
       return graph;
     }
     if (graph.linked() / query.search().fraction() >= InlineCopy.MIN_SEARCHED_ROWS) {
@@ -165,12 +170,17 @@ public final class GraphSearch implements SegmentSearchStrategy {
     return copy != null && isInline ? copy : graph;
   }
 
+  /** Returns true if there is no filter, and few rows or none are deleted. */
+  private boolean rejectsFew() {
+    return plan.matchesAll() && params.group() == null && params.accepted() >= MIN_FEW_DELETED;
+  }
+
   /** Returns the beam for the form of the graph that was chosen. */
   private int ef() {
     return isInline
             && graph.linked() < InlineCopy.MIN_SEARCHED_ROWS
             && query.search().fraction() < 1
-            && params.accepted() >= 1
+            && (params.accepted() >= 1 || rejectsFew())
             && query.search().params().hnswEf() == null
         ? (int) Math.ceil(SMALL_INLINE_EF * params.ef())
         : params.ef();
@@ -191,7 +201,8 @@ public final class GraphSearch implements SegmentSearchStrategy {
         group == null ? null : spread(group),
         params.skips() && !isWhole,
         HnswSearchBeamWidth.maxWidening(params.ef(), params.accepted(), scanCost),
-        group == null ? excludedRows() : new int[0]);
+        group == null ? excludedRows() : new int[0],
+        rejectsFew() && !params.skips());
   }
 
   /**

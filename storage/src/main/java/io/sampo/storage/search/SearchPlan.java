@@ -73,6 +73,9 @@ public final class SearchPlan {
 
   private static final float ERROR_MARGIN = 2.5f;
 
+  /** The margin for a segment without a graph. It misses one in 700 of the very last hits. */
+  private static final float BACKLOG_ERROR_MARGIN = 3;
+
   /** Minimum number of rows for which binary quantization pays off. */
   private static final int MIN_ROWS_FOR_CODES = 500;
 
@@ -476,7 +479,9 @@ public final class SearchPlan {
       DenseFieldStorage dense, BinaryQuantizedVectorTable table, long blocks) {
     var graph = dense.graph();
     float errorMargin =
-        graph == null || graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN;
+        graph == null
+            ? BACKLOG_ERROR_MARGIN
+            : graph.settings().group() != 0 ? STRICT_ERROR_MARGIN : ERROR_MARGIN;
     return new CodedSegment(
         query, view, segment, slot, dense.rows(), filter, table, blocks, errorMargin);
   }

@@ -79,6 +79,29 @@ class InlineCopyTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "ORDINARY, COSINE, 6, 0",
+    "ORDINARY, COSINE, 20, 150",
+    "CLUSTERED, EUCLID, 20, 150",
+    "DUPLICATES, COSINE, 20, 150",
+    "UNEQUAL_LENGTHS, DOT, 6, 0"
+  })
+  void bothFormsFindAsMuchAfterDeletionsThatNeedNoVacuumYet(
+      VectorDistribution data, Distance metric, int step, int nearest) {
+    try (var rig = indexed(data, metric, null)) {
+      double whole = rig.recall(SearchParams.DEFAULT, 1);
+
+      rig.delete(step, nearest);
+      double compact = rig.recall(SearchParams.DEFAULT, 1);
+      searchOften(rig);
+
+      assertThat(copy(rig).index()).isNotNull();
+      assertThat(List.of(compact, rig.recall(SearchParams.DEFAULT, 1)))
+          .allSatisfy(recall -> assertThat(recall).isGreaterThan(whole - 0.02));
+    }
+  }
+
   @Test
   void onlyABusyGraphWithRoomHasACopyAndNoFileShowsIt() throws IOException {
     try (var rig = indexed(VectorDistribution.ORDINARY, Distance.COSINE, null)) {

@@ -25,6 +25,8 @@ import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +54,7 @@ public final class RecallHarness implements AutoCloseable {
 
   private final VectorParams params;
   private final EngineHarness rig;
+  private final BitSet deleted = new BitSet();
 
   /** Each point and query has one vector, or several if the field is a multivector. */
   private final List<float[][]> points;
@@ -103,8 +106,7 @@ public final class RecallHarness implements AutoCloseable {
     return params.multivector();
   }
 
-  private CollectionConfig config(
-      long indexingKilobytes, @Nullable QuantizationConfig quantization) {
+  CollectionConfig config(long indexingKilobytes, @Nullable QuantizationConfig quantization) {
     var optimizers =
         new OptimizersConfig(null, null, 1L, null, null, indexingKilobytes, null, null, null);
     var plain = EngineHarness.config(VectorsConfig.unnamed(params), optimizers);
@@ -136,10 +138,25 @@ public final class RecallHarness implements AutoCloseable {
     rig.runBackground();
   }
 
+  /** Deletes every {@code step}th point, and the {@code nearest} ones to each query. */
+  void delete(int step, int nearest) {
+    IntStream.range(0, points.size()).filter(id -> id % step == 0).forEach(deleted::set);
+    for (var scores : truth) {
+      IntStream.range(0, scores.length)
+          .boxed()
+          .sorted(Comparator.comparingDouble(id -> -scores[id]))
+          .limit(nearest)
+          .forEach(deleted::set);
+    }
+    rig.apply(
+        new UpdateOperation.DeletePoints(
+            deleted.stream().<PointId>mapToObj(PointId::num).toList()));
+  }
+
   /** Returns the segment that holds the points. */
   public SegmentView segment() {
     return rig.engine().view().seen().stream()
-        .filter(view -> view.live() == points.size())
+        .filter(view -> view.bound() == points.size())
         .findFirst()
         .orElseThrow();
   }
@@ -154,7 +171,7 @@ public final class RecallHarness implements AutoCloseable {
 
   /** Like {@link #recall(SearchParams, int)}, for one shard of several. */
   double recall(SearchParams search, int step, @Nullable ShardShare share) {
-    IntPredicate matches = id -> id % step == 0;
+    IntPredicate matches = id -> id % step == 0 && !deleted.get(id);
     var ids =
         IntStream.range(0, points.size())
             .filter(matches)
