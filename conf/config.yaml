@@ -227,7 +227,7 @@ storage:
     # Replicas that this node keeps open; the least recently used ones close first. 0 derives the
     # number from the heap and from the limits on open files and memory mappings.
     max_open_replicas: 0
-  # Searches the node's own data once per start, so that the first searches of clients are fast.
+  # Rehearses searches and writes once per start, so that the first ones of clients are fast.
   warm_up: true
 
   wal:

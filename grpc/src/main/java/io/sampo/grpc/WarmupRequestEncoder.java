@@ -2,6 +2,7 @@ package io.sampo.grpc;
 
 import com.google.common.primitives.Floats;
 import io.sampo.proto.Common;
+import io.sampo.proto.JsonWithInt;
 import io.sampo.proto.Points;
 
 /** Encodes the gRPC requests that a node sends to itself to warm up. */
@@ -33,7 +34,7 @@ public final class WarmupRequestEncoder {
     return query.build().toByteArray();
   }
 
-  /** Encodes an upsert of one point with an unnamed vector. */
+  /** Encodes an upsert of one point with an unnamed vector and a payload, which waits. */
   public static byte[] upsert(String collection, long id, float[] vector) {
     var point = Points.PointStruct.newBuilder().setId(Common.PointId.newBuilder().setNum(id));
     point
@@ -41,7 +42,11 @@ public final class WarmupRequestEncoder {
         .getVectorBuilder()
         .getDenseBuilder()
         .addAllData(Floats.asList(vector));
+    point
+        .putPayload("number", JsonWithInt.Value.newBuilder().setIntegerValue(id).build())
+        .putPayload("text", JsonWithInt.Value.newBuilder().setStringValue("point " + id).build());
     return Points.UpsertPoints.newBuilder()
+        .setWait(true)
         .setCollectionName(collection)
         .addPoints(point)
         .build()

@@ -100,6 +100,8 @@ final class Node {
   private @Nullable LocalNode local;
   private @Nullable ServerBinding metricsServer;
   private @Nullable Warmup warmup;
+  private int restPort;
+  private int grpcPort;
 
   /** True while all servers are listening. */
   private volatile boolean serving;
@@ -145,6 +147,7 @@ final class Node {
     }
     var node = new Node(storageLock, system.join(), scaleDown);
     try {
+      new ScratchNode(settings.storagePath()).delete();
       node.open(
           settings,
           peering.isPresent()
@@ -157,6 +160,19 @@ final class Node {
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop(null); // a peer that failed to start is never drained
+      throw e;
+    }
+  }
+
+  /** Starts a {@link ScratchNode}, which leaves the process and the disk to the real node. */
+  static Node startScratch(NodeSettings settings) throws StartFailure {
+    var storageLock = StorageLock.take(settings.storagePath());
+    var node = new Node(storageLock, dataPlane(settings), null);
+    try {
+      node.open(settings, Optional.empty(), StartupSnapshotRestore.NONE);
+      return node;
+    } catch (StartFailure | RuntimeException e) {
+      node.stop();
       throw e;
     }
   }
@@ -205,6 +221,7 @@ final class Node {
           new Warmup(
               opened,
               new WarmupServerLauncher(system, settings, memory, api)::start,
+              new ScratchNode(settings.storagePath())::start,
               new ClientRequestCounts(telemetry.rest(), telemetry.grpc()));
       warmup.start();
     }
@@ -221,7 +238,8 @@ final class Node {
               api,
               telemetry.grpc(),
               () -> opened.cluster().ready(Duration.ZERO).thenApply(ready -> ready && serving));
-      LOG.info("gRPC on {}:{}", shown, portOf(bound(grpc, ServiceKeys.GRPC_PORT, port)));
+      grpcPort = portOf(bound(grpc, ServiceKeys.GRPC_PORT, port));
+      LOG.info("gRPC on {}:{}", shown, grpcPort);
     }
     int httpPort = settings.get(ServiceKeys.HTTP_PORT);
     var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, true);
@@ -231,7 +249,8 @@ final class Node {
             ModuleSettingsFactory.rest(settings, memory, host, httpPort, security, () -> serving),
             api,
             FolderStaticAssetProvider.select(settings.config()));
-    LOG.info("REST on {}:{}", shown, portOf(bound(rest, ServiceKeys.HTTP_PORT, httpPort)));
+    restPort = portOf(bound(rest, ServiceKeys.HTTP_PORT, httpPort));
+    LOG.info("REST on {}:{}", shown, restPort);
     if (settings.get(ServiceKeys.METRICS_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.METRICS_PORT).get();
       var scraped = ModuleSettingsFactory.metrics(settings, memory, port, () -> serving);
@@ -351,10 +370,17 @@ final class Node {
 
   static StartFailure unreadable(NodeSettings settings, RuntimeException e) {
     var failure = cause(e, StorageException.class);
+    if (failure == null && cause(e, TimeoutException.class) != null) {
+      return new StartFailure(
+          "The start took too long, which does not mean that the data are damaged. Start again,"
+              + " with more CPU or a faster disk if this recurs",
+          e);
+    }
+    var cause = Objects.requireNonNullElse(e.getCause(), e);
     var reason =
         failure != null
             ? failure.failure().describe()
-            : String.valueOf(e.getCause() == null ? e.getMessage() : e.getCause().getMessage());
+            : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     var advice =
         failure != null && failure.isDiskFull()
             ? "Free a few megabytes on the volume of %s, and start again"
@@ -372,6 +398,15 @@ final class Node {
       }
     }
     return null;
+  }
+
+  int restPort() {
+    return restPort;
+  }
+
+  /** Returns the gRPC port, or 0 if there is none. */
+  int grpcPort() {
+    return grpcPort;
   }
 
   /** Returns the node's Kamon metrics. */

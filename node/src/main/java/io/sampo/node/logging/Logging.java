@@ -47,6 +47,7 @@ public final class Logging extends ContextAwareBase implements Configurator {
     context.getLogger("org.apache.pekko.remote").setLevel(Level.ERROR);
     context.getLogger("org.apache.pekko.stream.Materializer").setLevel(Level.ERROR);
     context.addTurboFilter(new BrokenResponseFilter());
+    context.addTurboFilter(new QuietThreadsFilter());
     // Microsoft's libraries log each error that they throw, with the signatures that it quotes.
     context.getLogger("com.azure").setLevel(Level.OFF);
     context.getLogger("com.microsoft.aad").setLevel(Level.OFF);

@@ -5,24 +5,27 @@ import io.sampo.cluster.peer.JitWarmupDataSource;
 import io.sampo.cluster.peer.LocalNode;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Warms up the JIT compiler by sending searches to this node. It runs once per process, on its own
- * thread, as soon as the node has a vector index. It pauses while clients search often, because
- * their requests exercise the same code, and while shards move.
- */
+/// Warms up the JIT compiler with requests that this process sends to itself. It runs once per
+/// process, on its own thread, within the CPU budget of {@link WarmupProgress}.
+///
+/// - *Searches* come first, as soon as the node has a vector index. They pause while clients search
+///   often, because their requests exercise the same code, and while shards move.
+/// - *Writes* go to a scratch node, and only while the process has nothing else to do.
 public final class Warmup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Warmup.class);
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The searches that never pause. They are enough for the JIT to compile the distance kernels. */
+  /** The searches that do not wait for moves. They take the request path out of the interpreter. */
   private static final int FIRST_SEARCHES = 600;
 
   /**
@@ -42,10 +45,26 @@ public final class Warmup implements AutoCloseable {
    */
   private static final int BUSY_SEARCHES = 15;
 
+  /** The same during the first searches, when a single client gets only a few through. */
+  private static final int FIRST_BUSY_SEARCHES = 3;
+
+  /**
+   * Clients that have waited for this start get their first responses before the warm-up begins.
+   */
+  private static final int FIRST_PAUSE_ROUNDS = 4;
+
   /** An idle warm-up pauses this many times as long as it works, but at most a minute. */
   private static final int IDLE_PAUSE_FACTOR = 200;
 
   private static final int MAX_IDLE_ROUNDS = 240;
+
+  /** Writes begin once the process has used less than a tenth of a core for this long. */
+  private static final Duration QUIET = Duration.ofSeconds(5);
+
+  private static final int QUIET_CPU_DIVISOR = 10;
+
+  /** The client requests per round that end the writes. An upload has more. */
+  private static final int BUSY_REQUESTS = 4;
 
   private static final int MAX_SAMPLES = 64;
   private static final int MAX_SAMPLE_VALUES = 1 << 15;
@@ -67,6 +86,7 @@ public final class Warmup implements AutoCloseable {
 
   private final LocalNode node;
   private final Function<PointsApi, Servers> startServers;
+  private final Supplier<Optional<Servers>> startScratchNode;
   private final ClientRequestCounts clients;
   private final CompletableFuture<Void> warm = new CompletableFuture<>();
   private final Thread thread =
@@ -77,12 +97,19 @@ public final class Warmup implements AutoCloseable {
   private long countedClientSearches;
   private long countedClientUpdates;
   private long lastLookupNanos;
+  private boolean areSearchesReported;
+  private long quietSinceNanos = System.nanoTime();
+  private Duration cpuBeforeQuiet = Duration.ZERO;
 
   /** Creates a warm-up that has not started. */
   public Warmup(
-      LocalNode node, Function<PointsApi, Servers> startServers, ClientRequestCounts clients) {
+      LocalNode node,
+      Function<PointsApi, Servers> startServers,
+      Supplier<Optional<Servers>> startScratchNode,
+      ClientRequestCounts clients) {
     this.node = node;
     this.startServers = startServers;
+    this.startScratchNode = startScratchNode;
     this.clients = clients;
   }
 
@@ -104,9 +131,11 @@ public final class Warmup implements AutoCloseable {
 
   private void run() {
     try {
+      pause(FIRST_PAUSE_ROUNDS);
       for (int failures = 0; isOpen() && !progress.isComplete(); ) {
         try {
           step();
+          reportSearches();
         } catch (IOException | RuntimeException e) {
           if (++failures == MAX_FAILURES) {
             LOG.warn("The warm-up failed, so the first searches may be slow: {}", e.toString());
@@ -115,16 +144,22 @@ public final class Warmup implements AutoCloseable {
           pause(1);
         }
       }
-      if (isOpen()) {
-        LOG.info(
-            "Warm-up finished after {} searches and {} ms of CPU time",
-            progress.searches(),
-            progress.cpu().toMillis());
-      }
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
       warm.complete(null);
+    }
+  }
+
+  /** Logs the end of the searches once. The writes may have to wait much longer for their turn. */
+  private void reportSearches() {
+    if (!areSearchesReported && !progress.needs(true)) {
+      areSearchesReported = true;
+      warm.complete(null);
+      LOG.info(
+          "Warm-up finished after {} searches and {} ms of CPU time",
+          progress.searches(),
+          progress.cpu().toMillis());
     }
   }
 
@@ -136,8 +171,11 @@ public final class Warmup implements AutoCloseable {
     }
     if (target.isPresent() && progress.needs(target.get().indexed())) {
       search(target.get());
+    } else if (progress.needsWrites() && isQuiet()) {
+      write();
     } else {
       countClientSearches(false);
+      countClientUpdates();
       // Choosing a target inspects every replica, and a node without a graph repeats that forever.
       // The lower of two timings ignores a single delay, such as a garbage collection.
       long lookupNanos = System.nanoTime() - startNanos;
@@ -152,6 +190,10 @@ public final class Warmup implements AutoCloseable {
    * spent. If the field is mostly unindexed, also stops when the choice of target changes.
    */
   private void search(JitWarmupDataSource.Target target) throws IOException, InterruptedException {
+    if (countClientSearches(target.indexed()) >= busySearches()) {
+      pause(1); // even the start of the private servers would delay them
+      return;
+    }
     var access = node.warmup();
     int samples = Math.clamp(MAX_SAMPLE_VALUES / target.dimensions(), 1, MAX_SAMPLES);
     var vectors = access.sample(target, samples).toCompletableFuture().join();
@@ -164,8 +206,8 @@ public final class Warmup implements AutoCloseable {
       while (isOpen()
           && progress.needs(target.indexed())
           && (target.indexed() || access.findTarget().filter(target::equals).isPresent())) {
-        if (countClientSearches(target.indexed()) >= BUSY_SEARCHES
-            || (!target.indexed() && isUploading())
+        if (countClientSearches(target.indexed()) >= busySearches()
+            || (countClientUpdates() > 0 && !target.indexed())
             || delaysOtherWork()) {
           pause(1);
         } else {
@@ -182,7 +224,7 @@ public final class Warmup implements AutoCloseable {
     double grpcShare = clients.grpcShare();
     int sent = 0;
     while (System.nanoTime() - end < 0
-        && clients.searches() - countedClientSearches < BUSY_SEARCHES) {
+        && clients.searches() - countedClientSearches < busySearches()) {
       long start = System.nanoTime();
       sent += client.search(grpcShare);
       if (warm.isDone() || progress.searches() + sent >= FIRST_SEARCHES) {
@@ -205,16 +247,60 @@ public final class Warmup implements AutoCloseable {
     return added;
   }
 
-  /** The first searches never wait, because a client's search would be very slow without them. */
+  private int busySearches() {
+    return progress.searches() < FIRST_SEARCHES ? FIRST_BUSY_SEARCHES : BUSY_SEARCHES;
+  }
+
+  /** The first searches do not wait, because a client's search would be very slow without them. */
   private boolean delaysOtherWork() {
     return progress.searches() >= FIRST_SEARCHES && node.warmup().isMovingData();
   }
 
-  /** Returns true if clients have written since the last call. */
-  private boolean isUploading() {
-    long before = countedClientUpdates;
-    countedClientUpdates = clients.updates();
-    return countedClientUpdates != before;
+  /** Like {@link #countClientSearches}, for updates. */
+  private long countClientUpdates() {
+    long added = clients.updates() - countedClientUpdates;
+    countedClientUpdates += added;
+    progress = progress.plusWrites(added, Duration.ZERO);
+    return added;
+  }
+
+  /** Returns true at the end of each period in which the process was almost idle. */
+  private boolean isQuiet() {
+    var elapsed = Duration.ofNanos(System.nanoTime() - quietSinceNanos);
+    if (elapsed.compareTo(QUIET) < 0) {
+      return false;
+    }
+    var used = WarmupCpuTimeMeter.total().minus(cpuBeforeQuiet);
+    cpuBeforeQuiet = cpuBeforeQuiet.plus(used);
+    quietSinceNanos += elapsed.toNanos();
+    return used.multipliedBy(QUIET_CPU_DIVISOR).compareTo(elapsed) < 0;
+  }
+
+  /** Writes to a scratch node until that is no longer needed, or clients keep this node busy. */
+  private void write() throws IOException {
+    var cpu = WarmupCpuTimeMeter.now();
+    var scratch = startScratchNode.get();
+    if (scratch.isEmpty()) {
+      return;
+    }
+    try (var servers = scratch.get();
+        var client = new UpsertClient(servers)) {
+      countClientSearches(false);
+      countClientUpdates();
+      do {
+        int sent = 0;
+        double grpcShare = clients.grpcShare();
+        for (long end = System.nanoTime() + ROUND.toNanos(); System.nanoTime() - end < 0; sent++) {
+          client.upsert(grpcShare);
+        }
+        var cost = WarmupCpuTimeMeter.now().minus(cpu);
+        cpu = cpu.plus(cost);
+        progress = progress.plusWrites(sent, cost);
+      } while (isOpen()
+          && progress.needsWrites()
+          && countClientSearches(false) + countClientUpdates() < BUSY_REQUESTS);
+    }
+    LOG.debug("Rehearsed writes for {} ms of CPU time", progress.writeCpu().toMillis());
   }
 
   private void pause(int rounds) throws InterruptedException {
@@ -225,7 +311,7 @@ public final class Warmup implements AutoCloseable {
     return closed.getCount() > 0;
   }
 
-  /** Stops the warm-up, and waits briefly for its last search. */
+  /** Stops the warm-up, and waits briefly for its last request. */
   @Override
   public void close() {
     closed.countDown();

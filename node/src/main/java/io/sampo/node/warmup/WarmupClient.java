@@ -6,12 +6,6 @@ import io.sampo.grpc.WarmupRequestEncoder;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
-import java.net.InetAddress;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -23,7 +17,6 @@ import java.util.List;
  * the searches cover only indexed data, because full scans would use up the warm-up's CPU budget.
  */
 final class WarmupClient implements Closeable {
-  private static final int TIMEOUT_MILLIS = 30_000;
   private static final int LIMIT = 10;
 
   /**
@@ -34,8 +27,7 @@ final class WarmupClient implements Closeable {
   private static final int CONCURRENT_CALLS = 15;
 
   private final JitWarmupDataSource.Target target;
-  private final String apiKey;
-  private final URL url;
+  private final LoopbackRestClient rest;
   private final List<byte[]> restBodies = new ArrayList<>();
   private final List<byte[]> grpcMessages = new ArrayList<>();
   private final LoopbackGrpcClient grpc;
@@ -45,19 +37,8 @@ final class WarmupClient implements Closeable {
   WarmupClient(Warmup.Servers servers, JitWarmupDataSource.Target target, List<float[]> vectors)
       throws IOException {
     this.target = target;
-    apiKey = servers.apiKey();
     var name = URLEncoder.encode(target.collection(), StandardCharsets.UTF_8).replace("+", "%20");
-    var host = InetAddress.getLoopbackAddress().getHostName();
-    url =
-        URI.create(
-                "http://"
-                    + host
-                    + ":"
-                    + servers.restPort()
-                    + "/collections/"
-                    + name
-                    + "/points/query")
-            .toURL();
+    rest = LoopbackRestClient.of(servers, "POST", "/collections/" + name + "/points/query");
     var json = new JsonFactory();
     for (var vector : vectors) {
       boolean withPayload = restBodies.size() % 2 == 0;
@@ -66,7 +47,7 @@ final class WarmupClient implements Closeable {
           WarmupRequestEncoder.query(
               target.collection(), target.vector(), vector, LIMIT, withPayload, !target.indexed()));
     }
-    grpc = new LoopbackGrpcClient(servers.grpcPort(), apiKey);
+    grpc = new LoopbackGrpcClient(servers.grpcPort(), servers.apiKey());
   }
 
   private byte[] restBody(JsonFactory json, float[] vector, boolean withPayload)
@@ -98,26 +79,13 @@ final class WarmupClient implements Closeable {
    */
   int search(double grpcShare) throws IOException {
     if (grpcSearches > grpcShare * (grpcSearches + restSearches)) {
-      post(restBodies.get(restSearches++ % restBodies.size()));
+      rest.send(restBodies.get(restSearches++ % restBodies.size()));
       return 1;
     }
     var messages = new byte[grpcSearches % 2 == 0 ? 1 : CONCURRENT_CALLS][];
     Arrays.setAll(messages, _ -> grpcMessages.get(grpcSearches++ % grpcMessages.size()));
     grpc.call("/qdrant.Points/Query", messages);
     return messages.length;
-  }
-
-  private void post(byte[] body) throws IOException {
-    var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-    connection.setConnectTimeout(TIMEOUT_MILLIS);
-    connection.setReadTimeout(TIMEOUT_MILLIS);
-    connection.setRequestProperty("Content-Type", "application/json");
-    connection.setRequestProperty("api-key", apiKey);
-    connection.setDoOutput(true);
-    connection.getOutputStream().write(body);
-    try (var response = connection.getInputStream()) {
-      response.transferTo(OutputStream.nullOutputStream());
-    }
   }
 
   @Override

@@ -11,8 +11,13 @@ import java.time.Duration;
 final class WarmupCpuTimeMeter {
   private WarmupCpuTimeMeter() {}
 
+  /** Returns the CPU time of the whole process, with its index builds. */
+  static Duration total() {
+    return ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+  }
+
   static Duration now() {
-    var total = ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO);
+    var total = total();
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     for (var thread : threads.getThreadInfo(threads.getAllThreadIds())) {
       if (thread != null && thread.getThreadName().startsWith("sampo-background")) {

@@ -3,14 +3,17 @@ package io.sampo.node.warmup;
 import java.time.Duration;
 
 /**
- * Tracks the searches and CPU time of the JIT warm-up, and decides when it is complete.
+ * Tracks the requests and CPU time of the JIT warm-up, and decides what it still needs.
  *
  * @param searches all searches so far, including those of clients
  * @param indexedSearches the searches that ran after most vectors were indexed
+ * @param writes all updates so far, including those of clients
  * @param cpu the CPU time that the warm-up has cost
+ * @param writeCpu the part of that time that went into writes
  */
-record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
-  static final WarmupProgress NONE = new WarmupProgress(0, 0, Duration.ZERO);
+record WarmupProgress(
+    long searches, long indexedSearches, long writes, Duration cpu, Duration writeCpu) {
+  static final WarmupProgress NONE = new WarmupProgress(0, 0, 0, Duration.ZERO, Duration.ZERO);
 
   /**
    * The total number of warm-up searches. This is enough for the JIT to optimize code that runs
@@ -33,9 +36,25 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
   /** The part of the warm-up's CPU budget that may be spent before most vectors are indexed. */
   static final Duration MAX_CPU_WITHOUT_INDEX = Duration.ofSeconds(17);
 
+  static final long WRITES = 20_000;
+
+  /** Searches leave this much to writes, which is enough to take them out of the interpreter. */
+  static final Duration MIN_WRITE_CPU = Duration.ofSeconds(3);
+
+  /**
+   * Writes leave the rest to searches, which on a new node come later. By then the servers, which
+   * are most of their code, have been compiled.
+   */
+  static final Duration MAX_WRITE_CPU = Duration.ofSeconds(12);
+
   WarmupProgress plus(long more, boolean indexed, Duration cost) {
     return new WarmupProgress(
-        searches + more, indexedSearches + (indexed ? more : 0), cpu.plus(cost));
+        searches + more, indexedSearches + (indexed ? more : 0), writes, cpu.plus(cost), writeCpu);
+  }
+
+  WarmupProgress plusWrites(long more, Duration cost) {
+    return new WarmupProgress(
+        searches, indexedSearches, writes + more, cpu.plus(cost), writeCpu.plus(cost));
   }
 
   /**
@@ -44,12 +63,19 @@ record WarmupProgress(long searches, long indexedSearches, Duration cpu) {
    * @param indexed whether most vectors are indexed
    */
   boolean needs(boolean indexed) {
+    var owed = MIN_WRITE_CPU.minus(writeCpu);
+    var spent = writes < WRITES && owed.isPositive() ? cpu.plus(owed) : cpu;
     return indexed
-        ? (searches < SEARCHES || indexedSearches < INDEXED_SEARCHES) && cpu.compareTo(MAX_CPU) < 0
-        : searches < SEARCHES && cpu.compareTo(MAX_CPU_WITHOUT_INDEX) < 0;
+        ? (searches < SEARCHES || indexedSearches < INDEXED_SEARCHES)
+            && spent.compareTo(MAX_CPU) < 0
+        : searches < SEARCHES && spent.compareTo(MAX_CPU_WITHOUT_INDEX) < 0;
+  }
+
+  boolean needsWrites() {
+    return writes < WRITES && writeCpu.compareTo(MAX_WRITE_CPU) < 0 && cpu.compareTo(MAX_CPU) < 0;
   }
 
   boolean isComplete() {
-    return !needs(true);
+    return !needs(true) && !needsWrites();
   }
 }

@@ -11,6 +11,21 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class WarmupProgressTest {
+  private static final WarmupProgress WRITTEN =
+      NONE.plusWrites(WarmupProgress.WRITES, Duration.ZERO);
+
+  @Test
+  void searchesAndWritesLeaveEachOtherSomeOfOneBudget() {
+    var searched = NONE.plus(1, true, MAX_CPU.minus(WarmupProgress.MIN_WRITE_CPU));
+    var written = NONE.plusWrites(1, WarmupProgress.MAX_WRITE_CPU);
+
+    assertThat(searched.needs(true)).isFalse();
+    assertThat(searched.needsWrites()).isTrue();
+    assertThat(searched.plusWrites(1, WarmupProgress.MIN_WRITE_CPU).isComplete()).isTrue();
+    assertThat(written.needsWrites()).isFalse();
+    assertThat(written.needs(true)).isTrue();
+  }
+
   @Test
   void endsWhenItsCpuTimeIsSpent() {
     assertThat(NONE.plus(1, true, MAX_CPU.minusMillis(1)).isComplete()).isFalse();
@@ -19,7 +34,7 @@ class WarmupProgressTest {
 
   @Test
   void keepsCpuTimeForTheIndex() {
-    var progress = NONE.plus(1, false, MAX_CPU_WITHOUT_INDEX);
+    var progress = WRITTEN.plus(1, false, MAX_CPU_WITHOUT_INDEX);
 
     assertThat(progress.needs(false)).isFalse();
     assertThat(progress.needs(true)).isTrue();
@@ -27,7 +42,7 @@ class WarmupProgressTest {
 
   @Test
   void searchesWithoutAnIndexDoNotCompleteIt() {
-    var progress = NONE.plus(SEARCHES, false, Duration.ZERO);
+    var progress = WRITTEN.plus(SEARCHES, false, Duration.ZERO);
 
     assertThat(progress.isComplete()).isFalse();
     assertThat(progress.plus(INDEXED_SEARCHES, true, Duration.ZERO).isComplete()).isTrue();

@@ -24,6 +24,7 @@ import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.storage.io.CpuQuota;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.time.Duration;
@@ -51,7 +52,7 @@ record StandaloneMetadataServices(
     CompletionStage<Void> recovered)
     implements MetadataServices {
   private static final Duration HEALTH_PERIOD = Duration.ofSeconds(1);
-  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RECOVERY_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofSeconds(30));
 
   static StandaloneMetadataServices start(
       ActorSystem<?> system,
