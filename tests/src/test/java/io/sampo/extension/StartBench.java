@@ -3,7 +3,9 @@ package io.sampo.extension;
 import static io.qdrant.client.PointIdFactory.id;
 import static io.qdrant.client.QueryFactory.nearest;
 import static io.qdrant.client.VectorsFactory.vectors;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.qdrant.client.QdrantClient;
 import io.qdrant.client.QdrantGrpcClient;
@@ -17,6 +19,7 @@ import io.sampo.junit.WithSampo;
 import io.sampo.junit.process.Shell;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.net.HttpURLConnection;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +32,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * {@code ./dev bench junit}: compares a plain start of {@code bin/sampo}, until it is ready, with a
- * test class that writes and searches once. Each test runs in a new JVM, and is timed from before
- * the extension's first step. The two take turns, after a first round that fills the caches.
+ * test class that writes and searches once, over REST or with Qdrant's client. Each test runs in a
+ * new JVM, and is timed from before the extension's first step. They take turns, after a first
+ * round that fills the caches.
  */
 final class StartBench {
   private static final int ROUNDS = Integer.getInteger("sampo.rounds", 7);
@@ -60,6 +64,33 @@ final class StartBench {
 
     @Test
     void finds(Sampo sampo) throws Exception {
+      if (Boolean.getBoolean("rest")) {
+        overRest(sampo);
+      } else {
+        overGrpc(sampo);
+      }
+    }
+
+    private static void overRest(Sampo sampo) throws IOException {
+      send(sampo, "PUT", "", Requests.COLLECTION);
+      send(sampo, "PUT", "/points?wait=true", "{\"points\": [{\"id\": 7, \"vector\": [1, 2]}]}");
+      assertTrue(send(sampo, "POST", "/points/query", "{\"query\": [1, 1]}").contains("\"id\":7"));
+    }
+
+    private static String send(Sampo sampo, String method, String path, String body)
+        throws IOException {
+      var url = sampo.restUri().resolve("/collections/birds" + path).toURL();
+      var connection = (HttpURLConnection) url.openConnection();
+      connection.setRequestMethod(method);
+      connection.setRequestProperty("Content-Type", "application/json");
+      connection.setDoOutput(true);
+      connection.getOutputStream().write(body.getBytes(UTF_8));
+      try (var response = connection.getInputStream()) {
+        return new String(response.readAllBytes(), UTF_8);
+      }
+    }
+
+    private static void overGrpc(Sampo sampo) throws Exception {
       var connection = QdrantGrpcClient.newBuilder(sampo.host(), sampo.grpcPort(), false);
       try (var client = new QdrantClient(connection.build())) {
         var vectors = VectorParams.newBuilder().setSize(2).setDistance(Distance.Dot).build();
@@ -79,13 +110,15 @@ final class StartBench {
 
   public static void main(String[] arguments) throws IOException {
     var plain = new ArrayList<Double>();
-    var test = new ArrayList<Double>();
+    var rest = new ArrayList<Double>();
+    var grpc = new ArrayList<Double>();
     for (int round = 0; round <= ROUNDS; round++) {
       plain.add(startPlainly());
-      test.add(runTest());
-      print("Round " + round, plain.getLast(), test.getLast());
+      rest.add(runTest(true));
+      grpc.add(runTest(false));
+      print("Round " + round, plain.getLast(), rest.getLast(), grpc.getLast());
     }
-    print("Median", medianAfterFirst(plain), medianAfterFirst(test));
+    print("Median", medianAfterFirst(plain), medianAfterFirst(rest), medianAfterFirst(grpc));
   }
 
   private static double startPlainly() throws IOException {
@@ -98,8 +131,9 @@ final class StartBench {
     }
   }
 
-  private static double runTest() throws IOException {
-    var jvm = Jvms.prepare(WriteAndSearch.class, "--enable-native-access=ALL-UNNAMED");
+  private static double runTest(boolean rest) throws IOException {
+    var jvm =
+        Jvms.prepare(WriteAndSearch.class, "--enable-native-access=ALL-UNNAMED", "-Drest=" + rest);
     var process = jvm.redirectError(Redirect.INHERIT).start();
     try (var output = process.inputReader()) {
       var lines = output.readAllLines();
@@ -118,13 +152,15 @@ final class StartBench {
     return rounds.stream().skip(1).sorted().toList().get(ROUNDS / 2);
   }
 
-  private static void print(String name, double plain, double test) {
+  private static void print(String name, double plain, double rest, double grpc) {
     System.out.printf(
         Locale.ROOT,
-        "%s: start %.2f s, test %.2f s, ratio %.2f%n",
+        "%s: start %.2f s, REST %.2f s (%.2f times), gRPC %.2f s (%.2f times)%n",
         name,
         plain,
-        test,
-        test / plain);
+        rest,
+        rest / plain,
+        grpc,
+        grpc / plain);
   }
 }
