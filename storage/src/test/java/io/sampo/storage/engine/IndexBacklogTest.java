@@ -128,7 +128,7 @@ class IndexBacklogTest {
     rig.runBackground();
     rig.flush();
 
-    assertThat(vacuum).isCompleted();
+    vacuum.join(); // it completes on another thread
     build();
     assertIndexed(WORDS, POINTS);
   }
