@@ -204,7 +204,7 @@ class SchemaChangeTest {
         .containsOnlyKeys("");
   }
 
-  /** Removes the settings and the schema, which 0.3.0 does not store. */
+  /** Removes the tombstones, the settings and the schema, which 0.3.0 does not store. */
   private void downgradeSummary(int shard) throws IOException {
     var file = peers.shardFolder(shard).resolve("summary");
     var schema = new ClosedShard(LocalDisk.INSTANCE, peers.shardFolder(shard)).readSchema();
@@ -214,7 +214,7 @@ class SchemaChangeTest {
             StandardCharsets.ISO_8859_1);
     var text = new StringBuilder(Files.readString(file, StandardCharsets.ISO_8859_1));
     int at = text.indexOf(encoded);
-    text.delete(at - Long.BYTES - Integer.BYTES, at + encoded.length());
+    text.delete(at - 3 * Long.BYTES - Integer.BYTES, at + encoded.length());
     var bytes = text.toString().getBytes(StandardCharsets.ISO_8859_1);
     bytes[Integer.BYTES] = 1;
     var crc = new CRC32C();
