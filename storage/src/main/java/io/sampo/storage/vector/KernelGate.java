@@ -1,5 +1,6 @@
 package io.sampo.storage.vector;
 
+import io.sampo.runtime.Backoff;
 import io.sampo.storage.system.ThreadPriority;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -31,6 +32,7 @@ public final class KernelGate<K> {
   private static final int MAX_ROUNDS = 10;
   private static final int SCALAR_CALLS = 20;
   static final long FIRST_PAUSE_CALLS = 1_000;
+  private static final long MAX_PAUSE_CALLS = 1L << 32;
 
   private final Supplier<K> simd;
   private final K scalar;
@@ -40,7 +42,7 @@ public final class KernelGate<K> {
 
   // These need no synchronization: kernels are stateless, and a stale value only delays a step.
   private @Nullable K compiled;
-  private long pauseCalls = FIRST_PAUSE_CALLS;
+  private long pauseCalls;
   private long callsUntilDue;
 
   /** Creates a closed gate. Only the training calls {@code simd}, whose classes load slowly. */
@@ -84,8 +86,8 @@ public final class KernelGate<K> {
       } catch (RuntimeException | InternalError e) {
         LOG.debug("The sample's file was closed or is damaged: {}", e.toString());
       }
+      pauseCalls = Backoff.next(pauseCalls, FIRST_PAUSE_CALLS, MAX_PAUSE_CALLS);
       callsUntilDue = pauseCalls;
-      pauseCalls *= 2;
       isTraining.set(false);
     });
   }
