@@ -23,7 +23,48 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Pure routing and consistency rules for the replicas of a shard. */
+/// Decides which replicas of a shard lead, receive and serve a request, and whether enough of them
+/// have a write. All rules are pure functions of one peer's {@link ReplicaSet}.
+///
+/// ## Terms
+///
+/// - A replica is *in sync* if the catalog says that it has every acknowledged write.
+/// - It is *usable* if it is in sync, and this peer has not disabled it after a failure.
+/// - It has *taken* a write if it has logged it, even if the data then rejected the write.
+///
+/// ## Steps of a write
+///
+/// 1. {@link #leaders} ranks the replicas that may lead it.
+/// 2. {@link #hasMinInSync} and {@link #canReachFactor} stop it if too few replicas are usable.
+/// 3. {@link #targets} lists the replicas that receive it, and {@link #isAwaited} those that count.
+/// 4. {@link #judge} derives a response from their outcomes, and names the replicas to mark Dead.
+///    {@link #reachedMinInSync} can still turn that response into an error.
+/// 5. {@link #missingWrite} and {@link #reachedFactor} check the outcomes against a later set.
+///
+/// ## The two minimums
+///
+/// A write must meet both. They differ in what happens when replicas fail:
+///
+/// | | write consistency factor | `sampo_min_in_sync` |
+/// |---|---|---|
+/// | usable replicas in step 2 | the factor, or all in sync if fewer | the setting |
+/// | checked in step 4 | if a replica has failed | always |
+/// | takers needed there | the factor, or all replicas if fewer | the setting |
+/// | takers that count there | all, also Partial ones and Listeners | those that were usable |
+/// | once too many are Dead | writes continue on the rest | writes fail |
+///
+/// ## Invariants
+///
+/// - Only a committed state lowers the number that the factor needs, and disabling a replica does
+///   not. So a side of a partition with fewer replicas than the factor takes writes only after a
+///   majority of the peers has marked the others Dead.
+/// - A write has one outcome per replica, the leader's first. So no replica counts twice, and none
+///   that has taken the write is marked Dead for it.
+/// - Replicas are marked Dead only for a write that an in-sync or Initializing replica has taken,
+///   and never if a replica has refused its leader as deposed.
+/// - A peer never disables the last in-sync replica that it uses.
+///
+/// See `docs/contributing/protocols.md#writes` and `docs/contributing/protocols.md#reads`.
 public final class ReplicaRoutingAndConsistencyRules {
   private ReplicaRoutingAndConsistencyRules() {}
 
@@ -192,9 +233,7 @@ public final class ReplicaRoutingAndConsistencyRules {
 
   /**
    * Returns true if enough replicas are usable to meet the write consistency factor. Disabling a
-   * replica locally does not lower the required number, because other peers may still write to that
-   * replica. With a factor above one, this keeps both sides of a network partition from accepting
-   * writes.
+   * replica does not lower the required number, because other peers may still write to it.
    */
   public static boolean canReachFactor(ReplicaSet set) {
     return eligibleLeaders(set).size() >= needed(set);
@@ -224,8 +263,12 @@ public final class ReplicaRoutingAndConsistencyRules {
    * @param outcomes one per replica that it was sent to, the leader's first
    */
   public static ReplicatedWriteResult judge(ReplicaSet set, List<WriteOutcome> outcomes) {
+    assert outcomes.getFirst().peer().equals(set.self()) : "the leader is not first: " + outcomes;
+    assert outcomes.stream().map(WriteOutcome::peer).distinct().count() == outcomes.size()
+        : "a replica counts twice: " + outcomes;
     var failures = new ArrayList<Failed>();
     int taken = 0;
+    // Whether a replica that has the shard's whole content has taken the write.
     boolean truth = false;
     for (var outcome : outcomes) {
       switch (outcome) {
@@ -291,6 +334,10 @@ public final class ReplicaRoutingAndConsistencyRules {
         };
   }
 
+  /**
+   * Combines the outcomes of a write that enough replicas have taken. A success has the worst
+   * status, and the operation id of the highest peer. The leader's rejection overrides it.
+   */
   private static ReplicatedWriteResult respond(
       List<WriteOutcome> outcomes, List<Failed> missingWrite) {
     UpdateResult result = null;

@@ -80,6 +80,7 @@ final class PacedTaskQueue<K> {
     if (started == round) {
       running--;
     }
+    assert 0 <= running && running <= unfinished : running + " of " + unfinished + " tasks run";
     startWaiting();
   }
 

@@ -73,6 +73,9 @@ public final class ReplicaSetReplicator implements Replicator {
   }
 
   private void add(PeerId peer, long bytes) {
-    backlogBytes.merge(peer, bytes, (before, more) -> before + more == 0 ? null : before + more);
+    var backlog =
+        backlogBytes.merge(
+            peer, bytes, (before, more) -> before + more == 0 ? null : before + more);
+    assert backlog == null || backlog > 0 : "a backlog of " + backlog + " bytes";
   }
 }

@@ -24,15 +24,66 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
-/**
- * Prevents stale reads from a replica that was offline. Before it serves, the replica fetches
- * missing operations from all other replicas. It waits for a response from every Active replica.
- * The wait for unreachable replicas times out, so that a sole survivor can serve. Thread-safe.
- */
+/// Keeps a replica that may be behind from serving, until it has fetched what it lacks. The catalog
+/// cannot do that: a peer that was away, or whose disk is sick, may not know yet that its replica
+/// is Dead. Thread-safe.
+///
+/// ## Terms
+///
+/// - A *stale* replica serves no reads and leads no writes, whatever its {@link ReplicaState}. It
+///   still logs the writes of other leaders.
+/// - It is also *behind* if it is known to lack a write: a leader has withdrawn it, it has failed
+///   to log what it fetched, or an in-sync replica's WAL did not suffice.
+/// - A peer *follows the log* while it receives the changes of the catalog.
+///
+/// ## States of a replica
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | | Stale | It opens. |
+/// | Serving | Stale | Its peer was paused, has regained a majority, or its consensus has failed. |
+/// | Serving | Stale | It has failed to log a write, or a leader has withdrawn it. |
+/// | Serving | Stale | Its peer is starting, and learns of another in-sync replica. |
+/// | Serving | Stale | Its peer does not follow the log, and a recheck does not end in serving. |
+/// | Stale | Serving | Step 3 allows it, or it is the shard's only replica. |
+///
+/// ## Steps of a catch-up
+///
+/// 1. It waits while the replica is dropped or is being replaced by a full copy, and then for its
+///    turn in a {@link PacedTaskQueue}. A replica that a request needs goes first.
+/// 2. {@link WalCatchUp} fetches from all other replicas, also from Dead ones, which may have taken
+///    writes in a partition. Listeners are asked only if no other replica is in sync.
+/// 3. {@link ReplicaReadinessRule} decides from the responses whether the replica serves, or starts
+///    again at step 1. If an in-sync replica's WAL did not suffice, it also proposes itself as
+///    Dead.
+/// 4. A peer that does not follow the log would not learn of a Dead state. Its replica serves only
+///    while no in-sync one responds, and steps 1 to 3 *recheck* that every second.
+///
+/// ## Reads that may still be stale
+///
+/// - Those before the replica is marked stale. A replica that is cut off cannot tell that it misses
+///   writes, and serves its side of the partition.
+/// - Those after the wait for an in-sync replica has timed out, so that a sole survivor can serve.
+///   The wait is 3 s. It is 10 s if that replica is still opening, or if this peer reaches a
+///   majority without following the log. {@link #markAllStale} shortens both by 2 s. A replica that
+///   is behind and reaches no in-sync one waits without limit, unless its peer has current
+///   metadata.
+///
+/// ## Invariants
+///
+/// - A replica has at most one catch-up at a time, which owns its entry in `staleSince`.
+/// - A replica that is marked stale again during steps 2 and 3 does not serve on their responses.
+///   So it serves only after requests that were sent after the last cause.
+/// - Whatever the time, it does not serve on responses that show it to lack operations, or by which
+///   it needs a recovery.
+///
+/// See `docs/contributing/protocols.md#stale-replicas`.
 public final class StaleReplicaReadGuard {
 
+  /** The pause before the next attempt of a catch-up. */
   private static final Duration PAUSE = Duration.ofMillis(100);
 
+  /** The pause before a recheck, and before an attempt that waits for a disk or a full copy. */
   private static final Duration LATER_PAUSE = Duration.ofSeconds(1);
 
   /**
@@ -189,6 +240,7 @@ public final class StaleReplicaReadGuard {
   }
 
   private void attempt(ReplicaId id) {
+    assert staleSince.containsKey(id) : "the catch-up of " + id + " has already ended";
     var set = sets.of(id);
     if (!set.states().containsKey(set.self()) && replicas.find(id).isPresent()) {
       // The replica was dropped. It must not serve until it is deleted or assigned again.
@@ -262,6 +314,7 @@ public final class StaleReplicaReadGuard {
         : CatchUpResponse.NEEDS_RECOVERY;
   }
 
+  /** Returns true unless the other peer knows the local replica as out of sync. */
   private static boolean servesAs(Optional<ReplicaState> yours) {
     return yours.isEmpty() || yours.get().isActive();
   }
@@ -288,6 +341,7 @@ public final class StaleReplicaReadGuard {
         .toCompletableFuture();
   }
 
+  /** Classifies a failed catch-up: a live peer that rejects it has not opened its replica yet. */
   private CatchUpResponse pending(PeerId peer, Throwable failure) {
     var cause = Futures.cause(failure);
     return cause instanceof RejectedException && peers.allows(PeerUse.CALL, peer)
@@ -314,6 +368,7 @@ public final class StaleReplicaReadGuard {
   private void conclude(ReplicaId id, int demotions, List<CatchUpResponse> said) {
     var local = replicas.find(id);
     var since = staleSince.get(id);
+    assert since != null : "another catch-up of " + id + " has run beside this one";
     if (local.isEmpty() || since == null) {
       staleSince.remove(id);
       behind.remove(id);
@@ -346,6 +401,8 @@ public final class StaleReplicaReadGuard {
       scheduler.later(pause, executor, () -> attempt(id));
       return;
     }
+    assert !ReplicaReadinessRule.provesBehind(said) : id + " lacks operations: " + said;
+    assert !said.contains(CatchUpResponse.NEEDS_RECOVERY) : id + " needs a recovery: " + said;
     staleSince.remove(id);
     behind.remove(id);
     if (!local.get().freshness().markCaughtUp(demotions)) {

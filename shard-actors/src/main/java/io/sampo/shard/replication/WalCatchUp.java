@@ -8,6 +8,7 @@ import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
+import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
@@ -28,10 +29,49 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
-/**
- * Fetches from another replica's WAL the operations that the local replica is missing. Operations
- * commute, so writes continue meanwhile. Idempotent and thread-safe.
- */
+/// Fetches the operations that the local replica lacks from the WAL of another replica, the
+/// *source*. Operations commute, so writes continue meanwhile. Idempotent and thread-safe.
+///
+/// ## Terms
+///
+/// - A *removed* source is one that the catalog no longer lists, after a move or a drop.
+/// - A *foreign* point is one that a resharding has given to another shard.
+/// - A *full copy* replaces or merges all points of a replica. It is the caller's task.
+///
+/// ## Steps
+///
+/// 1. Before an in-sync replica fetches from a removed source, it fetches from the other in-sync
+///    replicas, because only they deliver that source's operations with all their receipts.
+/// 2. The replica sends its version vector. The source returns a batch of the operations that are
+///    not in it, in the order of its WAL.
+/// 3. Nothing is merged from an earlier incarnation, nor from an out-of-sync source of a
+///    linearizable shard. Such a source fails the catch-up, unless it is out of sync and the
+///    replica is in sync: the replica then needs nothing from it.
+/// 4. The replica logs the batch. If it is in sync and the source is not, the {@link
+///    ReceiptRevoker} first revokes the results that only a deposed leader has given.
+/// 5. Steps 2 to 4 repeat while the source has more. The catch-up then waits until all is applied.
+///
+/// ## When the WAL does not suffice
+///
+/// Each of these ends the catch-up with {@link Result.WalTruncated}:
+///
+/// | case | why only a full copy helps |
+/// |---|---|
+/// | The source's WAL lacks a missing operation. | Only its points still have the effect. |
+/// | An out-of-sync source's batch creates a foreign point. | Two shards would have that point. |
+/// | The replica is in Recovery, and stores a foreign point. | No WAL has that point's deletion. |
+/// | A linearizable replica that gets no writes is ahead of the source. | Logging undoes nothing. |
+///
+/// ## Invariants
+///
+/// - An operation keeps its stamp. So a replica logs it once, from however many sources it comes.
+/// - A batch has only operations that the replica lacked, and at least one if more follow. So every
+///   repetition makes progress.
+/// - One fetch runs at a time for each replica and source. A caller's fetch starts after its call,
+///   and so covers all that the source had by then.
+///
+/// See `docs/contributing/protocols.md#stale-replicas` and
+/// `docs/contributing/protocols.md#replica-recovery` for its main callers.
 public final class WalCatchUp {
   /**
    * The size of one batch of fetched WAL operations. It holds a few seconds of writes to a busy
@@ -64,9 +104,7 @@ public final class WalCatchUp {
     record CaughtUp(long operations, Optional<ReplicaState> yours) implements Result {}
 
     /**
-     * Catching up from the WAL is impossible, so a full copy is needed. Either the source's WAL
-     * lacks some missing operations, or one of the replicas stores points that resharding has moved
-     * to other shards, or the local replica has operations that its shard has discarded.
+     * The WAL does not suffice, so a full copy is needed.
      *
      * @param yours the local replica's state as the source peer sees it
      */
@@ -85,7 +123,6 @@ public final class WalCatchUp {
     if (set.states().containsKey(source) || !set.isInSync(set.self())) {
       return fetch(source, id);
     }
-    // Operations of a removed replica keep their receipts only if an in-sync one delivers them.
     return Futures.all(
             set.othersInSync().stream().map(peer -> fetch(peer, id).handle((_, _) -> true)))
         .thenCompose(_ -> fetch(source, id));
@@ -106,13 +143,26 @@ public final class WalCatchUp {
         .get()
         .log()
         .position()
-        .thenCompose(
-            now -> client.missing(source, id, now.versionVector(), BATCH_BYTES, BATCH_TIMEOUT))
+        .thenCompose(now -> request(source, id, now.versionVector()))
         .thenCompose(offer ->
             offer.missing() instanceof WalDelta.Operations(var operations, _)
                     && !operations.isEmpty()
                 ? local.get().files().whileOpen(() -> take(source, id, local.get(), offer, taken))
                 : take(source, id, local.get(), offer, taken));
+  }
+
+  private CompletionStage<ReplicaClient.DeltaResponse> request(
+      PeerId source, ReplicaId id, VersionVector known) {
+    return client
+        .missing(source, id, known, BATCH_BYTES, BATCH_TIMEOUT)
+        .thenApply(offer -> {
+          if (offer.missing() instanceof WalDelta.Operations(var operations, var more)) {
+            assert !more || !operations.isEmpty() : "an empty batch would be requested for ever";
+            assert operations.stream().noneMatch(operation -> known.has(operation.stamp()))
+                : "peer " + source + " has sent an operation that the replica has";
+          }
+          return offer;
+        });
   }
 
   private CompletionStage<Result> take(
@@ -132,7 +182,7 @@ public final class WalCatchUp {
       case WalDelta.Operations lacking when hasForeignPoints(source, id, lacking) ->
           CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
       case WalDelta.Operations(var operations, var more) -> {
-        // The replica logs in the order of submission.
+        // The replica logs in the order of submission, so the revocations precede the operations.
         var _ = ReceiptRevoker.revokeUnknown(local.writes(), deposed(source, id, operations));
         List<CompletableFuture<Long>> logged =
             operations.stream()

@@ -16,62 +16,128 @@ import io.sampo.shard.model.WriteOutcome;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.StaleLeaderException;
-import io.sampo.shard.port.WriteCompletionFutures;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Coordinates a write for which the local replica is the leader. The write is logged locally and
- * sent to the other replicas in parallel. The coordinator waits for their responses, and
- * deactivates replicas that missed the write before it reports success. It does not wait for a
- * Listener, unless the write consistency factor needs it.
- */
+/// Replicates a write that the local replica leads, and decides when it is acknowledged.
+/// Thread-safe.
+///
+/// ## Terms
+///
+/// - A write *awaits* every replica that it was sent to, except the Listeners that the write
+///   consistency factor does not need.
+/// - A replica's *outcome* is that it has logged the write, or has failed to. With `wait`, it is
+///   known only when the replica has also applied the write, or the write's timeout has passed.
+/// - A replica that has missed a write is *disabled* at once: this peer sends it nothing more. It
+///   is *deactivated* when the catalog has it as Dead. Until then it counts as in sync.
+/// - The leader is *demoted* when it falls out of sync, or is marked stale.
+/// - A write is *exclusive* if it has `strong` ordering, belongs to a linearizable shard or deletes
+///   expired points. {@link Kind} has the other cases.
+///
+/// ## Steps of a write
+///
+/// 1. If too few replicas are usable for the write consistency factor, the write waits for the
+///    pending deactivations, which lower the number needed. If that does not help, it fails.
+/// 2. The local replica stamps and logs it, and sends it to the others in parallel.
+/// 3. The {@link WriteOutcomeCollector} waits for the outcome at each awaited replica.
+/// 4. The write fails if its leader is demoted or deposed. Otherwise the {@link ReplicaDeactivator}
+///    disables the replicas that have missed it, and proposes them as Dead. It then fails if too
+///    few have logged it for the factor or for `sampo_min_in_sync`.
+/// 5. A write without `wait` is acknowledged now, unless it is exclusive.
+/// 6. Any other write waits until all disabled replicas of the shard are deactivated:
+///
+/// | deactivation | and | response |
+/// |---|---|---|
+/// | done, or none needed | all in-sync replicas have the write | success |
+/// | done, or none needed | one became in sync without it, or the leader is demoted | error |
+/// | failed | a replica has missed this write | error |
+/// | failed | the write is exclusive or a merge, or too few have it for the factor | error |
+/// | failed | otherwise: replicas have missed only earlier writes | success |
+///
+/// The first row also waits until the other peers know the Dead states, because they may still read
+/// from a replica that the leader cannot reach. A success becomes an error at the very end if the
+/// leader has found a point missing, or if the write repeats one whose result is uncertain.
+///
+/// ## Invariants
+///
+/// - An acknowledged exclusive write is in the WAL of every replica that is committed as in sync.
+///   So every later leader has it.
+/// - The same holds for any write with `wait`, except in the last row. There a disabled replica
+///   lacks it, and may serve the other side of a partition.
+/// - A response with `wait` never has the status `acknowledged`: each replica that has logged the
+///   write has applied it, is a Listener, or is reported by `wait_timeout`.
+/// - An error undoes nothing. A write that has passed step 2 may take effect whatever its response.
+///
+/// See `docs/contributing/protocols.md#writes` for the steps before these, and {@link
+/// ReplicaRoutingAndConsistencyRules} for the numbers of replicas.
 final class WriteCoordinator {
   private final ReplicaSetTracker sets;
   private final ReplicaDeactivator deactivation;
-  private final Scheduler scheduler;
+  private final WriteOutcomeCollector collector;
   private final WritesInFlight inFlight = new WritesInFlight();
+
+  /** The kinds of writes that differ in what their response needs. */
+  private enum Kind {
+    /** Any write that is none of the others. */
+    PLAIN,
+    /** Copies of points, as of a resharding, whose sender may then delete the originals. */
+    MERGE,
+    /** A write of {@link LeaderWrite.Order#EXCLUSIVE}. */
+    EXCLUSIVE,
+    /** A {@linkplain LeaderWrite#isBarrier no-op that stores nothing}, and is otherwise plain. */
+    BARRIER,
+    /** Such a no-op that is exclusive, as for a linearizable read. */
+    EXCLUSIVE_BARRIER;
+
+    static Kind of(ReplicaWriteRequest draft, WriteTerms terms, LeaderWrite.Order order) {
+      boolean isBarrier = LeaderWrite.isBarrier(draft, terms);
+      if (order == LeaderWrite.Order.EXCLUSIVE) {
+        return isBarrier ? EXCLUSIVE_BARRIER : EXCLUSIVE;
+      }
+      if (draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _, _)) {
+        return MERGE;
+      }
+      return isBarrier ? BARRIER : PLAIN;
+    }
+
+    boolean needsMinInSync() {
+      return this != BARRIER && this != EXCLUSIVE_BARRIER;
+    }
+  }
 
   WriteCoordinator(ReplicaSetTracker sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
     this.sets = sets;
     this.deactivation = deactivation;
-    this.scheduler = scheduler;
+    this.collector = new WriteOutcomeCollector(scheduler);
   }
 
-  /**
-   * Writes the update to all replicas. The local replica acts as the leader and must be in sync.
-   *
-   * @param exclusive whether the response needs every in-sync replica, even without {@code wait} or
-   *     a majority
-   */
+  /** Writes the update to all replicas. The local replica must be in sync. */
   CompletionStage<UpdateResult> write(
       ReplicaId id,
       ReplicaHandle local,
       ReplicaWriteRequest draft,
       WriteOptions options,
       WriteTerms terms,
-      boolean exclusive) {
+      LeaderWrite.Order order) {
+    var kind = Kind.of(draft, terms, order);
     if (ReplicaRoutingAndConsistencyRules.canReachFactor(sets.of(id))) {
-      return begin(id, local, draft, options, terms, exclusive);
+      return begin(id, local, draft, options, terms, kind);
     }
     return deactivation
         .pending(id)
         .handle((_, _) -> sets.of(id))
         .thenCompose(now ->
             ReplicaRoutingAndConsistencyRules.canReachFactor(now) && local.leads()
-                ? begin(id, local, draft, options, terms, exclusive)
+                ? begin(id, local, draft, options, terms, kind)
                 : reject(tooFew(id, now)));
   }
 
@@ -88,22 +154,19 @@ final class WriteCoordinator {
       ReplicaWriteRequest draft,
       WriteOptions options,
       WriteTerms terms,
-      boolean exclusive) {
+      Kind kind) {
     var set = sets.of(id);
     int demotions = local.demotions();
     var write = set.settings().isLinearizable() ? inFlight.begin(id) : null;
     var submission = local.writes().submit(draft, options.await(), terms);
-    var here = profile(set.self(), submission.here(), options);
+    var here = collector.profile(set.self(), submission.here(), options);
     return submission
         .copies()
         .thenApply(copies -> awaited(id, set, copies))
-        .thenCompose(copies -> afterOthers(write, copies, gather(set, here, copies, options)))
-        .thenCompose(outcomes ->
-            new Completion(id, local, demotions, set, outcomes, options)
-                .conclude(
-                    exclusive,
-                    exclusive || movesPoints(draft),
-                    LeaderWrite.isBarrier(draft, terms)))
+        .thenCompose(
+            copies -> afterOthers(write, copies, collector.gather(set, here, copies, options)))
+        .thenCompose(
+            outcomes -> new Completion(id, local, demotions, set, outcomes, options).conclude(kind))
         .whenComplete((_, _) -> Optional.ofNullable(write).ifPresent(inFlight::end))
         .thenCombine(
             submission.effect(),
@@ -111,7 +174,10 @@ final class WriteCoordinator {
                 withEffect(result, effect, options.await() || set.settings().isLinearizable()));
   }
 
-  /** A Listener at the write's start may have become a transfer's target before it was sent. */
+  /**
+   * Returns the copies whose outcomes the write awaits. They include a replica that was a Listener
+   * in {@code set} and no longer is: as a transfer's target, it may be in sync before the response.
+   */
   private List<RemoteWriteCompletionFutures> awaited(
       ReplicaId id, ReplicaSet set, List<RemoteWriteCompletionFutures> copies) {
     if (!set.states().containsValue(ReplicaState.LISTENER)) {
@@ -125,7 +191,13 @@ final class WriteCoordinator {
         .toList();
   }
 
-  /** Makes the outcomes of a linearizable write depend on the other unfinished ones. */
+  /**
+   * Counts a linearizable write as failed at each replica that fails to log another unfinished
+   * write. A transfer's target logs in any order, and could otherwise become the leader with this
+   * write, but without an earlier one that its condition has seen.
+   *
+   * @param write {@code null} if the shard is not linearizable
+   */
   private CompletionStage<List<WriteOutcome>> afterOthers(
       WritesInFlight.@Nullable Write write,
       List<RemoteWriteCompletionFutures> copies,
@@ -133,14 +205,11 @@ final class WriteCoordinator {
     if (write == null) {
       return outcomes;
     }
-    Futures.results(
-            copies.stream()
-                .map(copy -> logged(copy.peer(), copy.progress(), Status.ACKNOWLEDGED))
-                .toList())
-        .thenAccept(write.logged::complete);
+    WriteOutcomeCollector.gatherLogged(copies).thenAccept(write.logged::complete);
     return inFlight.merge(write, outcomes);
   }
 
+  /** Adds what the leader found when it evaluated the write, or throws it as the write's error. */
   private static UpdateResult withEffect(
       UpdateResult result, WriteEffect effect, boolean reportsMissing) {
     if (effect.equals(WriteEffect.UNCERTAIN)) {
@@ -152,121 +221,7 @@ final class WriteCoordinator {
     return new UpdateResult(result.operationId(), result.status(), effect.changed());
   }
 
-  private static boolean movesPoints(ReplicaWriteRequest draft) {
-    return draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _, _);
-  }
-
-  /** Collects the outcomes of all replicas, the local one first. */
-  private CompletionStage<List<WriteOutcome>> gather(
-      ReplicaSet set,
-      CompletableFuture<WriteOutcome> here,
-      List<RemoteWriteCompletionFutures> copies,
-      WriteOptions options) {
-    var all = new ArrayList<CompletableFuture<WriteOutcome>>();
-    all.add(here);
-    for (var copy : copies) {
-      all.add(
-          set.isListening(copy.peer())
-              ? listening(copy)
-              : profile(copy.peer(), copy.progress(), options));
-    }
-    return Futures.results(all);
-  }
-
-  /**
-   * Returns the write's outcome on a Listener replica. The write succeeds there once it is in the
-   * WAL; it need not be applied.
-   */
-  private static CompletableFuture<WriteOutcome> listening(RemoteWriteCompletionFutures copy) {
-    return logged(copy.peer(), copy.progress(), Status.COMPLETED);
-  }
-
-  private static CompletableFuture<WriteOutcome> logged(
-      PeerId peer, WriteCompletionFutures progress, Status status) {
-    return progress
-        .logged()
-        .<WriteOutcome>handle((operation, failure) ->
-            failure == null ? done(peer, operation, status) : failed(peer, failure))
-        .toCompletableFuture();
-  }
-
-  /** Returns the outcome at one replica, and records the wait for it in the write's profile. */
-  private CompletableFuture<WriteOutcome> profile(
-      PeerId peer, WriteCompletionFutures progress, WriteOptions options) {
-    var step = options.profile().begin("store").set(ProfileDetail.TO_PEER, peer.value());
-    var outcome = outcome(peer, progress, options);
-    return !step.isRecorded()
-        ? outcome
-        : outcome.whenComplete((result, failure) -> {
-          if (result != null && !(result instanceof WriteOutcome.Done)) {
-            step.put(ProfileDetail.ERROR, result.getClass().getSimpleName());
-          }
-          step.end(failure);
-        });
-  }
-
-  /** Returns the outcome at one replica. The future never fails. */
-  private CompletableFuture<WriteOutcome> outcome(
-      PeerId peer, WriteCompletionFutures progress, WriteOptions options) {
-    var logged = logged(peer, progress, Status.ACKNOWLEDGED);
-    if (!options.await()) {
-      return logged;
-    }
-    var applied = progress.applied().toCompletableFuture().copy();
-    var timeout = options.timeout();
-    if (timeout != null) {
-      scheduler.within(timeout, applied);
-    }
-    return applied
-        .handle((operation, failure) -> new Applied(operation, failure))
-        .thenCompose(end -> end.after(peer, logged));
-  }
-
-  /** The result of applying an operation that was logged. */
-  private record Applied(@Nullable Long operation, @Nullable Throwable failure) {
-    CompletionStage<WriteOutcome> after(PeerId peer, CompletableFuture<WriteOutcome> logged) {
-      if (operation != null) {
-        return CompletableFuture.completedFuture(done(peer, operation, Status.COMPLETED));
-      }
-      var cause = cause(failure);
-      return logged.thenApply(first -> {
-        if (!(first instanceof WriteOutcome.Done(_, var result))) {
-          return first;
-        }
-        if (cause instanceof TimeoutException) {
-          return new WriteOutcome.Done(
-              peer, new UpdateResult(result.operationId(), Status.WAIT_TIMEOUT));
-        }
-        return cause instanceof RejectedException rejected
-            ? new WriteOutcome.Rejected(peer, rejected.rejection())
-            : failed(peer, cause);
-      });
-    }
-  }
-
-  private static WriteOutcome done(PeerId peer, long operation, Status status) {
-    return new WriteOutcome.Done(peer, new UpdateResult(operation, status));
-  }
-
-  private static WriteOutcome failed(PeerId peer, @Nullable Throwable failure) {
-    var cause = cause(failure);
-    if (cause instanceof StaleLeaderException outdated) {
-      return new WriteOutcome.Outdated(peer, outdated.rejection());
-    }
-    return cause instanceof RejectedException rejected
-        ? new WriteOutcome.Failed(peer, rejected.rejection())
-        : new WriteOutcome.Failed(peer, new Rejection.Internal(String.valueOf(message(cause))));
-  }
-
-  private static @Nullable String message(@Nullable Throwable cause) {
-    return cause == null ? null : cause.getMessage();
-  }
-
-  private static @Nullable Throwable cause(@Nullable Throwable failure) {
-    return failure == null ? null : Futures.cause(failure);
-  }
-
-  /** The final phase of a write, after all replicas have reported their outcome. */
+  /** Steps 4 to 6 of one write. {@code set} and {@code demotions} are as of its start. */
   private final class Completion {
     private final ReplicaId id;
     private final ReplicaStatus local;
@@ -290,52 +245,54 @@ final class WriteCoordinator {
       this.options = options;
     }
 
-    /**
-     * Computes the client's response after deactivating the replicas that missed the write.
-     *
-     * @param exclusive whether even a response without {@code wait}, or an error, awaits that
-     * @param needsAll whether every serving replica must have the write, regardless of the write
-     *     consistency factor
-     * @param barrier whether the write stores nothing, and so needs no minimum of copies
-     */
-    CompletionStage<UpdateResult> conclude(boolean exclusive, boolean needsAll, boolean barrier) {
+    CompletionStage<UpdateResult> conclude(Kind kind) {
       if (local.demotions() != demotions) {
         return outdated();
       }
       var verdict = ReplicaRoutingAndConsistencyRules.judge(set, outcomes);
+      assert !options.await()
+              || verdict.result() == null
+              || verdict.result().status() != Status.ACKNOWLEDGED
+          : "a write with wait is only acknowledged: " + outcomes;
       var deactivated =
           Futures.all(
               verdict.deactivate().stream()
                   .map(failed ->
                       deactivation.deactivate(
                           id, failed.peer(), "it missed a write: " + failed.rejection().text())));
-      if (!barrier
+      if (kind.needsMinInSync()
           && verdict.rejection().isEmpty()
           && !ReplicaRoutingAndConsistencyRules.reachedMinInSync(set, outcomes)) {
         return reject(ReplicaRoutingAndConsistencyRules.tooFewLogged(id, set));
       }
-      var error = verdict.rejection();
-      // A missing point is a result too, and an exclusive write must not report it from stale data.
-      if (exclusive
-          ? error.filter(rejection -> !(rejection instanceof Rejection.NotFound)).isPresent()
-          : !options.await() || error.isPresent()) {
+      if (!awaitsDeactivation(kind, verdict)) {
         return respond(verdict);
       }
       if (verdict.failed().isEmpty() && sets.of(id).disabled().isEmpty()) {
-        return committed(verdict);
+        return afterDeactivation(verdict);
       }
       return deactivated
           .thenCompose(_ -> deactivation.pending(id))
           .handle((_, failure) -> failure)
-          .thenCompose(
-              failure -> failure == null ? committed(verdict) : uncommitted(verdict, needsAll));
+          .thenCompose(failure ->
+              failure == null
+                  ? afterDeactivation(verdict)
+                  : afterFailedDeactivation(kind, verdict));
     }
 
-    /**
-     * Builds the client's response after Raft has marked the failed replicas Dead. The write
-     * succeeds only if every in-sync replica has it.
-     */
-    private CompletionStage<UpdateResult> committed(ReplicatedWriteResult verdict) {
+    /** Returns true if the response needs step 6. */
+    private boolean awaitsDeactivation(Kind kind, ReplicatedWriteResult verdict) {
+      var error = verdict.rejection();
+      return switch (kind) {
+        case PLAIN, MERGE, BARRIER -> error.isEmpty() && options.await();
+        // A missing point is a result too, which a deposed leader may have found in stale data.
+        case EXCLUSIVE, EXCLUSIVE_BARRIER ->
+            error.isEmpty() || error.get() instanceof Rejection.NotFound;
+      };
+    }
+
+    /** Responds when no disabled replica counts as in sync any more. */
+    private CompletionStage<UpdateResult> afterDeactivation(ReplicatedWriteResult verdict) {
       if (local.demotions() != demotions) {
         return outdated();
       }
@@ -345,17 +302,17 @@ final class WriteCoordinator {
           : reject(deactivationTimeout(lacking.getFirst(), "it became complete meanwhile"));
     }
 
-    /**
-     * Computes the response to a write when Raft cannot mark failed replicas Dead. If this write
-     * failed on a replica, the response is an error. If replicas failed only earlier, the write
-     * succeeds when the remaining ones meet the write consistency factor and {@code needsAll} is
-     * false.
-     */
-    private CompletionStage<UpdateResult> uncommitted(
-        ReplicatedWriteResult verdict, boolean needsAll) {
+    /** Responds when a replica cannot be marked Dead, for example without a majority. */
+    private CompletionStage<UpdateResult> afterFailedDeactivation(
+        Kind kind, ReplicatedWriteResult verdict) {
       if (verdict.failed().isEmpty()) {
         var now = sets.of(id);
-        return !needsAll && ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes)
+        boolean factorSuffices =
+            switch (kind) {
+              case PLAIN, BARRIER -> true;
+              case MERGE, EXCLUSIVE, EXCLUSIVE_BARRIER -> false;
+            };
+        return factorSuffices && ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes)
             ? respond(verdict)
             : reject(tooFew(id, now));
       }

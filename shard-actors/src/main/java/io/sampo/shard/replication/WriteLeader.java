@@ -88,12 +88,7 @@ public final class WriteLeader {
         .thenCompose(_ -> epoch(id, local, write))
         .thenCompose(epoch ->
             coordinator.write(
-                id,
-                local,
-                write.draft(),
-                options,
-                terms(id, local, write, epoch),
-                write.order() == LeaderWrite.Order.EXCLUSIVE));
+                id, local, write.draft(), options, terms(id, local, write, epoch), write.order()));
   }
 
   private static boolean isRepeatedKey(ReplicaWrites local, WriteId id) {

@@ -36,7 +36,8 @@ final class WritesInFlight {
 
   void end(Write write) {
     write.logged.complete(List.of());
-    writes.remove(write);
+    boolean wasInFlight = writes.remove(write);
+    assert wasInFlight : "a write has ended twice";
   }
 
   /**
@@ -44,6 +45,7 @@ final class WritesInFlight {
    * that fails to log another unfinished write.
    */
   CompletionStage<List<WriteOutcome>> merge(Write write, CompletionStage<List<WriteOutcome>> own) {
+    assert writes.contains(write) : "later writes would not see this one";
     var others =
         writes.stream()
             .filter(other -> other != write && other.id.equals(write.id))

@@ -28,26 +28,41 @@ final class ThreeReplicas implements ReplicaMetadataView {
   static final PeerId SELF = new PeerId(1);
   static final PeerId OTHER = new PeerId(2);
 
-  private static final CollectionParams PARAMS =
-      new CollectionParams(
-          VectorsConfig.NONE, Map.of(), 1, null, 3, 1, null, null, true, null, null, null);
-
   private record Agreement(long index, CommittedShardMetadata shard) {}
 
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger shardReads = new AtomicInteger();
+  private final CollectionParams params;
   private volatile Agreement last;
 
   ThreeReplicas(ReplicaState... states) {
+    this(1, states);
+  }
+
+  ThreeReplicas(int writeFactor, ReplicaState... states) {
+    params =
+        new CollectionParams(
+            VectorsConfig.NONE,
+            Map.of(),
+            1,
+            null,
+            3,
+            writeFactor,
+            null,
+            null,
+            true,
+            null,
+            null,
+            null);
     last = new Agreement(1, shard(states));
   }
 
-  private static CommittedShardMetadata shard(ReplicaState... states) {
+  private CommittedShardMetadata shard(ReplicaState... states) {
     var replicas = Map.of(SELF, states[0], OTHER, states[1], new PeerId(3), states[2]);
     return new CommittedShardMetadata(
         "c",
         replicas,
-        PARAMS,
+        params,
         false,
         Set.of(),
         Set.of(),
@@ -68,7 +83,7 @@ final class ThreeReplicas implements ReplicaMetadataView {
         new CommittedShardMetadata(
             "c",
             last.shard().replicas(),
-            PARAMS,
+            params,
             false,
             Set.of(),
             Set.of(),
