@@ -92,6 +92,7 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
   @Override
   final CompletionStage<Void> end(TransferDecision decision, StepEnded last) {
     if (decision instanceof TransferDecision.FallBack(var method)) {
+      assert transfer.selection().isEmpty() : transfer.describe() + " has no other method";
       log.info("Replacing {} with {}: {}", transfer.describe(), method.label(), last.reason());
       return port.replace(transfer, method);
     }
@@ -103,6 +104,7 @@ public abstract sealed class ReplicaTransferActor extends TransferActor
           last.reason());
       return port.abort(transfer, last.reason());
     }
+    assert last.state().stage() == TransferStage.FINISHING : transfer.describe() + " is unfinished";
     return CompletableFuture.completedFuture(null);
   }
 }

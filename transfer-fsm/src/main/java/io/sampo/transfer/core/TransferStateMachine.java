@@ -24,10 +24,14 @@ import java.util.List;
 public record TransferStateMachine(TransferMethod method, List<TransferStage> stages) {
   public TransferStateMachine {
     stages = List.copyOf(stages);
+    assert stages.equals(stages.stream().sorted().distinct().toList()) : "out of order: " + stages;
   }
 
   /** Returns the action that follows a step that ran in {@code state}. */
   public TransferDecision decide(TransferState state, StepResult result) {
+    assert stages.contains(state.stage()) : method + " has no stage " + state.stage();
+    assert state.failures() < RetryPolicy.maxAttempts(method, state.stage())
+        : "a step has run without an attempt left: " + state;
     return switch (result) {
       case DONE ->
           state.stage() == stages.getLast()

@@ -23,7 +23,50 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Validates, decides and applies the catalog's resharding commands. */
+/// Decides the catalog's resharding commands, and applies their events. Pure.
+///
+/// ## Terms
+///
+/// - A resharding changes the number of shards of a collection, or of one shard key. It goes *up*
+///   by adding shards with new ids, or *down* by removing those with the highest ids.
+/// - Its *number* is the catalog index of its start, and `since` is that of its current stage.
+/// - The collection's `ring` is the number of the last resharding that has switched writes to its
+///   new ring. A write that was routed by another one is fenced.
+///
+/// ## Stages
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | | Migrating points | It starts. Going up adds the new shards, with Partial replicas. |
+/// | Migrating points | Handing over | The points are copied. |
+/// | Handing over | Migrating points | The handover has failed, and writes must go on. |
+/// | Handing over | Read ring committed | The last writes are copied. |
+/// | Read ring committed | Write ring committed | All live peers read by the new ring. |
+/// | Write ring committed | ended | The moved points are in their new shards. |
+/// | Migrating points, Handing over | ended | Going up is aborted. |
+/// | Migrating points, Handing over | Aborting | Going down is aborted. |
+/// | Aborting | ended | The copies are deleted. |
+///
+/// ## Steps
+///
+/// 1. A start needs an in-sync replica of every shard that it concerns, and no other resharding of
+///    the collection. It gives each new shard an incarnation, since its id may have been used
+///    before.
+/// 2. The resharding's job does the work of each stage, and then advances it. Going up, that is
+///    rejected while a new shard has no in-sync replica.
+/// 3. The end drops the shards that are not in the ring in use: the removed ones after going down,
+///    and the new ones after an abort. It also records what readers of the feed need to continue.
+///
+/// ## Invariants
+///
+/// - Stages follow each other only as in the table. So once a peer may have read by the new ring,
+///   the resharding can only complete.
+/// - An advance names the number and `since`. So that of an outdated job changes nothing, even if
+///   the resharding has returned to the same stage.
+/// - `ring` changes once per completed resharding, on entering Write ring committed.
+/// - A ring always has a shard, and a new shard never replaces an existing one.
+///
+/// See `docs/contributing/protocols.md#resharding`.
 public final class ReshardingRules {
   /**
    * The maximum number of shards that resharding may produce. New collections have the same limit.
@@ -106,6 +149,7 @@ public final class ReshardingRules {
       return TransferRules.reject(
           "another resharding has just changed the number of shards; try again");
     }
+    assert start.up() == (resize.to() > count) : start + " has the wrong direction";
     var placement = start.placement();
     if (placement.stream().anyMatch(List::isEmpty)
         || (start.up() && placement.size() != start.changedShards())) {
@@ -255,23 +299,40 @@ public final class ReshardingRules {
       CollectionEntry entry,
       ReshardingEntry resharding,
       Map<Integer, Map<Long, ReplicaState>> added) {
+    assert entry.resharding() == null : entry.name() + " is already being resharded";
+    assert added.keySet().stream().noneMatch(entry.shards()::containsKey)
+        : "one of the new shards " + added.keySet() + " exists";
     var now = entry.withResharding(resharding, entry.ring());
     return resharding.up() ? now.withAddedShards(added, resharding.key()) : now;
   }
 
   static CollectionEntry advanced(CollectionEntry entry, ReshardingStage stage, long index) {
-    var now = known(entry).at(stage, index);
+    var last = known(entry);
+    assert stage == ReshardingStage.ABORTING
+            ? !last.up() && last.stage().mayAbort()
+            : last.stage().mayBecome(stage)
+        : stage + " cannot follow " + last;
+    var now = last.at(stage, index);
     return entry.withResharding(
         now, stage == ReshardingStage.WRITE_HASH_RING_COMMITTED ? now.number() : entry.ring());
   }
 
+  /**
+   * Ends the resharding, and drops the shards that the ring in use lacks.
+   *
+   * @param versions the encoded version vector of each source shard, or none
+   */
   static CollectionEntry ended(CollectionEntry entry, long index, Map<Integer, String> versions) {
     var last = known(entry);
+    assert last.stage().mayEnd() || (last.up() && last.stage().mayAbort()) : last + " cannot end";
+    assert last.stage().readsUseNewRing() == (entry.ring() == last.number())
+        : "reads and writes would use different rings after " + last;
     var now = recordSources(entry, versions).withResharding(null, entry.ring());
     if (last.up() == last.stage().readsUseNewRing()) {
       return now;
     }
     var left = now.withoutShards(last.shards(), last.key());
+    assert !shards(left, last.key()).isEmpty() : last + " leaves no shard";
 
     var retired = new ArrayList<RetiredShard>();
     for (var shard : last.shards()) {
@@ -284,7 +345,8 @@ public final class ReshardingRules {
               index,
               last.up() ? "" : versions.get(shard.value())));
     }
-    // Without a change stream, one shard shows the gap to a reader that never saw any of them.
+    // Without a change stream, a reader of the feed only has to notice a gap. One removed shard is
+    // enough for that, even if the reader has never seen it.
     var recorded =
         entry.config().settings().changeRetention().isPresent()
             ? retired
@@ -303,8 +365,9 @@ public final class ReshardingRules {
       CollectionEntry entry, Map<Integer, String> versions) {
     var last = known(entry);
     boolean hasStream = entry.config().settings().changeRetention().isPresent();
-    // Without a change stream, one source shows the gap to an older reader. A removed shard shows
-    // it by itself, and beside a peer that raises no incarnations there is no reader.
+    // Without a change stream, a reader of the feed only has to notice a gap, and one source is
+    // enough for that. Going down needs none, because its removed shards show the gap. New shards
+    // lack an incarnation only if they were added beside a peer of 0.3.0, when no reader existed.
     boolean marksGap = last.up() && entry.epochsOf(last.shards().getFirst()).incarnation() > 0;
     if (!last.stage().readsUseNewRing() || !(hasStream || marksGap)) {
       return entry;

@@ -1,13 +1,13 @@
 package io.sampo.cluster.control.catalog;
 
-/**
- * The stage of a resharding operation. Reads use the old hash ring until {@link
- * #READ_HASH_RING_COMMITTED}, and the new one from then on.
- *
- * <table>
- *  <caption>The hash ring used for points that change shards</caption> <tr><th>stage</th><th>reads</th><th>writes</th><th>next</th></tr> <tr><td>migrating points</td><td>old</td><td>old</td><td>handing over, aborting</td></tr> <tr><td>handing over</td><td>old</td><td>wait</td><td>read ring committed, migrating, aborting</td></tr> <tr><td>read ring committed</td><td>new</td><td>wait</td><td>write ring committed</td></tr> <tr><td>write ring committed</td><td>new</td><td>new</td><td>end</td></tr> <tr><td>aborting</td><td>old</td><td>old</td><td>end</td></tr>
- * </table>
- */
+/// The stage of a resharding. {@link ReshardingRules} has the transitions.
+///
+/// | stage | ring of reads | ring of writes to moving points |
+/// |---|---|---|
+/// | Migrating points, Aborting | old | old |
+/// | Handing over | old | none: they wait |
+/// | Read ring committed | new | none: they wait |
+/// | Write ring committed | new | new |
 public enum ReshardingStage {
   MIGRATING_POINTS("MigratingPoints"),
   HANDING_OVER("HandingOver"),

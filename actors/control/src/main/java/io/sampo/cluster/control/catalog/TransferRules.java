@@ -26,7 +26,51 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Validates, decides and applies the catalog's shard transfer commands. */
+/// Decides the catalog's commands about shard transfers, and applies their events. Pure. The rules
+/// for other commands share its helpers, such as {@link #next}.
+///
+/// ## Terms
+///
+/// - A transfer fills a *target* replica from a *source* replica. A *copy* (`sync`) keeps the
+///   source, and a *move* removes it. A *point copy* fills a replica of another shard.
+/// - A transfer's *number* is the catalog index of its start. Later commands name it by that.
+///
+/// ## States of the target
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | any, or none | Recovery | A `snapshot` or `wal_delta` starts. |
+/// | any, or none | Partial | A `stream_records` starts, or a point copy to an existing replica. |
+/// | Recovery | Partial | The transfer is opened: the target receives new writes. |
+/// | Partial, ActiveRead | Active | It finishes. For a move, the same event removes the source. |
+/// | any | Dead | A copy is aborted, or a move to a replica that existed before. |
+/// | any | none | Any other move is aborted. |
+/// | any | Partial | A point copy is aborted. |
+///
+/// A point copy passes Recovery and ActiveRead by {@link ReplicaCommandRules}. {@link
+/// ReplicaStateTransitionValidator} rejects any command that would make an illegal change, such as
+/// finishing a transfer whose target is in Recovery. The drop of a replica is logged as a move to
+/// it that is aborted at once, and is no transfer in the sense of these rules.
+///
+/// ## Steps
+///
+/// 1. An operator or the balancer starts a transfer, or the supervisor recovers a Dead replica
+///    within the limits of {@link ShardTransferSettings}. If the target is already in sync, a move
+///    only drops the source, and a copy uses `snapshot` in place of `stream_records`.
+/// 2. The transfer's actor opens and finishes it. To change the method, one command aborts it and
+///    starts another.
+/// 3. It is aborted on request, after too many failures, and when either replica is marked Dead or
+///    dropped.
+///
+/// ## Invariants
+///
+/// - A replica takes part in at most one transfer. So no source is overwritten while it is read.
+/// - A transfer starts from an in-sync replica, and takes its target out of sync. So a copy or move
+///   never overwrites its shard's last in-sync replica.
+/// - A move removes its source only in the event that activates its target.
+/// - Numbers are never reused. So a late command for a transfer that has ended changes nothing.
+///
+/// See `docs/contributing/protocols.md#replica-recovery` for the work between these commands.
 final class TransferRules {
   private TransferRules() {}
 
@@ -57,6 +101,7 @@ final class TransferRules {
       CollectionEntry entry,
       TransferEntry transfer,
       List<CatalogEvent> events) {
+    assert entry.transfers().contains(transfer) : transfer + " is not running";
     events.add(new TransferAborted(next(state, events), entry.name(), transfer.number()));
     if (transfer.replaces()) {
       events.add(targetIsDead(next(state, events), entry, transfer));
@@ -67,9 +112,12 @@ final class TransferRules {
    * Returns the catalog index for the next event, counting the still uncommitted {@code events}.
    */
   static long next(CatalogState state, List<CatalogEvent> events) {
+    assert events.isEmpty() || events.getLast().index() == state.index() + events.size()
+        : "the events do not follow catalog index " + state.index() + ": " + events;
     return state.index() + events.size() + 1;
   }
 
+  /** Returns a replica set that has only the shard's committed states, as seen by no peer. */
   static ReplicaSet set(CollectionEntry entry, ShardId shard) {
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
     entry
@@ -103,10 +151,8 @@ final class TransferRules {
     if (start.from().equals(start.to())) {
       return reject("Shard %s cannot be transferred to its own peer".formatted(shard));
     }
-    if (entry.stateAt(start.to(), shard).isPresent()
-        && ReplicaRoutingAndConsistencyRules.isLastSource(set(entry, shard), start.to())) {
-      return reject("Peer %s has the last source of shard %s".formatted(start.to(), shard));
-    }
+    assert !ReplicaRoutingAndConsistencyRules.isLastSource(set(entry, shard), start.to())
+        : start + " would overwrite the last source";
     var target = entry.stateAt(start.to(), shard);
     if (target.filter(ReplicaState::isActive).isPresent()) {
       return startOverInSyncReplica(state, entry, start);
@@ -115,7 +161,10 @@ final class TransferRules {
         true, started(state.index() + 1, entry, start, !start.sync() && target.isPresent()));
   }
 
-  /** The source may fail at any moment, so the target must never be without a whole copy. */
+  /**
+   * Decides a transfer whose target is in sync, without emptying that target: the source may fail
+   * at any moment, and the target would then have the last whole copy.
+   */
   private static CatalogCommandDecision startOverInSyncReplica(
       CatalogState state, CollectionEntry entry, StartTransfer start) {
     if (!start.sync()) {
@@ -227,6 +276,8 @@ final class TransferRules {
 
   static TransferStarted started(
       long index, CollectionEntry entry, StartTransfer start, boolean replaces) {
+    assert !start.method().targetState().isActive() : start + " leaves its target in sync";
+    assert !(replaces && start.sync()) : "only a move replaces a replica: " + start;
     return new TransferStarted(
         index,
         entry.name(),
@@ -270,6 +321,7 @@ final class TransferRules {
     return CatalogCommandDecision.accept(false);
   }
 
+  /** Makes a target in Recovery Partial, so that it receives new writes. */
   static CatalogCommandDecision open(CatalogState state, OpenTransfer open) {
     return find(state, open.collection(), open.number())
         .map(found ->
@@ -305,10 +357,12 @@ final class TransferRules {
         .orElseGet(TransferRules::unknown);
   }
 
+  /** Restarts a transfer with another method, and under a new number. */
   static CatalogCommandDecision replace(CatalogState state, ReplaceTransfer replace) {
     return find(state, replace.collection(), replace.number())
         .map(found -> {
           var old = found.transfer();
+          assert old.toShard() == null : "a point copy would become a copy of the shard: " + old;
           var start =
               new CatalogCommand.StartTransfer(
                   replace.collection(),
@@ -327,6 +381,11 @@ final class TransferRules {
   }
 
   static CollectionEntry started(CollectionEntry entry, TransferEntry transfer) {
+    assert entry.transfers().stream()
+            .noneMatch(other ->
+                other.touches(transfer.shard(), transfer.from())
+                    || other.touches(transfer.target(), transfer.to()))
+        : transfer + " shares a replica with one of " + entry.transfers();
     var all = new ArrayList<>(entry.transfers());
     all.add(transfer);
     return entry
@@ -344,6 +403,9 @@ final class TransferRules {
         now = now.withoutReplica(transfer.shard(), transfer.from());
       }
     }
+    assert now.hasActive(new ShardId(transfer.shard()))
+            || !entry.hasActive(new ShardId(transfer.shard()))
+        : transfer + " has removed the last in-sync replica";
     return now;
   }
 
@@ -370,7 +432,8 @@ final class TransferRules {
   }
 
   private static CollectionEntry without(CollectionEntry entry, long number) {
-    return entry.withTransfers(
-        entry.transfers().stream().filter(transfer -> transfer.number() != number).toList());
+    var left = entry.transfers().stream().filter(transfer -> transfer.number() != number).toList();
+    assert left.size() == entry.transfers().size() - 1 : "several transfers have number " + number;
+    return entry.withTransfers(left);
   }
 }

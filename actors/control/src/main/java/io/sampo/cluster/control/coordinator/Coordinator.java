@@ -36,13 +36,47 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
 import org.apache.pekko.persistence.typed.javadsl.SignalHandler;
 import org.slf4j.event.Level;
 
-/**
- * The single writer of the catalog: an event-sourced actor whose journal is the Raft log. It
- * validates each command against the latest state, persists the events with the outcome, and then
- * responds. Rejections are persisted too. A stale coordinator therefore cannot respond to any
- * command, because its writes are fenced. The coordinator also spawns a child actor per shard
- * transfer, and wakes the {@link CollectionSupervisor} of every collection that has work.
- */
+/// The single writer of the catalog: an event-sourced actor whose journal is the Raft log. In a
+/// cluster it is a singleton, which also spawns a child actor per shard transfer, and wakes the
+/// {@link CollectionSupervisor} of every collection that has work.
+///
+/// ## Terms
+///
+/// - A *request* is a command with a deadline, and with an id that all its retries share.
+/// - Its *outcome* is a result or a rejection. A *change* is one entry of the journal: the outcome,
+///   and the *events* that the command causes. Each event raises the catalog index by one.
+/// - A coordinator is *deposed* once a successor has become the journal's writer. It may not know.
+///
+/// ## States
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | | Recovering | The actor starts. |
+/// | Recovering | Serving | It has become the writer, and has loaded the current catalog. |
+/// | Serving | Recovering | A change cannot be committed, or a rule throws. The sender retries. |
+///
+/// ## Steps of a request
+///
+/// 1. If the {@link CommandHistory} has its outcome, that is the response. A retry that is older
+///    than the history gets an error, because it may have run.
+/// 2. If its deadline has passed, it is dropped without a response.
+/// 3. {@link CatalogStateMachine} decides it on the latest catalog. Rules that apply to all
+///    commands may then reject it, as {@link LastReplicaRule} does, or add events.
+/// 4. The change is committed through Raft, even for a rejection. No other request runs meanwhile.
+/// 5. The coordinator responds, and starts or stops the actors that the new catalog calls for.
+///
+/// ## Invariants
+///
+/// - Every new outcome is committed before it is sent, and the journal accepts changes only from
+///   its writer. So a deposed coordinator cannot even reject a command on its outdated catalog.
+/// - A request is decided at most once: its outcome is in the history before the next one runs, and
+///   a successor finds the latest outcomes in the catalog.
+/// - The events of a change continue the catalog index without a gap or a repetition. A peer would
+///   skip an event whose index it has already applied.
+/// - Only step 3 uses what is not in the catalog, such as the peers' health. So all peers derive
+///   the same catalog from the events.
+///
+/// See `docs/contributing/protocols.md#replica-recovery` for the transfers that it runs.
 public final class Coordinator
     extends EventSourcedBehavior<Coordinator.Command, CatalogChange, CatalogState> {
 
@@ -211,6 +245,9 @@ public final class Coordinator
       return Effect().none();
     }
     var change = decide(state, request);
+    assert change.events().isEmpty()
+            || change.events().getLast().index() == state.index() + change.events().size()
+        : "the events do not follow catalog index " + state.index() + ": " + change;
     return Effect()
         .persist(change)
         .thenRun((CatalogState next) -> {
@@ -221,12 +258,15 @@ public final class Coordinator
                   change.events().size(),
                   next.index());
           history.add(next.outcomes().latest().getLast());
+          assert history.outcomeOf(request).equals(Optional.of(change.outcome()))
+              : "a retry of " + request.id() + " would get another outcome";
           execute.replyTo().tell(new Response(change.outcome(), next.index()));
           metrics.ifPresent(counts -> counts.count(state, change.events()));
           follow(next);
         });
   }
 
+  /** Starts and stops the transfer actors and the supervisors, to match the catalog. */
   private void follow(CatalogState state) {
     transfers.ifPresent(children -> children.follow(state));
     supervisors.ifPresent(entities -> entities.follow(state));

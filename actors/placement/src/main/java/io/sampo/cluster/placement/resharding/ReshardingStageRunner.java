@@ -33,20 +33,71 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Performs the work of one resharding stage, and then commits the next stage. Every step is
- * idempotent.
- */
+/// One attempt at the current stage of a resharding: it does the stage's work, and commits the next
+/// stage. After a failure, {@link ReshardingJob} or its successor on another peer starts a new one.
+///
+/// ## Terms
+///
+/// - A *moving* point has different owners in the two rings: a *source* shard, and a *target*
+///   shard.
+/// - A shard's *sender* is the one in-sync replica that works for it during this attempt.
+/// - To *migrate* is to have a sender merge its moving points into their targets: all of them at
+///   first, and then those that its WAL shows to have changed.
+/// - To *gather* is to have a sender fetch the writes that only other in-sync replicas have.
+/// - A shard is *lost* if forced removals have taken all its replicas. That aborts the resharding
+///   while it can be aborted. Later stages skip a lost source, but cannot do without a target.
+///
+/// ## Stages
+///
+/// A stage may assume what its predecessor has done, but not that any peer knows of it. So each
+/// first waits until all live peers have applied it. A peer that is cut off may still use the old
+/// ring.
+///
+/// 1. **Migrating points.** Reads and writes use the old ring. It assumes nothing about the
+///    targets, which may be unopened or have copies from an earlier attempt. It opens new shards
+///    (before the wait), migrates, and waits until the targets have indexed their points. That can
+///    take hours, so it migrates again, to leave little for the handover.
+/// 2. **Handing over.** Writes to moving points wait. It may assume that the targets are open, and
+///    lack only recent changes. It gathers, marks the replicas Dead that do not respond, and
+///    migrates. If that fails or takes over 4 s, the job returns to stage 1, which lets writes go
+///    on.
+/// 3. **Read ring committed.** Reads use the new ring, and writes still wait. It may assume that
+///    the targets have every write to a moving point that an in-sync replica had. It only waits, so
+///    that no live peer reads from a source once writes go to the targets.
+/// 4. **Write ring committed.** Reads and writes use the new ring. It may assume that no live peer
+///    needs the sources' copies, but not that the targets have everything: a replica that was cut
+///    off may have taken writes. It migrates those that have turned up, so that reads see them even
+///    if the rest fails. It then gathers, which needs all replicas in sync, and migrates again.
+///    Last it deletes the moved points, unless the end of the resharding drops their shards.
+/// 5. **Aborting** replaces stages 3 and 4, and only when shards were to be removed. It may assume
+///    that no peer has used the new ring, so that the targets' copies are redundant. It gathers on
+///    the targets, again with all replicas in sync, and deletes those copies.
+///
+/// ## Invariants
+///
+/// - Every step is idempotent, and the commit of an outdated attempt advances nothing. So an
+///   attempt may fail anywhere, and may overlap with its successor.
+/// - Points migrate only out of sources, and never in stages 3 and 5.
+/// - Points are deleted only in stages 4 and 5, which no other stage follows. So the ring by which
+///   they are deleted is final.
+/// - A source's points are deleted only after the writes of all its replicas, except a listener's,
+///   have migrated. If a Dead replica is dropped instead of recovered, the resharding goes on, and
+///   the writes to moved points that only this replica had are lost.
+///
+/// See `docs/contributing/protocols.md#resharding`.
 final class ReshardingStageRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ReshardingStageRunner.class);
 
   /**
-   * The timeout of the final migration step, during which client writes are blocked. It is shorter
-   * than the time after which blocked writes fail.
+   * The timeout of the handover, during which client writes are blocked. It is shorter than the
+   * time after which blocked writes fail.
    */
   private static final Duration HAND_OVER_TIMEOUT = Duration.ofSeconds(4);
 
-  /** Keeps the last command small. Without the versions, readers of changes see a gap. */
+  /**
+   * The limit on the sources' encoded version vectors, which must fit into one Raft entry. Larger
+   * ones are left out, and readers of the feed then see a gap.
+   */
   private static final int MAX_VERSION_CHARS = 512 << 10;
 
   private final CollectionEntry entry;
@@ -60,6 +111,7 @@ final class ReshardingStageRunner {
       ReshardingHashRings rings,
       ReshardingClusterClient port,
       Consumer<TransferActor> spawner) {
+    assert rings.change().equals(entry.resharding()) : "the rings are of another stage";
     this.entry = entry;
     this.rings = rings;
     this.port = port;
@@ -103,6 +155,7 @@ final class ReshardingStageRunner {
   }
 
   private CompletionStage<Void> abort(String reason) {
+    assert rings.change().stage().mayAbort() : "too late to abort " + rings.change();
     return port.commit(
         new CatalogCommand.AbortResharding(entry.uuid(), rings.change().number(), reason));
   }
@@ -164,6 +217,8 @@ final class ReshardingStageRunner {
   }
 
   private CompletionStage<Void> migrateFrom(ShardId sourceShard) {
+    assert rings.sourceShards().contains(sourceShard) : "shard " + sourceShard + " is no source";
+    assert !rings.change().rollsBack() : "points migrate while their copies are deleted";
     var source = source(sourceShard);
     var transfer =
         new ReshardingStreamRecordsActor(
@@ -180,6 +235,8 @@ final class ReshardingStageRunner {
    * other replicas then catch up from it.
    */
   private CompletionStage<Void> clean(ShardId shard) {
+    assert rings.change().stage().mayEnd() : "the ring is not final in " + rings.change();
+    assert rings.readers().contains(shard) : "shard " + shard + " would lose all its points";
     var id = entry.replica(shard);
     var source = source(shard);
     return port.clean(source, id)
@@ -196,19 +253,14 @@ final class ReshardingStageRunner {
         .thenCompose(_ -> clean(shard));
   }
 
-  /** Returns the peers with an in-sync replica of the shard, except the migration source. */
+  /** Returns the peers with an in-sync replica of the shard, except its sender. */
   private List<PeerId> others(ShardId shard) {
     return holders(shard, ReplicaState::mayLeadWrites).stream()
         .filter(peer -> !peer.equals(source(shard)))
         .toList();
   }
 
-  /**
-   * Migrates the remaining writes, once all live peers block new writes. Each source replica first
-   * fetches its missing operations from the other replicas of its shard. It then sends the affected
-   * points to their new shards. All shards run concurrently, because little data is left and
-   * clients are waiting.
-   */
+  /** Runs stage 2 for all sources at once, because little is left and clients are waiting. */
   private CompletionStage<Void> handOver() {
     var given =
         awaitStageOnAllPeers()
@@ -220,10 +272,7 @@ final class ReshardingStageRunner {
         .thenCompose(_ -> advance(ReshardingStage.READ_HASH_RING_COMMITTED));
   }
 
-  /**
-   * Brings the replica that sends a shard's migrating points up to date with the shard's other
-   * replicas. An unreachable replica is marked Dead, because it might still accept writes.
-   */
+  /** Gathers, and marks an unreachable replica Dead, because it might still accept writes. */
   private CompletionStage<Void> gather(ShardId sourceShard) {
     return gather(
         sourceShard,
@@ -231,9 +280,8 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Brings the replica that sends a shard's migrating points up to date: it fetches the writes that
-   * the other in-sync replicas accepted before this stage. {@code silent} is called for each peer
-   * that does not respond.
+   * Has the shard's sender fetch the writes that the other in-sync replicas accepted before this
+   * stage. {@code silent} is called for each peer that does not respond.
    */
   private CompletionStage<Void> gather(
       ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
@@ -266,12 +314,6 @@ final class ReshardingStageRunner {
         .thenCompose(_ -> gather(shard, lacking));
   }
 
-  /**
-   * Completes the resharding after the switch to the new hash ring. All source replicas must be
-   * reachable, because a partitioned replica may hold writes that belong in a new shard. Each
-   * attempt first migrates the late writes that are available, because they are invisible to reads
-   * until then.
-   */
   private CompletionStage<Void> finish() {
     var remaining = surviving(rings.sourceShards());
     return awaitStageOnAllPeers()
@@ -307,6 +349,7 @@ final class ReshardingStageRunner {
   }
 
   private CompletionStage<Void> end(Map<Integer, String> versions) {
+    assert rings.change().stage().mayEnd() : "too early to end " + rings.change();
     return port.commit(
         new CatalogCommand.EndResharding(entry.uuid(), rings.change().number(), versions));
   }
@@ -340,8 +383,8 @@ final class ReshardingStageRunner {
   }
 
   /**
-   * Returns the peer whose replica sends the shard's points to their new shards. The choice does
-   * not change during one attempt of a stage.
+   * Returns the peer of the shard's sender. It stays the same during an attempt, so that the
+   * replica that has gathered is the one that migrates.
    */
   private PeerId source(ShardId shard) {
     return sources.computeIfAbsent(shard, this::chooseSource);
