@@ -52,7 +52,8 @@ import org.jspecify.annotations.Nullable;
 /// 4. The write fails if its leader is demoted or deposed. Otherwise the {@link ReplicaDeactivator}
 ///    disables the replicas that have missed it, and proposes them as Dead. It then fails if too
 ///    few have logged it for the factor or for `sampo_min_in_sync`.
-/// 5. A write without `wait` is acknowledged now, unless it is exclusive.
+/// 5. A write without `wait` is acknowledged now, unless it is exclusive, or misses the factor
+///    because a replica was disabled between steps 1 and 2.
 /// 6. Any other write waits until all disabled replicas of the shard are deactivated:
 ///
 /// | deactivation | and | response |
@@ -69,6 +70,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ## Invariants
 ///
+/// - An acknowledged write is in the WAL of as many replicas as the factor, or of all in-sync ones
+///   if they are fewer. A disabled replica lowers that number only once it is deactivated.
 /// - An acknowledged exclusive write is in the WAL of every replica that is committed as in sync.
 ///   So every later leader has it.
 /// - The same holds for any write with `wait`, except in the last row. There a disabled replica
@@ -284,11 +287,23 @@ final class WriteCoordinator {
     private boolean awaitsDeactivation(Kind kind, ReplicatedWriteResult verdict) {
       var error = verdict.rejection();
       return switch (kind) {
-        case PLAIN, MERGE, BARRIER -> error.isEmpty() && options.await();
+        case PLAIN, MERGE, BARRIER ->
+            error.isEmpty() && (options.await() || hasSkippedTooMany(verdict));
         // A missing point is a result too, which a deposed leader may have found in stale data.
         case EXCLUSIVE, EXCLUSIVE_BARRIER ->
             error.isEmpty() || error.get() instanceof Rejection.NotFound;
       };
+    }
+
+    /**
+     * Returns true if the write misses its factor although no replica has failed it. Step 1 has
+     * then counted a replica that another write disabled before this one was sent.
+     */
+    private boolean hasSkippedTooMany(ReplicatedWriteResult verdict) {
+      var now = sets.of(id);
+      return !now.disabled().isEmpty()
+          && verdict.deactivate().isEmpty()
+          && !ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes);
     }
 
     /** Responds when no disabled replica counts as in sync any more. */

@@ -148,6 +148,31 @@ class WriteCoordinatorTest {
     assertThat(response.isDone()).isEqualTo(isAcknowledged);
   }
 
+  @Test
+  void aQueuedWriteWithoutWaitFailsIfItSkipsAReplicaThatItsFactorNeeds() {
+    var shard = new Shard(2, ACTIVE, ACTIVE, DEAD);
+    shard.hasMajority = false;
+    var response = shard.write(DELETE, Order.NONE, false);
+
+    shard.sets.disable(SHARD, OTHER);
+    shard.send(Map.of());
+
+    assertFails(response, "Too few replicas");
+  }
+
+  @Test
+  void thatWriteIsAcknowledgedOnceTheSkippedReplicaIsDead() {
+    var shard = new Shard(2, ACTIVE, ACTIVE, DEAD);
+    var response = shard.write(DELETE, Order.NONE, false);
+
+    shard.sets.disable(SHARD, OTHER);
+    shard.send(Map.of());
+    assertThat(response).isNotDone();
+    shard.committed.agree(ACTIVE, DEAD, DEAD);
+
+    assertThat(response).isCompleted();
+  }
+
   private static void assertFails(CompletableFuture<UpdateResult> response, String reason) {
     assertThatThrownBy(() -> response.getNow(null)).hasMessageContaining(reason);
   }
