@@ -102,7 +102,7 @@ class ReplicationSimTest {
   @ParameterizedTest
   @Tag("long")
   @CsvSource({
-    "LACKING, 201, ReadsSeeAcked",
+    "LACKING, 1392, ReadsSeeAcked",
     "KNOWN, 139, ActiveIsComplete",
   })
   void withoutOneOfTheseGuardsARareRunFails(SafetyMechanism guard, long first, String invariant) {
