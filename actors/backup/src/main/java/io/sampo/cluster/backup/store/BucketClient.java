@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.store;
 
+import io.sampo.cluster.backup.store.SnapshotStore.Removal;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import java.io.IOException;
 import java.io.InputStream;
@@ -9,9 +10,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that a {@link BucketSnapshotStore} needs of a cloud. A method that declares an
- * {@link IOException} makes one attempt. Keys include the prefix; the names of results do not.
- * Thread-safe.
+ * The requests that a {@link BucketSnapshotStore} needs of a cloud. The store repeats a call that
+ * throws an {@link IOException}, unless that is a final {@link BucketException}. Keys include the
+ * prefix; the names of results do not. Thread-safe.
  */
 interface BucketClient {
   /** The usual size of a part of an upload: small enough that resending it is cheap. */
@@ -49,6 +50,27 @@ interface BucketClient {
 
   /** Deletes an object if it exists. */
   void delete(String key) throws IOException;
+
+  /**
+   * Sends one request to delete an object, and returns its outcome. A client whose {@link #delete}
+   * can send several must override it.
+   *
+   * @throws BucketException if the error is final
+   */
+  default Removal tryDelete(String key) throws BucketException {
+    try {
+      delete(key);
+      return Removal.DONE;
+    } catch (BucketException e) {
+      if (!e.isTransient()) {
+        throw e;
+      }
+      // If a gateway gave up, the service behind it may have the request.
+      return e.status() <= 500 || e.status() == 503 ? Removal.FAILED : Removal.UNKNOWN;
+    } catch (IOException _) {
+      return Removal.UNKNOWN;
+    }
+  }
 
   /** Deletes an empty folder, in a bucket that has real folders. */
   default void deleteEmptyFolder(String key) throws IOException {}

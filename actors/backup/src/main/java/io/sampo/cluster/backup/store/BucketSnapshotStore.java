@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.store;
 
 import io.sampo.storage.io.ImmutableFileOperations;
-import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,11 +14,15 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot store in Google Cloud Storage or Azure Blob Storage. It adds to a {@link BucketClient}
- * what is the same in both: retries, paging, resumed downloads and the outcome of a deletion.
+ * A snapshot store in S3, Google Cloud Storage or Azure Blob Storage. It adds to a {@link
+ * BucketClient} what is the same in all: retries, paging and resumed downloads.
  */
 final class BucketSnapshotStore implements SnapshotStore {
-  /** Covers the 15 minutes for which Azure accepts a signed request. Google documents no limit. */
+  /**
+   * Covers the 15 minutes for which S3 and Azure accept a signed request, and the 18 that all
+   * attempts of {@link #remove} can take in S3, with which release 0.2.0 deletes data files. Google
+   * documents no limit.
+   */
   private static final Duration MAX_REMOVAL_DELAY = Duration.ofMinutes(20);
 
   private final BucketSettings settings;
@@ -149,16 +152,9 @@ final class BucketSnapshotStore implements SnapshotStore {
   @Override
   public Removal tryRemove(String name) {
     try {
-      client.delete(key(name));
-      return Removal.DONE;
+      return client.tryDelete(key(name));
     } catch (BucketException e) {
-      if (!e.isTransient()) {
-        throw retrier.toRejection(e);
-      }
-      // If a gateway gave up, the service behind it may have the request.
-      return e.status() <= 500 || e.status() == 503 ? Removal.FAILED : Removal.UNKNOWN;
-    } catch (IOException _) {
-      return Removal.UNKNOWN;
+      throw retrier.toRejection(e);
     }
   }
 

@@ -3,7 +3,9 @@ package io.sampo.cluster.backup.store;
 import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.http.HttpConnector;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The location and credentials of a bucket in Amazon S3 or a compatible service.
@@ -25,7 +27,13 @@ public record S3BucketSettings(
 
   @Override
   public SnapshotStore open(HttpConnector connector, Scheduler scheduler) {
-    return S3SnapshotStore.open(this, connector, scheduler::waitFor);
+    return open(connector, S3ClientFactory.FIRST_BACKOFF, scheduler::waitFor);
+  }
+
+  /** {@code firstBackoff} applies to the SDK's retries, and {@code pause} to those of the store. */
+  SnapshotStore open(HttpConnector connector, Duration firstBackoff, Consumer<Duration> pause) {
+    var client = new S3BucketClient(this, S3ClientFactory.of(this, connector, firstBackoff));
+    return new BucketSnapshotStore(this, client, pause);
   }
 
   @Override

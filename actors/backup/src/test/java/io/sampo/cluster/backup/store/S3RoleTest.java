@@ -71,10 +71,8 @@ class S3RoleTest {
   private static List<String> tokensSent(S3Credentials credentials) throws IOException {
     try (var bucket = new ScriptedServer(reply(204, ""))) {
       var store =
-          S3SnapshotStore.open(
-              new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(bucket.url())),
-              HttpConnector.DEFAULT,
-              _ -> {});
+          new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(bucket.url()))
+              .open(HttpConnector.DEFAULT, S3ClientFactory.FIRST_BACKOFF, _ -> {});
       while (Collections.frequency(bucket.headers("X-Amz-Security-Token"), "role-token") < 2) {
         store.remove("a");
       }

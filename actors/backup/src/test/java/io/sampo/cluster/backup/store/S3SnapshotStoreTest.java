@@ -45,11 +45,11 @@ class S3SnapshotStoreTest {
     return "<Error><Code>%s</Code><Message>%s</Message></Error>".formatted(code, code);
   }
 
-  private static S3SnapshotStore store(ScriptedServer server) {
+  private static SnapshotStore store(ScriptedServer server) {
     return store(server, HttpConnector.DEFAULT);
   }
 
-  private static S3SnapshotStore store(ScriptedServer server, HttpConnector connector) {
+  private static SnapshotStore store(ScriptedServer server, HttpConnector connector) {
     var endpoint = URI.create("http://" + LoopbackNames.WITH_UNDERSCORE + ":" + server.port());
     var settings =
         new S3BucketSettings(
@@ -58,10 +58,7 @@ class S3SnapshotStoreTest {
             "us-east-1",
             new S3Credentials.Keys("key", "secret", Optional.of("token")),
             Optional.of(endpoint));
-    return new S3SnapshotStore(
-        settings,
-        S3ClientFactory.of(settings, connector, Duration.ofNanos(1)),
-        new BucketRetrier(settings, _ -> {}));
+    return settings.open(connector, Duration.ofNanos(1), _ -> {});
   }
 
   @Test
@@ -173,6 +170,22 @@ class S3SnapshotStoreTest {
     try (var server = new ScriptedServer(broken(200, "0123", 10), reply(200, "0123456789"));
         var in = store(server).read("a")) {
       assertThatThrownBy(in::readAllBytes).hasMessageContaining("does not serve byte ranges");
+    }
+  }
+
+  @Test
+  void aListingFollowsItsPages() throws IOException {
+    var page =
+        "<ListBucketResult><Contents><Key>%s</Key><Size>1</Size>"
+            + "<LastModified>2026-01-01T00:00:00Z</LastModified></Contents>%s</ListBucketResult>";
+    try (var server =
+        new ScriptedServer(
+            reply(200, page.formatted("f/b", "<NextContinuationToken>t</NextContinuationToken>")),
+            reply(200, page.formatted("f/a", "")))) {
+      assertThat(store(server).list("f"))
+          .extracting(StoredFile::name)
+          .containsExactly("f/a", "f/b");
+      assertThat(server.requests().getLast().toString()).contains("continuation-token=t");
     }
   }
 

@@ -95,7 +95,7 @@ public final class TestBucket implements AutoCloseable {
 
   /** Opens a store with {@link #settings()}. */
   public SnapshotStore store() {
-    return S3SnapshotStore.open(settings(), HttpConnector.DEFAULT, _ -> {});
+    return settings().open(HttpConnector.DEFAULT, S3ClientFactory.FIRST_BACKOFF, _ -> {});
   }
 
   /** Makes the bucket reject the replacement of objects, as a retention policy does. */
