@@ -9,10 +9,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.KeyDeserializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
@@ -36,16 +33,8 @@ import org.jspecify.annotations.Nullable;
  * A Jackson module for the catalog's value types. It writes ids as numbers, paths as strings, and
  * shard keys as numbers or strings. Errors are written with the name of their type.
  */
-final class CatalogJacksonModule extends SimpleModule {
+final class CatalogJacksonModule extends CodecModule {
   private static final long serialVersionUID = 1;
-
-  private interface Read<T> {
-    T read(JsonParser json) throws IOException;
-  }
-
-  private interface Write<T> {
-    void write(T value, JsonGenerator json) throws IOException;
-  }
 
   /**
    * Omits empty settings and versions, so that the JSON stays identical to that of older releases.
@@ -160,25 +149,5 @@ final class CatalogJacksonModule extends SimpleModule {
     return json.currentToken() == JsonToken.VALUE_STRING
         ? new ShardKey.Name(json.getText())
         : new ShardKey.Num(json.getBigIntegerValue().longValue());
-  }
-
-  private <T> void codec(Class<T> type, Write<T> write, Read<T> read) {
-    addSerializer(
-        type,
-        new JsonSerializer<T>() {
-          @Override
-          public void serialize(T value, JsonGenerator json, SerializerProvider provider)
-              throws IOException {
-            write.write(value, json);
-          }
-        });
-    addDeserializer(
-        type,
-        new JsonDeserializer<T>() {
-          @Override
-          public T deserialize(JsonParser json, DeserializationContext context) throws IOException {
-            return read.read(json);
-          }
-        });
   }
 }

@@ -44,10 +44,6 @@ public record MembershipStore(KeyValueStore store) {
     return read(new SavedView(store));
   }
 
-  public boolean hasCurrent() {
-    return RaftStoreInitializer.storedMember(store).isPresent();
-  }
-
   public boolean hasSaved() {
     return RaftStoreInitializer.storedMember(new SavedView(store)).isPresent();
   }

@@ -3,13 +3,7 @@ package io.sampo.cluster.data.remote.codec;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.DeserializationContext;
-import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
-import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
-import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.sampo.cluster.control.catalog.CodecModule;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import java.io.IOException;
@@ -21,16 +15,8 @@ import java.nio.ByteOrder;
  * are written as little-endian byte strings, point ids as a number or 16 bytes, and payloads in
  * their storage format.
  */
-final class CompactCborModule extends SimpleModule {
+final class CompactCborModule extends CodecModule {
   private static final long serialVersionUID = 1;
-
-  private interface Write<T> {
-    void write(T value, JsonGenerator cbor) throws IOException;
-  }
-
-  private interface Read<T> {
-    T read(JsonParser cbor) throws IOException;
-  }
 
   CompactCborModule() {
     super("sampo-compact");
@@ -71,39 +57,5 @@ final class CompactCborModule extends SimpleModule {
     }
     var bytes = ByteBuffer.wrap(cbor.getBinaryValue());
     return new PointId.Uuid(bytes.getLong(), bytes.getLong());
-  }
-
-  private <T> void codec(Class<T> type, Write<T> write, Read<T> read) {
-    addSerializer(
-        type,
-        new JsonSerializer<T>() {
-          @Override
-          public void serialize(T value, JsonGenerator cbor, SerializerProvider provider)
-              throws IOException {
-            write.write(value, cbor);
-          }
-
-          @Override
-          public void serializeWithType(
-              T value, JsonGenerator cbor, SerializerProvider provider, TypeSerializer type)
-              throws IOException {
-            write.write(value, cbor);
-          }
-        });
-    addDeserializer(
-        type,
-        new JsonDeserializer<T>() {
-          @Override
-          public T deserialize(JsonParser cbor, DeserializationContext context) throws IOException {
-            return read.read(cbor);
-          }
-
-          @Override
-          public Object deserializeWithType(
-              JsonParser cbor, DeserializationContext context, TypeDeserializer type)
-              throws IOException {
-            return read.read(cbor);
-          }
-        });
   }
 }
