@@ -129,7 +129,7 @@ class ControlPortTest {
   void aConnectionThatIsMeantForAnotherHostIsClosed() throws Exception {
     var member = start(Map.of());
     int port = Cluster.get(member.system()).selfAddress().getPort().orElseThrow();
-    var introduction = member.network().controlPortGuard().introduce("other", port).orElseThrow();
+    var introduction = member.network().controlPortGuard().introduce("other", port);
 
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
@@ -137,6 +137,18 @@ class ControlPortTest {
       socket
           .getOutputStream()
           .write(bytes.putShort((short) introduction.length).put(introduction).array());
+
+      assertThat(socket.getInputStream().read()).isNegative();
+    }
+  }
+
+  @Test
+  void aConnectionWithoutAnIntroductionIsClosed() throws Exception {
+    int port = Cluster.get(start(Map.of()).system()).selfAddress().getPort().orElseThrow();
+
+    try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
+      socket.getOutputStream().write('A'); // the first byte of Pekko's own header
 
       assertThat(socket.getInputStream().read()).isNegative();
     }

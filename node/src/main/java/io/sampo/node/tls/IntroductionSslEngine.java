@@ -18,10 +18,10 @@ public final class IntroductionSslEngine {
 
   private IntroductionSslEngine() {}
 
-  /** Adds the introduction to an outgoing connection, once all members support it. */
+  /** Adds the introduction to an outgoing connection. */
   public static SSLEngine connecting(
       ControlPortGuard guard, String host, int port, SSLEngine inner) {
-    return guard.introduce(host, port).<SSLEngine>map(own -> new Sender(own, inner)).orElse(inner);
+    return new Sender(guard.introduce(host, port), inner);
   }
 
   /** Adds the check of the introduction to an incoming connection. */
@@ -85,7 +85,8 @@ public final class IntroductionSslEngine {
     @Override
     void read(ByteBuffer from) {
       if (head.position() == 0 && from.hasRemaining() && from.get(from.position()) != MARK) {
-        decide(guard.admitsUnintroduced());
+        guard.refuseUnintroduced();
+        decide(false);
         return;
       }
       transfer(from, head);

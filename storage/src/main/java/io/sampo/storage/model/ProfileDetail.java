@@ -10,8 +10,6 @@ public enum ProfileDetail {
   SHARD,
   READ,
   TO_PEER,
-  /** Set only by a 0.3.0 peer, for a call to a peer whose version it does not know. */
-  OLDER_PEER,
   SEGMENT,
   METHOD,
   HAS_GRAPH,

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param using the vector name
  * @param query the client's vector, not yet normalized
  * @param scoreThreshold hits must have a strictly better client-facing score
- * @param share {@code null} if no other shard is searched, or if a peer of 0.4.0 coordinates
+ * @param share {@code null} if no other shard is searched
  */
 public record ShardVectorSearchRequest(
     String using,

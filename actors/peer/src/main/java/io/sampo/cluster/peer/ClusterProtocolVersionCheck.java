@@ -80,10 +80,11 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
         .filter(peer -> !peer.memberId().peer().equals(self));
   }
 
+  /** The file may be from a release that supported older peers than this one does. */
   private int protocolOf(PeerRegistry.Peer peer) {
+    int known = stored.getOrDefault(Long.toString(peer.member()), 0);
     return network
         .announcedProtocol(peer.member())
-        .orElseGet(() ->
-            stored.getOrDefault(Long.toString(peer.member()), PeerProtocolVersions.MIN_SUPPORTED));
+        .orElse(Math.max(known, PeerProtocolVersions.MIN_SUPPORTED));
   }
 }

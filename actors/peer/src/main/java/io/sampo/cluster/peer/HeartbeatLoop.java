@@ -81,7 +81,6 @@ final class HeartbeatLoop implements AutoCloseable {
     parts.liveness().tick(now);
     boolean isRelayed = others.isRelayed();
     parts.network().onHeartbeat(isRelayed);
-    others.requireHelloIfAllSendIt();
     var view = parts.group().view();
     var own = heartbeat(view, monitor.check(view, now));
     exchange.beat(own, view, isRelayed ? controlPlane.singletonHost() : Optional.empty(), now);

@@ -226,11 +226,7 @@ final class MembershipStarter {
 
   private Started join(Contacts contacts, StartEvidence.Answer answer) {
     LOG.warn("Giving up the local Raft state, and joining as a new member");
-    return join(
-        contacts,
-        answer.uri(),
-        answer.standing().knownCluster().orElse(null),
-        volume.listReplicas(self));
+    return join(contacts, answer.uri(), answer.standing().cluster(), volume.listReplicas(self));
   }
 
   private Started rejoin(Contacts contacts, StartEvidence evidence) {

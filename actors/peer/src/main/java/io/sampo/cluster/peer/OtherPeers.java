@@ -6,7 +6,6 @@ import io.sampo.cluster.control.metadata.RegisteredAddresses;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerDirectory;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
 import java.util.concurrent.Executor;
@@ -32,7 +31,6 @@ final class OtherPeers {
     network = parts.network();
     versions = new ClusterProtocolVersionCheck(self, metadata, network, settings.storagePath());
     network.follow(new RegisteredAddresses(metadata));
-    requireHelloIfAllSendIt();
     registered = new RegisteredPeers(self, metadata, network);
     view =
         new HeartbeatMembershipView(
@@ -82,10 +80,5 @@ final class OtherPeers {
   /** Returns true if the cluster is so large that its voters relay for the other peers. */
   boolean isRelayed() {
     return HeartbeatExchange.isRelayed(registered.count());
-  }
-
-  /** Stops taking a connection without a {@code Hello} for a member once no peer runs 0.4.0. */
-  void requireHelloIfAllSendIt() {
-    network.requireHello(versions.allPeersSupport(PeerProtocolVersions.RELEASE_0_5));
   }
 }

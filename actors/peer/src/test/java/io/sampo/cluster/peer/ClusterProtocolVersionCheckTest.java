@@ -77,6 +77,14 @@ class ClusterProtocolVersionCheckTest {
   }
 
   @Test
+  void aStoredVersionCountsAsAtLeastTheOldestSupportedOne() throws Exception {
+    announce(1, member(2), there.uri());
+    Files.writeString(storage.resolve("peer_protocols"), "2 12\n");
+
+    assertThat(versions(here).allPeersSupport(PeerProtocolVersions.MIN_SUPPORTED)).isTrue();
+  }
+
+  @Test
   void aDamagedFileIsIgnored() throws Exception {
     announce(1, member(2), there.uri());
     Files.writeString(storage.resolve("peer_protocols"), "\0\0ä\n2 99999999999\n");

@@ -21,15 +21,12 @@ import java.util.Map;
  */
 final class MembershipInvariants {
   private final AppliedHistory history;
-  private final boolean removesInOneStep;
   private final Map<Long, PeerRegistry> registries = new HashMap<>();
   private ClusterState latest = ClusterState.EMPTY;
   private long latestIndex;
 
-  /** A cluster with peers of release 0.4.0 {@code removesInOneStep}, so Registered is waived. */
-  MembershipInvariants(AppliedHistory history, boolean removesInOneStep) {
+  MembershipInvariants(AppliedHistory history) {
     this.history = history;
-    this.removesInOneStep = removesInOneStep;
   }
 
   /** Returns the newest state that any peer has applied. */
@@ -41,7 +38,7 @@ final class MembershipInvariants {
     var peers = state.peers();
     var first = registries.putIfAbsent(index, peers);
     check(first == null || first.equals(peers), "OneRegistry", index, peers);
-    if (view.leads() && !removesInOneStep) {
+    if (view.leads()) {
       for (var member : view.members()) {
         boolean isSuperseded = peers.nextIncarnation(member.peer()) > member.incarnation() + 1;
         check(isSuperseded || !peers.wasRemoved(member), "Registered", member, view);

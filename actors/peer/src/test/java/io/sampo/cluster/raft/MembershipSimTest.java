@@ -40,19 +40,6 @@ class MembershipSimTest {
   }
 
   @Test
-  void theLeaderOfTwoLeavesAPeerOfTheEarlierRelease() {
-    for (long seed = 1; seed <= 3; seed++) {
-      assertThat(removeLeaderOfOldPair(seed, Guard.ALL).violation()).isEmpty();
-    }
-  }
-
-  @Test
-  void withoutAnEarlyHandOverThatEndsConsensus() {
-    assertThat(removeLeaderOfOldPair(1, Guard.EARLY_HAND_OVER.others()).violation())
-        .hasValueSatisfying(what -> assertThat(what).startsWith("NoWedge"));
-  }
-
-  @Test
   void aSeedIsDeterministic() {
     assertThat(run(2, Guard.ALL)).isEqualTo(run(2, Guard.ALL));
   }
@@ -69,9 +56,5 @@ class MembershipSimTest {
 
   private static Report run(long seed, Set<Guard> guards) {
     return new MembershipSimulation(seed, guards, null).run();
-  }
-
-  private static Report removeLeaderOfOldPair(long seed, Set<Guard> guards) {
-    return new MembershipSimulation(new SimCluster(seed, guards, false, null)).removeLeaderOfTwo();
   }
 }

@@ -46,9 +46,7 @@ final class MembershipSimulation {
   /** A safety rule that can be disabled, to show that the simulation needs it. */
   enum Guard {
     /** A peer leaves Raft before it leaves the registry. */
-    STAGED_REMOVAL,
-    /** Among peers of release 0.4.0, a leader hands over before it appends its own removal. */
-    EARLY_HAND_OVER;
+    STAGED_REMOVAL;
 
     static final Set<Guard> ALL = Set.copyOf(EnumSet.allOf(Guard.class));
 
@@ -87,16 +85,13 @@ final class MembershipSimulation {
   private int regrowths;
 
   MembershipSimulation(long seed, Set<Guard> guards, @Nullable Consumer<String> lines) {
-    this(new SimCluster(seed, guards, true, lines));
-  }
-
-  MembershipSimulation(SimCluster cluster) {
-    this.cluster = cluster;
+    this.cluster = new SimCluster(seed, guards, lines);
     this.random = cluster.random().split();
   }
 
   Report run() {
-    return run(() -> {
+    try (var _ = new SwallowedErrors(cluster.history()::violated)) {
+      cluster.found();
       grow(random.nextInt(2, MAX_PEERS + 1));
       startFaults();
       for (int step = 0; step < STEPS && !cluster.hasFailed(); step++) {
@@ -108,24 +103,6 @@ final class MembershipSimulation {
       if (!cluster.hasFailed()) {
         restoreDisks();
       }
-    });
-  }
-
-  /** Removes the leader of two peers, without any fault. */
-  Report removeLeaderOfTwo() {
-    return run(() -> {
-      grow(2);
-      var leader = cluster.leader().orElseThrow();
-      remove(cluster.pick(cluster.members()).orElseThrow(), leader.id().peer(), false);
-      cluster.await("the removal", HEALING_TIME, () -> removals > 0);
-      heal();
-    });
-  }
-
-  private Report run(Runnable scenario) {
-    try (var _ = new SwallowedErrors(cluster.history()::violated)) {
-      cluster.found();
-      scenario.run();
     } catch (RuntimeException | AssertionError e) {
       cluster.history().violated("the simulation failed: " + e);
     }

@@ -35,7 +35,6 @@ final class SimCluster {
   private final List<SimPeer> peers = new ArrayList<>();
   private final SplittableRandom random;
   private final Set<Guard> guards;
-  private final boolean isUpgraded;
   private final Trace trace;
   private final SimNetwork network;
   private final MembershipInvariants invariants;
@@ -45,23 +44,17 @@ final class SimCluster {
   private long ids;
   private int forks;
 
-  /**
-   * Creates a cluster without peers.
-   *
-   * @param isUpgraded false if its peers address each other as release 0.4.0 does, and cannot read
-   *     newer log entries
-   */
-  SimCluster(long seed, Set<Guard> guards, boolean isUpgraded, @Nullable Consumer<String> lines) {
+  /** Creates a cluster without peers. */
+  SimCluster(long seed, Set<Guard> guards, @Nullable Consumer<String> lines) {
     this.random = new SplittableRandom(seed);
     this.guards = guards;
-    this.isUpgraded = isUpgraded;
     trace = new Trace(time::nowNanos, lines);
     network =
         new SimNetwork(
             time,
             random.split(),
             (from, to, message) -> member(to).ifPresent(there -> there.receive(from, message)));
-    invariants = new MembershipInvariants(history, !isUpgraded);
+    invariants = new MembershipInvariants(history);
     raftSettings = new RaftSettings(SILENCE_LIMIT, random.nextBoolean() ? 30 : 1000);
     maxVoters = random.nextBoolean() ? 3 : 5;
   }
@@ -96,10 +89,6 @@ final class SimCluster {
 
   int maxVoters() {
     return maxVoters;
-  }
-
-  boolean isUpgraded() {
-    return isUpgraded;
   }
 
   boolean has(Guard guard) {

@@ -118,7 +118,7 @@ final class SimMemberProcess {
             group,
             (request, limit) ->
                 cluster.call(process, self, coordinator(), limit, there -> there.decide(request)),
-            _ -> cluster.isUpgraded(),
+            _ -> true,
             metadata.catalog(),
             self.peer(),
             this::now,
@@ -253,8 +253,7 @@ final class SimMemberProcess {
         PeerRemovalRules.guard(
                 catalog,
                 state.peers(),
-                cluster.has(Guard.STAGED_REMOVAL)
-                    && PeerRemovalRules.isStaged(state, _ -> cluster.isUpgraded()),
+                cluster.has(Guard.STAGED_REMOVAL),
                 CatalogStateMachine.decide(catalog, request.command(), Long.MAX_VALUE))
             .change(request.id());
     var append =
@@ -286,11 +285,7 @@ final class SimMemberProcess {
             request,
             state(),
             new AdmissionRules.LeaderView(
-                SimCluster.ID,
-                this::isAlive,
-                _ -> Optional.empty(),
-                cluster.isUpgraded(),
-                putOff::remove));
+                SimCluster.ID, this::isAlive, _ -> Optional.empty(), putOff::remove));
     cluster.trace().add("decide", self, decision);
     if (decision instanceof JoinDecision.Retry) {
       putOff.add(request.token());
@@ -303,7 +298,7 @@ final class SimMemberProcess {
       for (var holder : admit.evicted()) {
         boolean holds = state().catalog().hostingPeers().contains(holder.value());
         var eviction =
-            cluster.isUpgraded() && cluster.has(Guard.STAGED_REMOVAL)
+            cluster.has(Guard.STAGED_REMOVAL)
                 ? new CatalogCommand.ReplacePeer(holder, admit.peer().asSuccessor())
                 : new CatalogCommand.RemovePeer(holder, holds);
         steps = steps.thenCompose(_ -> execute(eviction));
@@ -402,14 +397,11 @@ final class SimMemberProcess {
     }
   }
 
-  /** Reaches the members whose address is known. Release 0.4.0 never sends to a removed one. */
+  /** Reaches the members whose address is known. */
   private final class Link implements RaftTransport {
     @Override
     public void send(MemberId to, byte[] message) {
-      var peers = state().peers();
-      boolean isAddressed =
-          peers.uriOf(to).isPresent()
-              || (heard.contains(to) && (cluster.isUpgraded() || !peers.wasRemoved(to)));
+      boolean isAddressed = state().peers().uriOf(to).isPresent() || heard.contains(to);
       if (isAddressed && !thread.ended()) {
         cluster.network().send(thread.nanoTime(), self, to, message);
       }
@@ -438,11 +430,6 @@ final class SimMemberProcess {
         cluster.onApplied(peer, view(), index, before, state());
       }
       return result;
-    }
-
-    @Override
-    public boolean evicts(byte[] operation, MemberId member) {
-      return cluster.has(Guard.EARLY_HAND_OVER) && machine.evicts(operation, member);
     }
 
     @Override

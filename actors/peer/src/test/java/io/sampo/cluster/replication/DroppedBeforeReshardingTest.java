@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,11 +110,14 @@ class DroppedBeforeReshardingTest {
         cluster,
         source,
         new CatalogCommand.AbortResharding(SHARD.collection(), 0, "a peer is down"));
-    source.write(new UpdateOperation.DeletePoints(List.copyOf(points)), () -> {});
+    var deletions = new AtomicInteger();
+    source.write(new UpdateOperation.DeletePoints(List.copyOf(points)), deletions::incrementAndGet);
     cluster.pass(Duration.ofMinutes(11).toNanos());
     // The flush after another write purges the expired tombstones.
-    source.write(new UpdateOperation.DeletePoints(List.of(PointId.num(WRITES))), () -> {});
+    source.write(
+        new UpdateOperation.DeletePoints(List.of(PointId.num(WRITES))), deletions::incrementAndGet);
     cluster.pass(10 * SECOND);
+    assertThat(deletions).hasValue(2);
     ask(cluster, source, addShard(source));
 
     cluster.network().heal();

@@ -224,7 +224,7 @@ final class SimulatedPeer {
     life.process.run(() ->
         life.routes
             .router(ReplicationSimulation.SHARD)
-            .write(new ShardWriteRequest.Schema(update), WriteOptions.WAIT)
+            .write(ShardWriteRequest.Mirrored.of(0, 0, update), WriteOptions.WAIT)
             .thenRun(acknowledged));
   }
 

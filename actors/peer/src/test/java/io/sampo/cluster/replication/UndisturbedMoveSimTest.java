@@ -94,7 +94,7 @@ class UndisturbedMoveSimTest {
             at.life()
                 .routes
                 .router(SHARD)
-                .write(new ShardWriteRequest.Schema(update), options)
+                .write(ShardWriteRequest.Mirrored.of(0, 0, update), options)
                 .whenComplete(
                     (_, failure) -> outcomes.add(failure == null ? "" : failure.toString())));
   }

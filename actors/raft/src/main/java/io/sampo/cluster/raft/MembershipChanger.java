@@ -96,7 +96,7 @@ final class MembershipChanger {
    * Transfers leadership to the responsive voter with the longest log, then fails so that the
    * caller retries on the new leader. A transfer to a dead voter would block the log for a timeout.
    */
-  <T> CompletableFuture<T> handOver() {
+  private CompletableFuture<?> handOver() {
     var responses = followers.lastResponseTimes();
     var successor =
         followers.matched().entrySet().stream()

@@ -342,9 +342,6 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
   }
 
   CompletableFuture<RaftGroup.Applied> replicate(byte[] operation) {
-    if (isIndispensable() && bridge.evicts(operation, self.member())) {
-      return changes.handOver();
-    }
     var future = new OrderedFuture<Object>();
     if (state.log().lastLogOrSnapshotIndex() - state.commitIndex() >= MAX_PENDING_ENTRIES) {
       future.fail(new ConsensusException(Kind.NOT_NOW, "too many entries wait for their commit"));
@@ -353,11 +350,6 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     }
     return future.thenApply(
         applied -> new RaftGroup.Applied(applied.getCommitIndex(), applied.getResult()));
-  }
-
-  /** Returns true if this member leads others that cannot elect a leader without it. */
-  private boolean isIndispensable() {
-    return state.leaderState() != null && state.memberCount() > 1 && state.votingMemberCount() <= 2;
   }
 
   /** Confirms leadership with a quorum and completes with the commit index at that time. */

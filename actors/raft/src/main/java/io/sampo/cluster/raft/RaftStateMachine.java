@@ -12,14 +12,6 @@ public interface RaftStateMachine {
   /** Applies the operation at a log index and returns the result for its proposer. */
   Object apply(long index, byte[] operation);
 
-  /**
-   * Returns true if other members may stop answering {@code member} once they have applied the
-   * operation. A leader whose vote the group needs does not append it, but hands over first.
-   */
-  default boolean evicts(byte[] operation, MemberId member) {
-    return false;
-  }
-
   /** Returns the index of the last applied entry. */
   long applied();
 

@@ -46,10 +46,6 @@ final class StateMachineAdapter implements StateMachine {
     return applied;
   }
 
-  boolean evicts(byte[] operation, MemberId member) {
-    return state.evicts(operation, member);
-  }
-
   @Override
   public Object runOperation(long index, Object operation) {
     history.beforeApply(index);

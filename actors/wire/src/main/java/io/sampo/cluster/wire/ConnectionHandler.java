@@ -285,10 +285,14 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
   }
 
   private void rejectOutdated(PeerAddress sender) {
+    var oldest = PeerProtocolVersions.MIN_SUPPORTED_RELEASE;
     auth.warn(
         ("Peer %1$s runs a release older than %2$s and is rejected. Upgrade all peers to %2$s"
                 + " first, or stop all peers and start them with this release")
-            .formatted(sender, PeerProtocolVersions.MIN_SUPPORTED_RELEASE));
+            .formatted(sender, oldest));
+    explain(at ->
+        new ConnectError(
+            ConnectError.Kind.STRANGER, at + ": it runs a release older than " + oldest));
     close();
   }
 
@@ -304,23 +308,14 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     } else if (target != null && !introduced && handshake.isPassed()) {
       introduced = true;
       introduce(target);
-    } else if (target == null && standing == null && !expectsHello()) {
-      standing = identity.withoutHello(sender, Math.toIntExact(protocol));
-      recordFrame();
     }
-  }
-
-  private boolean expectsHello() {
-    return protocol >= PeerProtocolVersions.RELEASE_0_5;
   }
 
   private void introduce(Target to) {
     if (protocol < to.minProtocol()) {
       finish(to, new IdentityCheck.Refused(PeerRequestException.EARLIER_RELEASE));
-    } else if (expectsHello()) {
-      write(Frame.hello(identity.introduce(to.member()), to.member()));
     } else {
-      finish(to, identity.onNoReply(to.member(), to.address(), Math.toIntExact(protocol), this));
+      write(Frame.hello(identity.introduce(to.member()), to.member()));
     }
   }
 

@@ -1,7 +1,5 @@
 package io.sampo.cluster.wire;
 
-import java.util.Optional;
-
 /**
  * Applies the {@link IdentityCheck} to the control port, whose connections carry data in one
  * direction only. The initiator starts with an <em>introduction</em>: its {@link Hello}, with the
@@ -23,14 +21,11 @@ public final class ControlPortGuard {
     this.identity = identity;
   }
 
-  /** Returns the introduction to a host, or empty while a member would not understand it. */
-  public Optional<byte[]> introduce(String host, int port) {
-    if (identity.knowsMemberWithoutHello()) {
-      return Optional.empty();
-    }
+  /** Returns the introduction to a host. */
+  public byte[] introduce(String host, int port) {
     var own = identity.own();
     var dialled = new PeerAddress(host, port);
-    return Optional.of(new Hello(own.cluster(), own.member(), own.run(), dialled).toBytes());
+    return new Hello(own.cluster(), own.member(), own.run(), dialled).toBytes();
   }
 
   /** Returns true if a connection may continue after this introduction. Logs a refusal. */
@@ -56,9 +51,9 @@ public final class ControlPortGuard {
         || refuse("another process of %s is alive".formatted(name));
   }
 
-  /** Returns true if a connection may continue without an introduction. Logs a refusal. */
-  public boolean admitsUnintroduced() {
-    return !identity.requiresHello() || refuse("the caller has not shown that it is a member");
+  /** Logs the refusal of a connection that does not start with an introduction. */
+  public void refuseUnintroduced() {
+    refuse("the caller has not shown that it is a member");
   }
 
   private boolean refuse(String reason) {

@@ -43,7 +43,7 @@ record Frame(Kind kind, byte service, long number, int part, int parts, ByteBuff
     ECHO('e'),
     /** An HMAC that proves knowledge of the API key in response to a handshake challenge. */
     PROOF('k'),
-    /** The sender's {@link Hello}. Releases before 0.5.0 close the connection at this frame. */
+    /** The sender's {@link Hello}. */
     HELLO('h');
 
     private final byte letter;

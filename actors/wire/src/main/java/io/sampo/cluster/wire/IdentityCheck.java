@@ -29,9 +29,6 @@ import org.slf4j.LoggerFactory;
 /// - While that run is alive, nothing changes the member's address.
 /// - A stranger reaches only the services that are open to strangers.
 /// - A run that learns of another run in its place is a stranger from then on.
-///
-/// Releases before 0.5.0 send no Hello. Such an end is *unchecked*: it counts as the member at its
-/// address, until all members are known to send one.
 final class IdentityCheck {
   /** The consumers of what the check learns. Its methods must not block. */
   interface Listener {
@@ -68,7 +65,6 @@ final class IdentityCheck {
   private volatile Hello own;
   private volatile long self = Hello.NOBODY;
   private volatile MemberDirectory directory = MemberDirectory.EMPTY;
-  private volatile boolean requiresHello;
   private volatile long contestedUntilNanos;
 
   IdentityCheck(Hello stranger, Duration silenceLimit, LongSupplier nanoTime, Listener listener) {
@@ -100,22 +96,6 @@ final class IdentityCheck {
 
   void follow(MemberDirectory registry) {
     directory = registry;
-  }
-
-  void requireHello(boolean required) {
-    requiresHello = required;
-  }
-
-  boolean requiresHello() {
-    return requiresHello;
-  }
-
-  /** Returns true if a registered member has announced a release that sends no Hello. */
-  boolean knowsMemberWithoutHello() {
-    return members.entrySet().stream()
-        .filter(entry -> directory.addressOf(entry.getKey()).isPresent())
-        .flatMap(entry -> entry.getValue().protocol().stream())
-        .anyMatch(protocol -> protocol < PeerProtocolVersions.RELEASE_0_5);
   }
 
   CompletionStage<String> whenSuperseded() {
@@ -214,56 +194,6 @@ final class IdentityCheck {
     }
     member(wanted).onReached(nanoTime.getAsLong());
     return new Opened(standing(wanted, claim, via));
-  }
-
-  /** Judges an outgoing connection whose other end runs a release without Hello. */
-  Outcome onNoReply(long wanted, PeerAddress at, int protocol, Connection connection) {
-    if (wanted == Hello.NOBODY) {
-      return new Opened(Standing.STRANGER);
-    }
-    if (own.isStranger()) {
-      return new Refused("this process does not act as a member");
-    }
-    if (requiresHello || liveRunOf(wanted).isPresent()) {
-      return mismatch(wanted, at, "a peer of an earlier release");
-    }
-    var member = member(wanted);
-    member.unchecked().add(connection);
-    member.onProtocol(protocol);
-    member.onReached(nanoTime.getAsLong());
-    return new Opened(
-        new Standing() {
-          @Override
-          public boolean onFrame() {
-            listener.onActivity(wanted, nanoTime.getAsLong());
-            return true;
-          }
-
-          @Override
-          public void onClosed() {
-            member.unchecked().remove(connection);
-          }
-        });
-  }
-
-  /**
-   * Returns the standing of an incoming connection from a release without Hello. It is judged anew
-   * for each frame, because such a peer keeps the connection on which it has asked to join.
-   */
-  Standing withoutHello(PeerAddress from, int protocol) {
-    return () -> {
-      if (requiresHello || superseded.isDone()) {
-        return false;
-      }
-      directory
-          .memberAt(from)
-          .filter(id -> liveRunOf(id).isEmpty())
-          .ifPresent(id -> {
-            member(id).onProtocol(protocol);
-            listener.onActivity(id, nanoTime.getAsLong());
-          });
-      return true;
-    };
   }
 
   /** Returns true if this peer's connections to the member at an address fail. */

@@ -38,8 +38,7 @@ record InboundDispatcher(ServiceRegistry services, PendingRequests pending, Iden
       return services.respond(service, sender, Frame.array(body));
     }
     identity.warn(
-        ("Ignored messages from %s, which has not shown that it is a member. It may run a"
-                + " release before 0.5.0, or belong to another cluster")
+        "Ignored messages from %s, which has not shown that it is a member of this cluster"
             .formatted(sender));
     var refusal = new IllegalStateException("the caller is not a member of this peer's cluster");
     return Optional.of(Responses.once(CompletableFuture.failedFuture(refusal)));

@@ -47,9 +47,6 @@ final class KnownMember {
   private final AddressRotation addresses;
   private final Consumer<PeerAddress> redirect;
 
-  /** The outgoing connections to a release that sends no {@link Hello}. */
-  private final Set<Connection> unchecked = ConcurrentHashMap.newKeySet();
-
   private volatile @Nullable Run run;
   private volatile @Nullable ConnectFailure failure;
 
@@ -125,10 +122,6 @@ final class KnownMember {
         : Optional.empty();
   }
 
-  Set<Connection> unchecked() {
-    return unchecked;
-  }
-
   synchronized Optional<PeerAddress> address() {
     return addresses.current();
   }
@@ -140,7 +133,6 @@ final class KnownMember {
         return;
       }
     }
-    close(null);
     redirect.accept(address);
   }
 
@@ -189,7 +181,6 @@ final class KnownMember {
   }
 
   private void close(@Nullable Run ended) {
-    List.copyOf(unchecked).forEach(Connection::close);
     if (ended != null) {
       List.copyOf(ended.connections).forEach(Connection::close);
     }

@@ -20,6 +20,5 @@ public interface MemberDirectory {
 
   Optional<PeerAddress> addressOf(long member);
 
-  /** Must be fast: it is called for each frame of a peer that sends no {@link Hello}. */
   Optional<Long> memberAt(PeerAddress address);
 }

@@ -127,11 +127,6 @@ public final class PeerNetwork implements AutoCloseable {
     identity.follow(directory);
   }
 
-  /** Sets whether a peer of a release without Hello is only a stranger. At first it is not. */
-  public void requireHello(boolean required) {
-    identity.requireHello(required);
-  }
-
   /** Returns the check of connections to the control port, which follows this peer's identity. */
   public ControlPortGuard controlPortGuard() {
     return new ControlPortGuard(identity);
@@ -144,7 +139,7 @@ public final class PeerNetwork implements AutoCloseable {
 
   /**
    * Returns the run that this peer has accepted for a member, if it has an open connection and was
-   * heard within the silence limit. Releases before 0.5.0 have no run.
+   * heard within the silence limit.
    */
   public Optional<UUID> liveRunOf(long member) {
     return identity.liveRunOf(member);

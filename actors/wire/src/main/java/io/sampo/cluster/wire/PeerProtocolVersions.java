@@ -6,10 +6,7 @@ package io.sampo.cluster.wire;
  */
 public final class PeerProtocolVersions {
   /** The oldest release that can run in one cluster with this build. */
-  static final String MIN_SUPPORTED_RELEASE = "0.4.0";
-
-  /** Adds versions of vectors, ids of files, and replicas that follow the catalog's schema. */
-  public static final int RELEASE_0_4 = 12;
+  static final String MIN_SUPPORTED_RELEASE = "0.5.0";
 
   /**
    * Adds the identity of a connection's ends, the stages of a peer's removal, and bundles of reads.
@@ -23,7 +20,7 @@ public final class PeerProtocolVersions {
    * The protocol version of the oldest supported release. Older peers are disconnected, so every
    * peer can be assumed to have it, even one that has not been reached.
    */
-  public static final int MIN_SUPPORTED = RELEASE_0_4;
+  public static final int MIN_SUPPORTED = RELEASE_0_5;
 
   /** The peer protocol version of this build. */
   public static final int CURRENT = RELEASE_0_6;

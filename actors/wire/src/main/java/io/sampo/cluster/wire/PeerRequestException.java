@@ -5,7 +5,7 @@ public final class PeerRequestException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /** The reason why a call is not sent to a peer whose protocol version lacks it. */
-  public static final String EARLIER_RELEASE = "it runs an earlier release";
+  static final String EARLIER_RELEASE = "it runs an earlier release";
 
   private final boolean silent;
   private final boolean mayHaveArrived;

@@ -37,15 +37,12 @@ public enum PeerRpcService {
   BACKUP(16, Lane.BULK),
   /** A request for the state of a standby's followers. */
   STANDBY(20, Lane.BULK),
-  /**
-   * A starting peer's question who another one is and what it knows. Its call needs {@link
-   * PeerCall#since}, because releases before 0.5.0 never answer it.
-   */
+  /** A starting peer's question who another one is and what it knows. */
   SURVEY(21, Lane.SMALL),
-  /** Names a shard whose recovery requests need. Its call needs {@link PeerCall#since}. */
+  /** Names a shard whose recovery requests need. */
   RECOVERY_DEMAND(22, Lane.SMALL),
 
-  /** What peers know of each other's faults. Its call needs {@link PeerCall#since}. */
+  /** What peers know of each other's faults. */
   OBSERVATIONS(24, Lane.SMALL),
 
   /** A one-way renewal of the views that a peer's reads hold. Releases before 0.6.0 lack it. */

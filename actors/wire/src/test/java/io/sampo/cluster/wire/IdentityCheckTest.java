@@ -183,7 +183,9 @@ class IdentityCheckTest {
       first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE, 0);
       try (var old = port.accept()) {
         read(old);
-        write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 12, 0, 1, new byte[0]));
+        write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 13, 0, 1, new byte[0]));
+        assertThat(read(old).kind()).isEqualTo(Frame.Kind.HELLO);
+        write(old, Frame.hello(Hello.stranger(new UUID(5, 5), at), Verdict.ACCEPTED));
         var requests = List.of(read(old), read(old));
         for (var request : requests) {
           write(old, new Frame(Frame.Kind.ANSWER, (byte) 0, request.number(), 0, 1, new byte[0]));
@@ -299,22 +301,7 @@ class IdentityCheckTest {
   }
 
   @Test
-  void anEarlierReleaseIsAMemberUntilHellosAreRequired() throws IOException {
-    registry.put(2L, new PeerAddress("old", 1));
-    try (var old = greet(PeerProtocolVersions.RELEASE_0_4)) {
-      assertThat(askOver(old, PeerRpcService.PROPOSE)).isEqualTo(Frame.Kind.ANSWER);
-      assertThat(first.announcedProtocol(2)).contains(PeerProtocolVersions.RELEASE_0_4);
-
-      first.requireHello(true);
-
-      assertThat(askOver(old, PeerRpcService.PROPOSE)).isEqualTo(Frame.Kind.FAILURE);
-      assertThat(askOver(old, PeerRpcService.JOIN)).isEqualTo(Frame.Kind.ANSWER);
-    }
-  }
-
-  @Test
-  void anEarlierReleaseIsNotAskedOnceHellosAreRequired() throws IOException {
-    first.requireHello(true);
+  void anUnsupportedReleaseIsNotAsked() throws IOException {
     try (var port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       registry.put(2L, new PeerAddress("127.0.0.1", port.getLocalPort()));
       var request = ask(first, 2);
@@ -322,7 +309,7 @@ class IdentityCheckTest {
         assertThat(read(old).kind()).isEqualTo(Frame.Kind.GREETING);
         write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 12, 0, 1, new byte[0]));
 
-        assertNotSent(request, "a peer of an earlier release answers");
+        assertNotSent(request, "runs a release older than 0.5.0");
         assertThat(old.getInputStream().readAllBytes()).isEmpty();
         assertThat(first.announcedProtocol(2)).isEmpty();
       }
@@ -344,26 +331,7 @@ class IdentityCheckTest {
   }
 
   private boolean isAdmitted(PeerNetwork caller, String host) {
-    return first
-        .controlPortGuard()
-        .admits(caller.controlPortGuard().introduce(host, 1).orElseThrow());
-  }
-
-  @Test
-  void theControlPortHasNoIntroductionsWhileAMemberRunsAnEarlierRelease() throws IOException {
-    var guard = first.controlPortGuard();
-    registry.put(2L, new PeerAddress("old", 1));
-    try (var old = greet(PeerProtocolVersions.RELEASE_0_4)) {
-      askOver(old, PeerRpcService.PROPOSE);
-    }
-    assertThat(guard.introduce("old", 1)).isEmpty();
-    assertThat(guard.admitsUnintroduced()).isTrue();
-
-    registry.remove(2L);
-    first.requireHello(true);
-
-    assertThat(guard.introduce("new", 1)).isPresent();
-    assertThat(guard.admitsUnintroduced()).isFalse();
+    return first.controlPortGuard().admits(caller.controlPortGuard().introduce(host, 1));
   }
 
   @Test
@@ -373,11 +341,6 @@ class IdentityCheckTest {
 
     assertThat(hello.toBytes()).asHexString().isEqualToIgnoringCase(bytes);
     assertThat(Hello.read(HexFormat.of().parseHex(bytes + "ff"))).isEqualTo(hello);
-  }
-
-  private static Frame.Kind askOver(Socket socket, PeerRpcService service) throws IOException {
-    write(socket, new Frame(Frame.Kind.QUESTION, service.code(), 1, 0, 1, new byte[0]));
-    return read(socket).kind();
   }
 
   private static void write(Socket socket, Frame frame) throws IOException {

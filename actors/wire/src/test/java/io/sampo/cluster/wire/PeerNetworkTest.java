@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +55,7 @@ class PeerNetworkTest {
   private static final long ONE = 1;
   private static final long OTHER = 2;
 
-  /** A member of release 0.4.0, which a plain socket plays. */
+  /** A member of release 0.5.0, which a plain socket plays. */
   private static final long OLD = 3;
 
   private TestPeer other = TestPeer.start().as(OTHER);
@@ -354,8 +355,7 @@ class PeerNetworkTest {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
         one.network().tell(OLD, PeerRpcService.SHARD, new byte[1]);
         var in = new DataInputStream(socket.getInputStream());
-        in.skipNBytes(in.readInt()); // skip the greeting
-        echo(socket);
+        admit(socket, in);
         for (int i = 0; i < UNREAD; i++) {
           int length = in.readInt();
           assertThat(length).isEqualTo(Frame.HEAD_BYTES + UNREAD_BYTES);
@@ -375,8 +375,7 @@ class PeerNetworkTest {
       try (var socket = slow.accept()) {
         socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
         var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-        in.skipNBytes(in.readInt()); // skip the greeting
-        echo(socket);
+        admit(socket, in);
         for (int i = 1; i < EMPTY; i++) {
           keepAlive(socket, i);
           one.network().tell(OLD, PeerRpcService.SHARD, new byte[0]);
@@ -398,11 +397,25 @@ class PeerNetworkTest {
     }
   }
 
+  /** Answers the greeting and the Hello of a connection to {@link #OLD}. */
+  private static void admit(Socket socket, DataInputStream in) throws IOException {
+    in.skipNBytes(in.readInt());
+    echo(socket);
+    in.skipNBytes(in.readInt());
+    var address = new PeerAddress("127.0.0.1", socket.getLocalPort());
+    var hello = new Hello(TestPeer.CLUSTER, OLD, new UUID(3, 3), address);
+    write(socket, Frame.hello(hello, Verdict.ACCEPTED));
+  }
+
   private static void echo(Socket socket) throws IOException {
-    var echo =
-        new Frame(Frame.Kind.ECHO, (byte) 0, PeerProtocolVersions.RELEASE_0_4, 0, 1, new byte[0]);
+    write(
+        socket,
+        new Frame(Frame.Kind.ECHO, (byte) 0, PeerProtocolVersions.RELEASE_0_5, 0, 1, new byte[0]));
+  }
+
+  private static void write(Socket socket, Frame frame) throws IOException {
     var channel = Channels.newChannel(socket.getOutputStream());
-    for (var buffer : echo.toBuffers()) {
+    for (var buffer : frame.toBuffers()) {
       channel.write(buffer);
     }
   }
@@ -430,24 +443,30 @@ class PeerNetworkTest {
     assertThat(one.network().protocolOf(ONE)).isEqualTo(PeerProtocolVersions.CURRENT);
   }
 
-  /** Sends a greeting with that protocol version and a request, byte for byte as releases do. */
-  private Socket connectAs(int protocol) throws IOException {
+  /** Sends a greeting with that version, {@code hello} and a request, as releases encode them. */
+  private Socket connectAs(int protocol, String hello) throws IOException {
     var socket = new Socket(other.address().host(), other.address().port());
     socket.setSoTimeout(Math.toIntExact(PATIENCE.toMillis()));
     var head = "%016x".formatted(protocol) + "00000000" + "00000001";
     var greeting =
         "0000001a" + "67" + "02" + head + HexFormat.of().formatHex("old:6335".getBytes(UTF_8));
     var request = "00000013" + "71" + "04" + "0000000000000007" + "00000000" + "00000001" + "05";
-    socket.getOutputStream().write(HexFormat.of().parseHex(greeting + request));
+    socket.getOutputStream().write(HexFormat.of().parseHex(greeting + hello + request));
     return socket;
   }
 
   @Test
   void aPeerOfTheOldestSupportedReleaseIsServed() throws Exception {
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
-    try (var socket = connectAs(12)) {
+    var stranger = Hello.stranger(new UUID(3, 3), new PeerAddress("old", 6335));
+    var hello = new StringBuilder();
+    for (var buffer : Frame.hello(stranger, Hello.NOBODY).toBuffers()) {
+      hello.append(HexFormat.of().formatHex(Frame.array(buffer)));
+    }
+    try (var socket = connectAs(13, hello.toString())) {
       var in = new DataInputStream(socket.getInputStream());
       in.skipNBytes(in.readInt()); // the echo
+      in.skipNBytes(in.readInt()); // the Hello
       assertThat(HexFormat.of().formatHex(in.readNBytes(4 + 19)))
           .isEqualTo(
               "00000013" + "61" + "04" + "0000000000000007" + "00000000" + "00000001" + "05");
@@ -463,8 +482,8 @@ class PeerNetworkTest {
     log.start();
     logger.addAppender(log);
     try {
-      for (int protocol : new int[] {0, 9, 10, 11}) {
-        try (var socket = connectAs(protocol)) {
+      for (int protocol : new int[] {0, 9, 10, 11, 12}) {
+        try (var socket = connectAs(protocol, "")) {
           assertThat(socket.getInputStream().read()).isNegative();
         }
       }
@@ -475,7 +494,7 @@ class PeerNetworkTest {
     assertThat(log.list)
         .map(ILoggingEvent::getFormattedMessage)
         .anyMatch(line ->
-            line.matches("Peer old:6335 .* Upgrade all peers to 0.4.0 first, or stop all peers.*"));
+            line.matches("Peer old:6335 .* Upgrade all peers to 0.5.0 first, or stop all peers.*"));
   }
 
   /** The first release sends no echo, so its response is the first frame on the connection. */

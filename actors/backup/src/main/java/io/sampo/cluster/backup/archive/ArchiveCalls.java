@@ -22,7 +22,7 @@ public final class ArchiveCalls {
 
   /**
    * A range of a chain in a peer's store. It is empty if {@code fromMillis} is later than {@code
-   * toMillis}. A peer of 0.3.0 sends none of the components from {@code damaged} on.
+   * toMillis}.
    *
    * @param endReason why the range has ended; {@code null} while it grows
    * @param damaged true if it ends at a missing or damaged file
@@ -95,8 +95,7 @@ public final class ArchiveCalls {
   record ArchivingList(List<Archiving> collections) {}
 
   /**
-   * Lists the chains in the peer's store, except for the known ones. A peer of 0.4.0 ignores the
-   * other components, and lists everything.
+   * Lists the chains in the peer's store, except for the known ones.
    *
    * @param collections {@code null} for all
    * @param outline true to read only the descriptors. That is cheaper, but leaves the ends of the

@@ -30,7 +30,7 @@ final class BackupCalls {
    * @param source a peer whose store has the backup
    * @param place the collection's position among those that are restored
    * @param vectors the collection's vectors, which the shard must match
-   * @param keysById false in older backups, and in requests of 0.3.0
+   * @param keysById false in older backups
    */
   record StoredShard(
       UUID operation,

@@ -19,12 +19,4 @@ final class RestoreCalls {
 
   static final PeerCall<Fork, ForkTask.Result> FORK =
       PeerTasks.call("fork", Fork.class, ForkTask.Result.class);
-
-  /**
-   * Asks whether the peer leads a restore. Sent by a 0.3.0 peer that has not reached all others.
-   */
-  record IsRestoring(boolean snapshotsToo) {}
-
-  static final PeerCall<IsRestoring, Boolean> IS_RESTORING =
-      PeerTasks.call("is_restoring", IsRestoring.class, Boolean.class);
 }

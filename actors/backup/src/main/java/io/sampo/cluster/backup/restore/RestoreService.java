@@ -113,8 +113,6 @@ public final class RestoreService {
         RestoreCalls.RUN_STEP,
         step -> runStep(step.collection(), step.since()).thenApply(_ -> true));
     peers.serve(RestoreCalls.FORK, fork -> forks.run(fork.task()));
-    peers.serve(
-        RestoreCalls.IS_RESTORING, _ -> CompletableFuture.completedStage(!awaited.isEmpty()));
   }
 
   /** Accepts steps from now on, and starts deleting the sources that no restore needs. */

@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param id an idempotency key, equal in all retries
  * @param origin the peer whose clock defines the deadline
  * @param deadline the latest time at which execution may start
- * @param firstSentAt in a retry, the origin's catalog index at the first attempt. Peers of 0.3.0 do
- *     not send it.
+ * @param firstSentAt in a retry, the origin's catalog index at the first attempt.
  */
 public record CoordinatorRequest(
     UUID id, CatalogCommand command, PeerId origin, Instant deadline, @Nullable Long firstSentAt) {

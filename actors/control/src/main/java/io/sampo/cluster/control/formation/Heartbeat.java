@@ -21,7 +21,7 @@ import java.util.Optional;
  * @param led true if its Raft member is healthy and knows a leader
  * @param catalogIndex the catalog index that it has applied
  * @param control its current control plane actor system, if any
- * @param report its disk, metadata and mode; release 0.4.0 reports only its mode
+ * @param report its disk, metadata and mode
  */
 public record Heartbeat(
     MemberId from,

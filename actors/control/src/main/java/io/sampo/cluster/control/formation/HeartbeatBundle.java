@@ -7,8 +7,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -16,8 +14,6 @@ import java.util.Optional;
  *
  * @param subscribes true if the receiver should relay heartbeats from and to the sender
  * @param coordinator the host of the coordinator, if the sender is in the control cluster
- * @param relayed the relayed heartbeats in full. Only a peer of 0.4.0 sends them, until it knows
- *     the receiver's release.
  * @param knownTable the id of a table that the sender has, from which it can be sent changes
  * @param changes the relayed heartbeats as changes of a {@link HeartbeatTable}, or no bytes
  */
@@ -25,7 +21,6 @@ record HeartbeatBundle(
     Heartbeat own,
     boolean subscribes,
     Optional<MemberId> coordinator,
-    List<Relayed> relayed,
     long knownTable,
     ByteBuffer changes) {
   /** The first byte, which tells a bundle from a single {@link Heartbeat}. */
@@ -33,14 +28,6 @@ record HeartbeatBundle(
 
   /** Another peer's heartbeat, and how long relays have held it. */
   record Relayed(Heartbeat heartbeat, int ageMillis) {}
-
-  HeartbeatBundle(Heartbeat own, boolean subscribes, Optional<MemberId> host, List<Relayed> all) {
-    this(own, subscribes, host, all, HeartbeatTable.EMPTY.id(), ByteBuffer.allocate(0));
-  }
-
-  HeartbeatBundle with(Heartbeat beat, long table, ByteBuffer tableChanges) {
-    return new HeartbeatBundle(beat, subscribes, coordinator, List.of(), table, tableChanges);
-  }
 
   static boolean isBundle(byte[] bytes) {
     return bytes.length > 0 && bytes[0] == FORMAT;
@@ -54,11 +41,7 @@ record HeartbeatBundle(
       write(out, own);
       out.writeBoolean(subscribes);
       out.writeLong(coordinator.map(MemberId::value).orElse(0L));
-      out.writeInt(relayed.size());
-      for (var entry : relayed) {
-        write(out, entry.heartbeat());
-        out.writeInt(entry.ageMillis());
-      }
+      out.writeInt(0); // the length of a list that the table has replaced
       out.writeLong(knownTable);
       out.write(changes.array(), changes.arrayOffset() + changes.position(), changes.remaining());
     } catch (IOException e) {
@@ -81,12 +64,8 @@ record HeartbeatBundle(
       var own = heartbeat(in);
       boolean subscribes = in.get() != 0;
       var coordinator = Optional.of(in.getLong()).filter(id -> id != 0).map(MemberId::new);
-      var relayed = new ArrayList<Relayed>();
-      for (int left = in.getInt(); left > 0; left--) {
-        relayed.add(new Relayed(heartbeat(in), Math.max(0, in.getInt())));
-      }
-      long known = in.hasRemaining() ? in.getLong() : HeartbeatTable.EMPTY.id();
-      return Optional.of(new HeartbeatBundle(own, subscribes, coordinator, relayed, known, in));
+      in.getInt(); // always 0
+      return Optional.of(new HeartbeatBundle(own, subscribes, coordinator, in.getLong(), in));
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -117,7 +117,7 @@ public final class HeartbeatExchange {
     clock.read(sample, nowNanos);
     long delay =
         table.isEmpty() || clock.baseMillis() - sample > 1_000 ? 0 : clock.baseMillis() - sample;
-    for (var entry : table.map(HeartbeatTable::heartbeats).orElse(bundle.relayed())) {
+    for (var entry : table.map(HeartbeatTable::heartbeats).orElse(List.of())) {
       if (!entry.heartbeat().from().peer().equals(peers.self())) {
         long arrivalNanos = nowNanos - TimeUnit.MILLISECONDS.toNanos(entry.ageMillis() + delay);
         liveness.recordRelayed(entry.heartbeat(), arrivalNanos, clockMillis - entry.ageMillis());
@@ -141,10 +141,10 @@ public final class HeartbeatExchange {
     healthy = HeartbeatTable.healthy(Stream.concat(Stream.of(own.from()), others.stream()));
     var some = recent(subscribers, nowNanos);
     var exact = healthy.with(some, 0, own.clockMillis(), own.catalogIndex());
-    relay(relays, new HeartbeatBundle(own, !raft.votes(), host, some), exact);
+    relay(relays, own, !raft.votes(), host, exact);
     if (!subscribers.isEmpty()) {
       var all = recent(others, nowNanos);
-      relay(subscribers, new HeartbeatBundle(own, false, host, all), summarizer.next(healthy, all));
+      relay(subscribers, own, false, host, summarizer.next(healthy, all));
     }
 
     boolean isolated =
@@ -155,8 +155,13 @@ public final class HeartbeatExchange {
         .forEach(to -> peers.send(to, (isKnown(to) ? own.withoutAddress() : own).toBytes()));
   }
 
-  /** Sends the bundle with the table's changes in place of its heartbeats. */
-  private void relay(List<MemberId> receivers, HeartbeatBundle bundle, HeartbeatTable table) {
+  /** Sends each receiver a bundle with the table's changes from a table that it has. */
+  private void relay(
+      List<MemberId> receivers,
+      Heartbeat own,
+      boolean subscribes,
+      Optional<MemberId> host,
+      HeartbeatTable table) {
     var changesByBase = new HashMap<HeartbeatTable, ByteBuffer>();
     for (var to : receivers) {
       var last = contacts.get(to);
@@ -166,8 +171,8 @@ public final class HeartbeatExchange {
       var changes =
           changesByBase.computeIfAbsent(
               named.findFirst().orElse(HeartbeatTable.EMPTY), table::changesFrom);
-      var own = subscribes(to) ? bundle.own().withoutAddress() : bundle.own();
-      peers.send(to, bundle.with(own, known.id(), changes).toBytes());
+      var beat = subscribes(to) ? own.withoutAddress() : own;
+      peers.send(to, new HeartbeatBundle(beat, subscribes, host, known.id(), changes).toBytes());
     }
     sent = prepend(table, sent);
   }

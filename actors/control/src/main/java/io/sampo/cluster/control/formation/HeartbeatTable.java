@@ -91,7 +91,6 @@ final class HeartbeatTable {
       beat.control().map(Heartbeat.Control::uid).orElse(0L),
       beat.control().map(Heartbeat.Control::formation).orElse(0L),
       beat.report().mode() == PeerHealth.Mode.RECOVERY ? 1 : 0,
-      // Release 0.4.0 takes any fault in this cell for a cold peer, which its reads avoid too.
       (beat.report().mode() == PeerHealth.Mode.COLD ? 1 : 0)
           | (Heartbeat.faults(beat.report()) << 1)
     };

@@ -271,7 +271,7 @@ public final class PeerLivenessTracker {
         .map(since -> Duration.ofNanos(nowNanos - since));
   }
 
-  /** Adds what the heartbeats show of the member's Raft thread, which is all that 0.4.0 tells. */
+  /** Adds what the heartbeats show of the member's Raft thread. */
   private PeerHealth.Report report(LastHeartbeat known, long nowNanos) {
     var report = known.heartbeat.report();
     if (report.metadata() != PeerHealth.Metadata.CURRENT) {

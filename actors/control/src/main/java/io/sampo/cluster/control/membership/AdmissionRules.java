@@ -10,6 +10,7 @@ import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.model.PeerId;
@@ -93,14 +94,12 @@ public final class AdmissionRules {
    *
    * @param isHeard tests whether heartbeats arrive from a registered peer
    * @param liveRun returns the id of the process that is heard as a member
-   * @param isUpgraded false while a peer runs 0.4.0, which tells peers apart only by address
    * @param hasAsked tests whether this leader has put off a request with this token
    */
   public record LeaderView(
       UUID cluster,
       Predicate<PeerId> isHeard,
       Function<MemberId, Optional<UUID>> liveRun,
-      boolean isUpgraded,
       Predicate<UUID> hasAsked) {}
 
   public static JoinDecision decide(JoinRequest request, ClusterState state, LeaderView view) {
@@ -108,7 +107,9 @@ public final class AdmissionRules {
     if (request.cluster() != null && !request.cluster().equals(view.cluster())) {
       return new Refuse("another cluster has answered. Check --bootstrap, and start again");
     }
-    if (request.protocol() < state.journal().protocol()) {
+    // An unsupported release cannot connect, but a peer of 0.5.0 may forward its request.
+    int needed = Math.max(PeerProtocolVersions.MIN_SUPPORTED, state.journal().protocol());
+    if (request.protocol() < needed) {
       return new Refuse(
           ("peer %s runs an earlier release of Sampo, which cannot read this cluster's metadata;"
                   + " upgrade it before it joins")
@@ -132,12 +133,6 @@ public final class AdmissionRules {
     if (view.liveRun().apply(member).filter(run -> !run.equals(request.token())).isPresent()) {
       return new Retry(
           "another process runs as peer %s. Stop that process first".formatted(member.peer()));
-    }
-    var holders = othersAtUri(request, peers);
-    if (!holders.isEmpty() && !view.isUpgraded()) {
-      return new Retry(
-          "peer URI %s/ already used by peer %s. Remove that peer, or finish the upgrade first"
-              .formatted(request.uri(), holders.getFirst()));
     }
     return new Admit(List.of(), List.of(), entry(request, member), List.of(), List.of(), true);
   }
@@ -279,16 +274,13 @@ public final class AdmissionRules {
     return replicas;
   }
 
-  /** Selects assigned replicas by their entries in the request. Release 0.4.0 sends no list. */
+  /** Selects assigned replicas by their entries in the request. */
   private static List<Assigned> select(
       JoinRequest request,
       List<Assigned> assigned,
       BiPredicate<Assigned, @Nullable StoredReplica> test) {
-    if (request.replicas() == null) {
-      return List.of();
-    }
     var stored =
-        request.replicas().stream()
+        Objects.requireNonNull(request.replicas()).stream()
             .collect(Collectors.toMap(one -> one.folder() + "/" + one.shard(), one -> one));
     return assigned.stream()
         .filter(replica -> {

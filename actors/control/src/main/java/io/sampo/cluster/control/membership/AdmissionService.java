@@ -125,7 +125,6 @@ public final class AdmissionService {
             dependencies.lineage().cluster(),
             dependencies.alive(),
             dependencies.liveRun(),
-            dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_5),
             putOff::remove);
     return switch (AdmissionRules.decide(request, state, view)) {
       case JoinDecision.Refuse(var reason) -> JoinReply.reject(reason);

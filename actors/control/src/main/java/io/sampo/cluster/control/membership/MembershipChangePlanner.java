@@ -29,7 +29,8 @@ import java.util.function.LongSupplier;
  * </ol>
  *
  * <p>So every Raft member is registered, unless its peer has rejoined as a new member. The
- * exception is a cluster with a peer of release 0.4.0, where step 1 also deregisters.
+ * exception is a removal by a coordinator of 0.5.0 that does not know every peer's release: its
+ * step 1 also deregisters.
  */
 public final class MembershipChangePlanner {
   /** Failure timeouts until a voter loses its vote: 30 s by default, which outlasts a restart. */

@@ -41,7 +41,7 @@ public final class MembershipMessages {
    *     is the id of the process.
    * @param protocol the peer's protocol version
    * @param cluster the id of the cluster that it means, or null if any will do
-   * @param replicas those on its disk; null with {@code member}, and from release 0.4.0
+   * @param replicas those on its disk; null with {@code member}
    */
   public record JoinRequest(
       long peer,
@@ -59,10 +59,9 @@ public final class MembershipMessages {
    * @param refusal the reason for rejection, or null if the other fields are valid
    * @param member the assigned Raft member id
    * @param leader the member that will replicate the log to the peer
-   * @param hasReplicas true if a replica on the peer's disk is assigned to it. Release 0.4.0 tells
-   *     only whether any is assigned, and older ones send null.
-   * @param ancestors those of the cluster's {@link Lineage}; null from release 0.4.0
-   * @param lost see {@link JoinDecision.Admit}; null from release 0.4.0
+   * @param hasReplicas true if a replica on the peer's disk is assigned to it.
+   * @param ancestors those of the cluster's {@link Lineage}
+   * @param lost see {@link JoinDecision.Admit}
    * @param altered likewise; null before release 0.6.0
    */
   record JoinReply(

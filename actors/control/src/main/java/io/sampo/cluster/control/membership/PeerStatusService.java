@@ -162,7 +162,7 @@ public final class PeerStatusService {
         });
   }
 
-  /** Returns the disks that the last {@link #replicaLoads} found. Peers of 0.4.0 report none. */
+  /** Returns the disks that the last {@link #replicaLoads} found. */
   public Map<PeerId, DiskSpaceReport> disks() {
     return disks;
   }

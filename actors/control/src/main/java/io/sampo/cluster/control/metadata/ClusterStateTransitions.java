@@ -38,8 +38,9 @@ public final class ClusterStateTransitions {
   }
 
   /**
-   * Returns true if a delayed announcement would revive the member. Release 0.4.0 revives a removed
-   * one, so a log that such a peer may apply must do the same.
+   * Returns true if a delayed announcement would revive the member. Until a log has an entry of
+   * 0.5.0, it revives a removed one, as 0.4.0 did: all releases must replay a log to the same
+   * state.
    */
   private static boolean isOutdated(ClusterState state, MemberId member) {
     return state.journal().protocol() >= PeerProtocolVersions.RELEASE_0_5

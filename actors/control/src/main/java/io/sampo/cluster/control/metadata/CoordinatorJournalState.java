@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param sequence the sequence number of the last change
  * @param writer the id of the writer of the last append, or null if there has been none
  * @param previous the sequence number before the last append
- * @param protocol the peer protocol version that a reader of all changes so far needs, or 0 if that
- *     of 0.3.0 is enough
+ * @param protocol the peer protocol version that a reader of all changes so far needs. Only
+ *     versions from that of 0.5.0 on are meaningful.
  */
 public record CoordinatorJournalState(
     @JsonProperty("epoch") long fencingToken,

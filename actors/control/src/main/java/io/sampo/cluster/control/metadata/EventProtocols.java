@@ -2,20 +2,19 @@ package io.sampo.cluster.control.metadata;
 
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.storage.schema.CollectionConfig;
 
 /** Tells which catalog events an older peer cannot read, or would read without obeying them. */
 final class EventProtocols {
   private EventProtocols() {}
 
-  /** Returns the peer protocol version that an event needs, or 0 if that of 0.3.0 is enough. */
+  /** Returns the peer protocol version that an event needs, or 0 for a type from before 0.5.0. */
   static int neededBy(CatalogEvent event) {
     return switch (event) {
-      case CatalogEvent.CollectionCreated(_, var entry) -> neededBy(entry.config());
-      case CatalogEvent.CollectionReconfigured(_, _, var config) -> neededBy(config);
       case CatalogEvent.PeerRemovalStarted _ -> PeerProtocolVersions.RELEASE_0_5;
       case CatalogEvent.PeerReplaced _ -> PeerProtocolVersions.RELEASE_0_6;
-      case CatalogEvent.CollectionDeleted _,
+      case CatalogEvent.CollectionCreated _,
+          CatalogEvent.CollectionReconfigured _,
+          CatalogEvent.CollectionDeleted _,
           CatalogEvent.IndexCreated _,
           CatalogEvent.IndexDropped _,
           CatalogEvent.ShardKeyCreated _,
@@ -39,9 +38,5 @@ final class EventProtocols {
           CatalogEvent.KeyRemoved _ ->
           0;
     };
-  }
-
-  private static int neededBy(CollectionConfig config) {
-    return config.versions().hasChanges() ? PeerProtocolVersions.RELEASE_0_4 : 0;
   }
 }

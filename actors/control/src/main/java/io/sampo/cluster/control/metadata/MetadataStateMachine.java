@@ -1,9 +1,6 @@
 package io.sampo.cluster.control.metadata;
 
-import io.sampo.cluster.control.catalog.CatalogEvent;
-import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftStateMachine;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -51,18 +48,6 @@ public final class MetadataStateMachine implements RaftStateMachine {
     var step = ClusterStateTransitions.apply(state, RaftLogEntryCodec.readOperation(operation));
     take(index, step.state());
     return step.response();
-  }
-
-  /** Release 0.4.0 sends nothing to a peer that has left the registry, even if it still votes. */
-  @Override
-  public boolean evicts(byte[] operation, MemberId member) {
-    return state.journal().protocol() < PeerProtocolVersions.RELEASE_0_5
-        && RaftLogEntryCodec.readOperation(operation) instanceof RaftLogOperation.Append append
-        && append
-            .events()
-            .anyMatch(event ->
-                event instanceof CatalogEvent.PeerRemoved(_, var peer)
-                    && peer == member.peer().value());
   }
 
   @Override

@@ -6,7 +6,6 @@ import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.LogHistory;
 import io.sampo.cluster.raft.MemberId;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -40,9 +39,6 @@ public record PeerStanding(
   /** A member that is heard at another address than the registered one. */
   public record Move(long member, String host, int port) {}
 
-  /** Stands for the ids that a peer of release 0.4.0 does not tell. */
-  static final UUID UNKNOWN = new UUID(0, 0);
-
   /** Whether a peer takes part in its cluster. */
   public enum Phase {
     RUNNING,
@@ -52,13 +48,8 @@ public record PeerStanding(
     OUT
   }
 
-  UUID cluster() {
+  public UUID cluster() {
     return lineage.cluster();
-  }
-
-  /** Returns the id of the peer's cluster, if the peer has told it. */
-  public Optional<UUID> knownCluster() {
-    return run.equals(UNKNOWN) ? Optional.empty() : Optional.of(cluster());
   }
 
   boolean isRunning() {

@@ -1,8 +1,5 @@
 package io.sampo.cluster.control.start;
 
-import io.sampo.cluster.control.membership.MembershipMessages;
-import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
-import io.sampo.cluster.control.membership.MembershipMessages.StatusRequest;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRegistry;
@@ -17,8 +14,6 @@ import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
-import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import java.time.Duration;
@@ -41,8 +36,7 @@ public final class PeerSurvey {
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   static final PeerCall<Question, PeerStanding> CALL =
-      PeerCall.json(PeerRpcService.SURVEY, Question.class, PeerStanding.class)
-          .since(PeerProtocolVersions.RELEASE_0_5);
+      PeerCall.json(PeerRpcService.SURVEY, Question.class, PeerStanding.class);
 
   /** The request, with the value of the sender's {@link MemberId}. */
   record Question(long asker) {}
@@ -159,8 +153,7 @@ public final class PeerSurvey {
 
   private void noteAddress(StoredMembership self, String uri, PeerStanding standing) {
     boolean isOtherMember =
-        standing.knownCluster().filter(self.cluster()::equals).isPresent()
-            && standing.member() != self.member().value();
+        standing.cluster().equals(self.cluster()) && standing.member() != self.member().value();
     if (isOtherMember) {
       network.suggestAddress(standing.member(), PeerAddress.of(uri));
       for (var move : standing.moves()) {
@@ -172,44 +165,6 @@ public final class PeerSurvey {
   }
 
   private CompletionStage<PeerStanding> ask(StoredMembership self, String uri) {
-    var address = PeerAddress.of(uri);
-    long member = self.member().value();
-    return client
-        .ask(address, CALL, new Question(member), TIMEOUT)
-        .exceptionallyCompose(failure ->
-            isEarlierRelease(failure)
-                ? client
-                    .ask(address, MembershipMessages.STATUS, new StatusRequest(member, 0), TIMEOUT)
-                    .thenApply(report -> ofEarlierRelease(self, uri, report))
-                : CompletableFuture.failedStage(failure));
-  }
-
-  private static boolean isEarlierRelease(Throwable failure) {
-    return Futures.cause(failure) instanceof PeerRequestException refused
-        && String.valueOf(refused.getMessage()).endsWith(PeerRequestException.EARLIER_RELEASE);
-  }
-
-  /**
-   * Infers the standing of a peer of release 0.4.0, which tells neither its cluster nor its member.
-   * If it knows this peer, it counts as the member that is registered at its URI.
-   */
-  private static PeerStanding ofEarlierRelease(
-      StoredMembership self, String uri, StatusReport report) {
-    var peers = self.state().peers();
-    boolean showsRemoval = report.showsRemovalOf(self.member());
-    boolean works = !report.stopped() && report.error() == null;
-    return new PeerStanding(
-        PeerStanding.UNKNOWN,
-        peers.at(uri).flatMap(peers::of).map(PeerRegistry.Peer::member).orElse(0L),
-        report.knowsAsker() || showsRemoval ? self.lineage() : Lineage.of(PeerStanding.UNKNOWN),
-        self.index(),
-        works ? Phase.RUNNING : Phase.OUT,
-        works && report.leader() != null,
-        members(peers),
-        report.knowsAsker() ? peers.of(self.member().peer()).orElse(null) : null,
-        null,
-        showsRemoval && !report.askerMayVote(),
-        List.of(),
-        null);
+    return client.ask(PeerAddress.of(uri), CALL, new Question(self.member().value()), TIMEOUT);
   }
 }

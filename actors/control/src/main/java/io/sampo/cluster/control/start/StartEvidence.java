@@ -126,7 +126,7 @@ public record StartEvidence(
     if (forkAnswer().isPresent()) {
       return OwnCluster.FORKED;
     }
-    // A peer of 0.4.0 reports a removal also after it has parted from the cluster.
+    // A member that has a leader and still lists this peer overrules a report of its removal.
     if (members().anyMatch(PeerStanding::askerRemoved) && !knowsLeader()) {
       return OwnCluster.REMOVED;
     }

@@ -32,7 +32,6 @@ class PeerRemovalRulesTest {
   private static final PeerId HOST = new PeerId(5);
 
   private ClusterState state = ClusterState.EMPTY;
-  private boolean allUpgraded = true;
 
   @BeforeEach
   void twoPeers() {
@@ -68,27 +67,6 @@ class PeerRemovalRulesTest {
 
     assertThat(state.peers().isLeaving(HOST)).isTrue();
     assertThat(state.catalog().require("c").stateAt(OTHER, shard)).contains(ReplicaState.DEAD);
-  }
-
-  @Test
-  void aClusterWithAnOlderPeerRemovesInOneStep() {
-    allUpgraded = false;
-
-    execute(new RemovePeer(HOST, false));
-
-    assertThat(state.peers().known()).containsOnlyKeys(OTHER.value());
-    assertThat(state.journal().protocol()).isZero();
-  }
-
-  @Test
-  void aPeerOfUnknownVersionDoesNotUndoTheUpgrade() {
-    announce(MemberId.of(new PeerId(6), 0));
-    execute(new RemovePeer(new PeerId(6), false));
-    allUpgraded = false;
-
-    execute(new RemovePeer(HOST, false));
-
-    assertThat(state.peers().isLeaving(HOST)).isTrue();
   }
 
   @Test
@@ -155,7 +133,7 @@ class PeerRemovalRulesTest {
         PeerRemovalRules.guard(
                 state.catalog(),
                 state.peers(),
-                PeerRemovalRules.isStaged(state, _ -> allUpgraded),
+                true,
                 CatalogStateMachine.decide(state.catalog(), command, Long.MAX_VALUE))
             .change(new UUID(2, head.sequence()));
     apply(

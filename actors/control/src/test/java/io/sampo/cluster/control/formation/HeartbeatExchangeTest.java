@@ -75,27 +75,6 @@ class HeartbeatExchangeTest {
         .isLessThanOrEqualTo(event.faultyMillis + PERIOD_MILLIS);
   }
 
-  @Test
-  void heartbeatsThatRelease040RelaysInFullAreRecorded() {
-    var cluster = new Cluster(1);
-    var relay = cluster.peers.getFirst().sent.getLast();
-    var stranger =
-        new Heartbeat(
-            new MemberId(7),
-            relay.clockMillis(),
-            0,
-            true,
-            5,
-            Optional.empty(),
-            PeerHealth.Report.NORMAL);
-    var relayed = List.of(new HeartbeatBundle.Relayed(stranger, 0));
-
-    cluster.last().receive(new HeartbeatBundle(relay, false, Optional.empty(), relayed).toBytes());
-
-    assertThat(cluster.last().liveness.heartbeat(stranger.from(), cluster.nanos()))
-        .contains(stranger);
-  }
-
   private static long meanMillisToConverge(Event event, double faults) {
     long sum = 0;
     for (int seed = 0; seed < SEEDS; seed++) {

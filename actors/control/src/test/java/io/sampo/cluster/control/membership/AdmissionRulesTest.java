@@ -40,7 +40,6 @@ class AdmissionRulesTest {
   private final Set<PeerId> alive = new HashSet<>(List.of(new PeerId(1), new PeerId(2)));
   private ClusterState state = ClusterState.EMPTY;
   private Optional<UUID> liveRun = Optional.empty();
-  private boolean isUpgraded = true;
 
   @BeforeEach
   void register() {
@@ -101,8 +100,7 @@ class AdmissionRulesTest {
         new JoinRequest(
             peer, uri, "1", member, TOKEN, PeerProtocolVersions.CURRENT, cluster, replicas),
         state,
-        new AdmissionRules.LeaderView(
-            CLUSTER, alive::contains, _ -> liveRun, isUpgraded, _ -> true));
+        new AdmissionRules.LeaderView(CLUSTER, alive::contains, _ -> liveRun, _ -> true));
   }
 
   private static CatalogCommand dead(String name) {
@@ -248,14 +246,6 @@ class AdmissionRulesTest {
 
     assertThat(admit.evicted()).isEmpty();
     assertThat(admit.peer().memberId()).isEqualTo(MemberId.of(THIRD, 0));
-  }
-
-  @Test
-  void twoMembersShareNoUriWhileAPeerTellsThemApartByAddress() {
-    isUpgraded = false;
-
-    assertThat(move(uri(2))).isInstanceOf(Retry.class);
-    assertThat(move(uri(9))).isInstanceOf(Admit.class);
   }
 
   @Test

@@ -68,7 +68,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ShardRouterTest {
   private static final ShardWriteRequest NOTHING =
-      new ShardWriteRequest.Schema(new UpdateOperation.DeleteVectorName("none"));
+      ShardWriteRequest.Mirrored.of(0, 0, new UpdateOperation.DeleteVectorName("none"));
 
   private static final UpdateResult WRITTEN = new UpdateResult(7L, UpdateResult.Status.COMPLETED);
 
@@ -547,20 +547,7 @@ class ShardRouterTest {
     assertThat(handedTo).isEmpty();
   }
 
-  @Test
-  void aWriteThatAReleaseWithoutEpochsHasForwardedIsRejected() {
-    own.leads = true;
-
-    var write = router.write(NOTHING, WriteOptions.WAIT, handover(null));
-
-    assertThat(write)
-        .failsWithin(PATIENCE)
-        .withThrowableThat()
-        .withMessageContaining("peer 0 runs a release older than 0.4.0");
-    assertThat(own.operations).isZero();
-  }
-
-  private static Optional<Handover> handover(@Nullable Long epoch) {
+  private static Optional<Handover> handover(long epoch) {
     return Optional.of(new Handover(new PeerId(0), Long.MAX_VALUE, epoch, null));
   }
 

@@ -2,7 +2,6 @@ package io.sampo.cluster.monitoring.findings;
 
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,8 +30,7 @@ final class ObservationExchange {
   private static final Duration EXPIRY = FindingMonitor.PERIOD.multipliedBy(4);
 
   private static final PeerCall<Message, Message> SHARE =
-      PeerCall.json(PeerRpcService.OBSERVATIONS, Message.class, Message.class)
-          .since(PeerProtocolVersions.RELEASE_0_5);
+      PeerCall.json(PeerRpcService.OBSERVATIONS, Message.class, Message.class);
 
   record Message(List<Observation> observations) {}
 

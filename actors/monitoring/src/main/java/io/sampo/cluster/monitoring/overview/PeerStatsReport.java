@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replicas the open and the damaged replicas, by collection and shard
  * @param reads the latencies of this peer's reads from other peers
- * @param ready {@code null} from a peer of 0.4.0
  * @param listenerLags how far the listeners are behind its in-sync replicas
  */
 record PeerStatsReport(
@@ -32,7 +31,7 @@ record PeerStatsReport(
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<ListenerLag> listenerLags,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Damage> damage) {
   PeerStatsReport {
-    unused = unused == null ? List.of() : unused; // a peer of 0.4.0 reports none
+    unused = unused == null ? List.of() : unused;
     listenerLags = listenerLags == null ? List.of() : listenerLags;
     damage = damage == null ? List.of() : damage; // a peer of 0.5.0 reports none
   }

@@ -8,9 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogCommandDecision;
-import io.sampo.cluster.control.catalog.CatalogEvent;
-import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -43,7 +40,6 @@ import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import io.sampo.storage.schema.VectorVersions;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -224,18 +220,11 @@ class MembershipServiceTest {
     assertThat(metadata.state().peers()).isEqualTo(admitted.peers());
   }
 
-  /** Sends the request of a release before 0.4.0 and returns the error. */
-  private @Nullable String joinAsEarlierRelease(long peer, String uri) {
+  /** Sends the request of another release, as a follower may forward it, and returns the error. */
+  private @Nullable String joinWithProtocol(int protocol, long peer, String uri) {
     var request =
         new MembershipMessages.JoinRequest(
-            peer,
-            uri,
-            "1.19.0",
-            null,
-            new UUID(7, peer),
-            PeerProtocolVersions.RELEASE_0_4 - 1,
-            null,
-            null);
+            peer, uri, "1.19.0", null, new UUID(7, peer), protocol, null, List.of());
     var reply =
         there
             .network()
@@ -251,31 +240,21 @@ class MembershipServiceTest {
   }
 
   @Test
-  void anEarlierReleaseCannotJoinOnceTheLogHasHeldWhatItCannotRead() throws Exception {
+  void anUnsupportedReleaseCannotJoin() throws Exception {
     letIn();
-    var catalog = CatalogFixtures.withShards(1);
-    append(new CatalogEvent.CollectionCreated(1, CatalogFixtures.entry(catalog)));
-    assertThat(joinAsEarlierRelease(4, "http://127.0.0.1:4")).isNull();
 
-    var config =
-        CatalogFixtures.entry(catalog).config().withVersions(new VectorVersions(2, 2, Map.of()));
-    append(new CatalogEvent.CollectionReconfigured(2, "c", config));
-    execute(new CatalogCommand.DeleteCollection("c"));
-
-    assertThat(joinAsEarlierRelease(COMER.value(), there.uri()))
+    assertThat(joinWithProtocol(PeerProtocolVersions.MIN_SUPPORTED - 1, COMER.value(), there.uri()))
         .endsWith("upgrade it before it joins");
     assertThat(metadata.state().peers().of(COMER)).isEmpty();
     assertThat(join(COMER, there.uri(), null, 1).member()).isEqualTo(member(5));
   }
 
-  private void append(CatalogEvent event) {
-    var head = metadata.state().journal();
-    var change =
-        new CatalogCommandDecision(List.of(event), true, Optional.empty())
-            .change(new UUID(9, event.index()));
-    log(
-        new RaftLogOperation.Append(
-            head.fencingToken(), CLUSTER, head.sequence(), List.of(change)));
+  @Test
+  void anEarlierReleaseCannotJoinOnceTheLogHasHeldWhatItCannotRead() throws Exception {
+    replaceDisk();
+
+    assertThat(joinWithProtocol(PeerProtocolVersions.RELEASE_0_5, 4, "http://127.0.0.1:4"))
+        .endsWith("upgrade it before it joins");
   }
 
   @Test

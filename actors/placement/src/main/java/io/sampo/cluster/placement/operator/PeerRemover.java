@@ -130,8 +130,8 @@ public record PeerRemover(
   }
 
   /**
-   * Looks at Raft too, because a cluster with an older release deletes the registry entry first. A
-   * peer that is registered and not leaving has rejoined as another member.
+   * Looks at Raft too, because a coordinator of 0.5.0 may delete the registry entry first. A peer
+   * that is registered and not leaving has rejoined as another member.
    */
   private boolean isComplete(PeerId peer) {
     if (isSelf(peer)) {

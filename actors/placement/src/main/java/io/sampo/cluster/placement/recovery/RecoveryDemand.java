@@ -2,7 +2,6 @@ package io.sampo.cluster.placement.recovery;
 
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
@@ -26,8 +25,7 @@ public final class RecoveryDemand {
   record Wanted(UUID collection, int shard) {}
 
   static final PeerCall<Wanted, Boolean> WANT =
-      PeerCall.json(PeerRpcService.RECOVERY_DEMAND, Wanted.class, Boolean.class)
-          .since(PeerProtocolVersions.RELEASE_0_5);
+      PeerCall.json(PeerRpcService.RECOVERY_DEMAND, Wanted.class, Boolean.class);
 
   /** How long a shard stays wanted. Further requests for it send nothing in the first half. */
   private static final Duration LIFETIME = Duration.ofSeconds(10);

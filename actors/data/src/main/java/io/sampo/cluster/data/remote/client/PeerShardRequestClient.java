@@ -218,9 +218,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             return network.ask(at, PeerRpcService.SHARD, sent, wait);
           }
           // A read does not wait for a suspected peer, because it can be retried.
-          return network.protocolOf(at) >= PeerProtocolVersions.RELEASE_0_5
-              ? bundler.ask(at, sent, limits.maxResponseBytes(read), wait)
-              : network.askUnlessSuspected(at, PeerRpcService.SHARD, sent, wait);
+          return bundler.ask(at, sent, limits.maxResponseBytes(read), wait);
         });
   }
 

@@ -154,7 +154,7 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
    * Requests the replica's status and counts.
    *
    * @param awaitsIndexing true if the caller is waiting for the replica's graphs, so that their
-   *     build must not wait for more points. Peers of 0.4.0 ignore it.
+   *     build must not wait for more points.
    */
   record GetStats(@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsIndexing)
       implements ReadRequest<ReplicaStatusAndCounts> {

@@ -17,8 +17,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
    * A forwarded write. The receiving peer acts as its leader, which applies and replicates it.
    *
    * @param timeoutMillis the client's timeout; {@code null} if it set none
-   * @param hops how many more times a peer of 0.4.0 may forward a write without a handover. This
-   *     release forwards such a write once, and ignores the number.
+   * @param hops part of the wire format, but ignored: a write without a handover is forwarded once
    * @param handover the terms on which the receiver leads it; {@code null} if the receiver must
    *     choose the leader
    */

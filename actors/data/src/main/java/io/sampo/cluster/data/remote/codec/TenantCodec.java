@@ -10,7 +10,7 @@ import java.util.Arrays;
  * first byte differs from those of all other shard messages.
  */
 public final class TenantCodec {
-  /** Followed by {@link Tenant#keys}. Since 0.5.0. */
+  /** Followed by {@link Tenant#keys}. */
   private static final byte KEYS = 20;
 
   /** Followed by {@link Tenant#keys} and {@link Tenant#values}. Since 0.6.0. */
@@ -31,7 +31,7 @@ public final class TenantCodec {
           .put(request)
           .array();
     }
-    if (tenant.keys() != 0 && protocol >= PeerProtocolVersions.RELEASE_0_5) {
+    if (tenant.keys() != 0) {
       return ByteBuffer.allocate(KEYS_BYTES + request.length)
           .put(KEYS)
           .putLong(tenant.keys())

@@ -7,11 +7,9 @@ import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointSelector;
-import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.shard.RecommendQueryVectors;
 import java.util.Map;
 
@@ -122,7 +120,6 @@ public final class WireTypeNames {
           Map.entry(FacetValue.Int.class, "Int"),
           Map.entry(FacetValue.Bool.class, "Bool"),
           Map.entry(ShardWriteRequest.Points.class, "Points"),
-          Map.entry(ShardWriteRequest.Schema.class, "Schema"),
           Map.entry(ShardWriteRequest.Moved.class, "Moved"),
           Map.entry(ShardWriteRequest.Mirrored.class, "Mirrored"),
           Map.entry(ShardWriteRequest.Receipts.class, "Receipts"),
@@ -137,23 +134,6 @@ public final class WireTypeNames {
           Map.entry(UpdateRequest.ClearPayload.class, "ClearPayload"),
           Map.entry(PointSelector.Ids.class, "Ids"),
           Map.entry(PointSelector.Matching.class, "Matching"),
-          Map.entry(UpdateOperation.Upsert.class, "Upsert"),
-          Map.entry(UpdateOperation.DeletePoints.class, "DeletePoints"),
-          Map.entry(UpdateOperation.UpdateVectors.class, "UpdateVectors"),
-          Map.entry(UpdateOperation.DeleteVectors.class, "DeleteVectors"),
-          Map.entry(UpdateOperation.SetPayload.class, "SetPayload"),
-          Map.entry(UpdateOperation.OverwritePayload.class, "OverwritePayload"),
-          Map.entry(UpdateOperation.DeletePayload.class, "DeletePayload"),
-          Map.entry(UpdateOperation.PutPayloadKeys.class, "PutPayloadKeys"),
-          Map.entry(UpdateOperation.ClearPayload.class, "ClearPayload"),
-          Map.entry(UpdateOperation.CreateFieldIndex.class, "CreateFieldIndex"),
-          Map.entry(UpdateOperation.DeleteFieldIndex.class, "DeleteFieldIndex"),
-          Map.entry(UpdateOperation.CreateVectorName.class, "CreateVectorName"),
-          Map.entry(UpdateOperation.DeleteVectorName.class, "DeleteVectorName"),
-          Map.entry(UpdateOperation.MergePoints.class, "MergePoints"),
-          Map.entry(UpdateOperation.Reset.class, "Reset"),
-          Map.entry(NewVector.Dense.class, "Dense"),
-          Map.entry(NewVector.Sparse.class, "Sparse"),
           Map.entry(ShardResponse.Rejected.class, "Refused"),
           Map.entry(ShardResponse.Stats.class, "Figured"),
           Map.entry(ShardResponse.Visible.class, "Visible"),

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param giver the forwarding peer, whose clock defines the deadline
  * @param endMillis the deadline in epoch milliseconds
- * @param epoch the shard's epoch on the sender, which has chosen the receiver as the leader; {@code
- *     null} only in a message of a release before 0.4.0, which is rejected
+ * @param epoch the shard's epoch on the sender, which has chosen the receiver as the leader. Every
+ *     supported release sends it.
  * @param previous the leader of an earlier attempt that may have started, or {@code null}
  */
 public record Handover(

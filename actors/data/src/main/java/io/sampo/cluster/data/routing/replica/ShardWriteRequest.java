@@ -39,12 +39,6 @@ public sealed interface ShardWriteRequest {
   }
 
   /**
-   * A change of the vectors or payload indexes. Only a peer of 0.4.0 sends it, while it does not
-   * know the release of every other peer.
-   */
-  record Schema(UpdateOperation operation) implements ShardWriteRequest {}
-
-  /**
    * Points that resharding moves into this shard, with their version stamps. {@code resharding} is
    * the id of the resharding operation.
    *
@@ -62,8 +56,7 @@ public sealed interface ShardWriteRequest {
   }
 
   /**
-   * Points with the stamps of another collection. A peer of 0.4.0 may also send a change of that
-   * collection's schema.
+   * Points with the stamps of another collection.
    *
    * @param term the term of the standby's follower that sends it; 0 for a writable collection
    * @param ring the hash ring version by which the points were routed

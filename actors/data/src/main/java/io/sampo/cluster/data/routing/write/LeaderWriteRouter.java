@@ -211,20 +211,9 @@ public final class LeaderWriteRouter {
 
   /** Leads a write whose sender has chosen this peer. If that fails, the sender chooses again. */
   private CompletionStage<UpdateResult> leadForwarded(Handover terms) {
-    var epoch = terms.epoch();
-    if (epoch == null) {
-      return reject(
-          new Rejection.Internal(
-              "peer %s runs a release older than 0.4.0".formatted(terms.giver())));
-    }
-    seenEpoch = epoch;
+    seenEpoch = Objects.requireNonNull(terms.epoch());
     previous = terms.previous();
-    return localLeader()
-        .map(this::lead)
-        .orElseGet(() ->
-            isDamaged() && !dependencies.sets().hasOthers(id)
-                ? failDamaged()
-                : reject(notLeading()));
+    return localLeader().map(this::lead).orElseGet(() -> reject(notLeading()));
   }
 
   /** Lists the candidates by the current catalog and health, and tries the first. */
@@ -423,15 +412,8 @@ public final class LeaderWriteRouter {
             isDamaged() && !awaitsSuccessor ? Failure.LOCAL_DAMAGED : Failure.LOCAL_NOT_READY,
             leaders);
     return action == Action.FAIL
-        ? failDamaged()
+        ? reject(notLeading())
         : perform(action, leaders, new RejectedException(notLeading()));
-  }
-
-  /** Ends a write whose last candidate is damaged. That must not block a change of the schema. */
-  private CompletionStage<UpdateResult> failDamaged() {
-    return write instanceof ShardWriteRequest.Schema
-        ? CompletableFuture.completedFuture(new UpdateResult(0L, UpdateResult.Status.COMPLETED))
-        : reject(notLeading());
   }
 
   private boolean isDamaged() {

@@ -67,7 +67,6 @@ record LocalWrite(
     return switch (write) {
       case ShardWriteRequest.Points points ->
           new LocalPointWrite(id, dependencies, set, local, points, options).run(leader, mayBegin);
-      case ShardWriteRequest.Schema(var operation) -> log.apply(operation, WriteTag.NONE);
       case ShardWriteRequest.Moved(var resharding, var points, _) ->
           log.apply(new UpdateOperation.MergePoints(points), tagOfMovedPoints(set, resharding));
       case ShardWriteRequest.Mirrored mirrored ->

@@ -58,7 +58,7 @@ public final class ReshardingWriteFence {
               ? ring == null
               : Objects.requireNonNullElse(ring, 0L) == divided.ring()
                   && divided.division().filter(now -> holds(now, shard, part)).isEmpty();
-      case ShardWriteRequest.Schema _, ShardWriteRequest.Receipts _ -> true;
+      case ShardWriteRequest.Receipts _ -> true;
       case ShardWriteRequest.Barrier(var index) -> catalog.state().index() >= index;
       case ShardWriteRequest.Moved(var number, var points, var lastDrop) ->
           points.stream().noneMatch(ReshardingWriteFence::isAlive)

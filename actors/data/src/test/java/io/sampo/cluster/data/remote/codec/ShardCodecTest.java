@@ -34,12 +34,10 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.Stamp;
-import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -105,9 +103,7 @@ class ShardCodecTest {
         new ReadRequest.States(NAME, 100),
         new ReadRequest.GetDigest(),
         new ReplicationRequest.Write(
-            new ShardWriteRequest.Schema(
-                new UpdateOperation.CreateFieldIndex(
-                    JsonPath.of("a"), FieldSchema.of(FieldSchema.FieldType.KEYWORD))),
+            new ShardWriteRequest.Barrier(7),
             true,
             WriteOptions.Ordering.STRONG,
             1500L,
