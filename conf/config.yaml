@@ -116,7 +116,8 @@ audit:
   log_api: true
 
 storage:
-  # Directory for all data.
+  # Directory for all data. In the root of Sampo's sources, the default means `./data`, unless
+  # `./storage` already holds data.
   storage_path: ./storage
   # Directory for snapshots and backups.
   snapshots_path: ./snapshots

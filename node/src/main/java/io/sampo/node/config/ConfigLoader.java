@@ -1,5 +1,6 @@
 package io.sampo.node.config;
 
+import io.sampo.storage.io.SourceCheckout;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.node.network.OutboundSettings;
@@ -74,6 +75,7 @@ public final class ConfigLoader {
     warnings.addAll(ApiKeyConfig.placeholders(merged));
     ApiKeyConfig.openedByNull(merged).ifPresent(errors::add);
     warnings.addAll(keepFormerFolders(merged, workingFolder));
+    avoidSources(merged, workingFolder).ifPresent(notes::add);
     if (merged.get(ServiceKeys.HOST).equals("::")) {
       notes.add(
           "Listening on every address, including IPv6. For IPv4 alone, set %s to 0.0.0.0"
@@ -113,6 +115,23 @@ public final class ConfigLoader {
       }
     }
     return warnings;
+  }
+
+  /** Moves the default folders out of a checkout's module, and says where the data go. */
+  private static Optional<String> avoidSources(MergedConfig merged, Path workingFolder) {
+    if (!SourceCheckout.needsDataFolder(workingFolder)) {
+      return Optional.empty();
+    }
+    if (merged.isDefault(AuditKeys.DIR)) {
+      merged.set(AuditKeys.DIR, SourceCheckout.DATA_FOLDER + "/audit");
+    }
+    if (!merged.isDefault(StorageKeys.STORAGE_PATH)) {
+      return Optional.empty();
+    }
+    merged.set(StorageKeys.STORAGE_PATH, SourceCheckout.DATA_FOLDER);
+    return Optional.of(
+        "Keeping the data in %s, because ./storage holds Sampo's source code"
+            .formatted(workingFolder.resolve(SourceCheckout.DATA_FOLDER)));
   }
 
   /** Throws for a path that the locale cannot encode, before any part of the node has started. */

@@ -140,6 +140,10 @@ final class MergedConfig {
     return Optional.ofNullable(formerTexts.get(key.path()));
   }
 
+  boolean isDefault(ConfigKey<?> key) {
+    return Objects.equals(values.get(key.path()), key.builtIn());
+  }
+
   /** Overrides a text key. */
   void set(ConfigKey<?> key, String text) {
     values.put(key.path(), text);
@@ -157,7 +161,7 @@ final class MergedConfig {
   /** Returns the keys that differ from their defaults but have no effect in this version. */
   List<String> withoutEffect() {
     return IgnoredKeys.KEYS.keys().stream()
-        .filter(key -> !Objects.equals(values.get(key.path()), key.builtIn()))
+        .filter(key -> !isDefault(key))
         .map(ConfigKey::path)
         .filter(path -> !path.equals(IgnoredKeys.TELEMETRY_DISABLED))
         .sorted()

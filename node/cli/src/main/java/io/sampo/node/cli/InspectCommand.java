@@ -1,5 +1,6 @@
 package io.sampo.node.cli;
 
+import io.sampo.storage.io.SourceCheckout;
 import io.sampo.node.cli.admin.VolumeReport;
 import io.sampo.node.cli.session.CommandContext;
 import io.sampo.node.cli.session.CommandExitCode;
@@ -40,7 +41,7 @@ final class InspectCommand {
     var storage =
         folder != null
             ? folder
-            : Path.of(context.environment().getOrDefault(STORAGE_VARIABLE, "storage"));
+            : Path.of(context.environment().getOrDefault(STORAGE_VARIABLE, defaultFolder()));
     var report = read(storage);
     if (json) {
       context.terminal().printJson(report);
@@ -48,6 +49,10 @@ final class InspectCommand {
       lines(report).forEach(context.terminal()::print);
     }
     return CommandExitCode.OK;
+  }
+
+  private static String defaultFolder() {
+    return SourceCheckout.needsDataFolder(Path.of("")) ? SourceCheckout.DATA_FOLDER : "storage";
   }
 
   private static VolumeReport read(Path storage) throws CommandFailure {
