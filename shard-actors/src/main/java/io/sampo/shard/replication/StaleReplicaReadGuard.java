@@ -104,8 +104,11 @@ public final class StaleReplicaReadGuard {
   /** The time at which each replica that is catching up was last marked stale. */
   private final Map<ReplicaId, Long> staleSince = new ConcurrentHashMap<>();
 
-  /** The replicas that are catching up and are known to be missing operations. */
-  private final Set<ReplicaId> behind = ConcurrentHashMap.newKeySet();
+  /**
+   * The replicas that are behind. Each cause leaves a new mark, so that a catch-up can remove the
+   * one that it has seen, and keep one that a withdrawal has set meanwhile.
+   */
+  private final Map<ReplicaId, Object> behind = new ConcurrentHashMap<>();
 
   /** The other in-sync replicas of each shard, while this peer is {@link #starting}. */
   private final Map<ReplicaId, List<PeerId>> sources = new ConcurrentHashMap<>();
@@ -198,7 +201,7 @@ public final class StaleReplicaReadGuard {
    */
   public void withdraw(ReplicaId id) {
     if (replicas.find(id).isPresent() && sets.hasOthers(id)) {
-      behind.add(id);
+      behind.put(id, new Object());
       onMissedWrite(id);
     }
   }
@@ -370,16 +373,18 @@ public final class StaleReplicaReadGuard {
     var since = staleSince.get(id);
     assert since != null : "another catch-up of " + id + " has run beside this one";
     if (local.isEmpty() || since == null) {
-      staleSince.remove(id);
       behind.remove(id);
+      staleSince.remove(id);
+      confirm(id); // a replica that has just reopened found this catch-up still running
       return;
     }
     if (ReplicaReadinessRule.provesBehind(said)) {
-      behind.add(id);
+      behind.put(id, new Object());
     }
+    var mark = behind.get(id);
     var verdict =
         ReplicaReadinessRule.decide(
-            behind.contains(id) ? ReplicaReadinessRule.whileBehind(said, peers.isUpToDate()) : said,
+            mark != null ? ReplicaReadinessRule.whileBehind(said, peers.isUpToDate()) : said,
             local.get().demotions() != demotions,
             connectivity(),
             peers.isUpToDate(),
@@ -403,8 +408,10 @@ public final class StaleReplicaReadGuard {
     }
     assert !ReplicaReadinessRule.provesBehind(said) : id + " lacks operations: " + said;
     assert !said.contains(CatchUpResponse.NEEDS_RECOVERY) : id + " needs a recovery: " + said;
+    if (mark != null) {
+      behind.remove(id, mark);
+    }
     staleSince.remove(id);
-    behind.remove(id);
     if (!local.get().freshness().markCaughtUp(demotions)) {
       confirm(id);
       return;
