@@ -1,12 +1,12 @@
 package io.sampo.node.config;
 
-import io.sampo.storage.io.SourceCheckout;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.node.network.OutboundSettings;
 import io.sampo.node.network.ProxyVariables;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
+import io.sampo.storage.io.SourceCheckout;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

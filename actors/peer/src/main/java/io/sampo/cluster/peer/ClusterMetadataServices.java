@@ -328,7 +328,6 @@ final class ClusterMetadataServices implements MetadataServices {
             supervisors,
             placement.balancer()::act,
             placement::isAvailable,
-            others.versions(),
             settings);
     control.controlPlane().start(launcher::start);
   }

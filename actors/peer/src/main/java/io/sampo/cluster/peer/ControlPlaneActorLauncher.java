@@ -4,7 +4,6 @@ import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.CollectionSupervisorShardRegion;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
-import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.journal.RaftJournalExtension;
 import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
@@ -38,7 +37,6 @@ record ControlPlaneActorLauncher(
     CollectionSupervisor.Dependencies supervisors,
     Supplier<CompletionStage<Void>> balance,
     Predicate<PeerId> reachable,
-    ProtocolVersionCheck readers,
     LocalNode.Settings settings) {
 
   /** Starts the singletons and Cluster Sharding here, and returns the coordinator's proxy. */
@@ -56,7 +54,6 @@ record ControlPlaneActorLauncher(
                 Optional.of(
                     new Coordinator.Helpers(
                         transfers, settings.metrics().transfers(), region, reachable)),
-                readers,
                 settings.maxCollections()),
             "coordinator"));
   }

@@ -74,7 +74,6 @@ record StandaloneMetadataServices(
             Coordinator.create(
                 (moment, _) -> settings.clock().instant().isAfter(moment),
                 Optional.empty(),
-                ProtocolVersionCheck.alone(),
                 settings.maxCollections()),
             "coordinator",
             Props.empty());

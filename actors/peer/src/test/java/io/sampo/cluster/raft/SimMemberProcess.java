@@ -249,12 +249,10 @@ final class SimMemberProcess {
     if (now().isAfter(request.deadline())) {
       return CompletableFuture.failedStage(new IllegalStateException("too late"));
     }
+    var plain = CatalogStateMachine.decide(catalog, request.command(), Long.MAX_VALUE);
+    var guarded = PeerRemovalRules.guard(catalog, state.peers(), plain);
     var change =
-        PeerRemovalRules.guard(
-                catalog,
-                state.peers(),
-                cluster.has(Guard.STAGED_REMOVAL),
-                CatalogStateMachine.decide(catalog, request.command(), Long.MAX_VALUE))
+        (cluster.has(Guard.STAGED_REMOVAL) || guarded.events().isEmpty() ? guarded : plain)
             .change(request.id());
     var append =
         new RaftLogOperation.Append(

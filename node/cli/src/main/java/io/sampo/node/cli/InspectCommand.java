@@ -1,11 +1,11 @@
 package io.sampo.node.cli;
 
-import io.sampo.storage.io.SourceCheckout;
 import io.sampo.node.cli.admin.VolumeReport;
 import io.sampo.node.cli.session.CommandContext;
 import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.terminal.Table;
+import io.sampo.storage.io.SourceCheckout;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.keyvalue.LostStoreException;
 import java.io.IOException;

@@ -130,7 +130,6 @@ public final class Coordinator
   private final Optional<TransferMetrics> metrics;
   private final boolean isClustered;
   private final Predicate<PeerId> reachable;
-  private final ProtocolVersionCheck readers;
   private final long maxCollections;
   private CommandHistory history = new CommandHistory(RecentCommandOutcomes.NONE);
 
@@ -141,13 +140,13 @@ public final class Coordinator
    * @param helpers empty on a standalone node, whose coordinator only commits changes
    */
   public static Behavior<Command> create(
-      Clocks clocks, Optional<Helpers> helpers, ProtocolVersionCheck readers, long maxCollections) {
+      Clocks clocks, Optional<Helpers> helpers, long maxCollections) {
     Behavior<Command> behavior =
         Behaviors.setup(context -> {
           RaftJournalExtension.of(context.getSystem()).forget();
           return Behaviors.withTimers(timers ->
-              Behaviors.setup(inner ->
-                  new Coordinator(inner, timers, clocks, helpers, readers, maxCollections)));
+              Behaviors.setup(
+                  inner -> new Coordinator(inner, timers, clocks, helpers, maxCollections)));
         });
     // Pekko does not restart a singleton that has stopped.
     return Behaviors.supervise(behavior).onFailure(RuntimeException.class, RESTART);
@@ -158,7 +157,6 @@ public final class Coordinator
       TimerScheduler<Command> timers,
       Clocks clocks,
       Optional<Helpers> helpers,
-      ProtocolVersionCheck readers,
       long maxCollections) {
     // Any change of leader may fail a write to the journal. Its sender retries, so it is no error.
     super(PersistenceId.ofUniqueId(PERSISTENCE_ID), RESTART.withLogLevel(Level.WARN));
@@ -171,7 +169,6 @@ public final class Coordinator
     this.metrics = helpers.map(Helpers::metrics);
     this.isClustered = helpers.isPresent();
     this.reachable = helpers.map(Helpers::reachable).orElse(_ -> true);
-    this.readers = readers;
     this.maxCollections = maxCollections;
   }
 
@@ -284,9 +281,7 @@ public final class Coordinator
             state, command, CatalogStateMachine.decide(state, command, maxCollections), reachable);
     if (isClustered) {
       var cluster = RaftJournalExtension.of(context.getSystem()).state();
-      decision =
-          PeerRemovalRules.guard(
-              state, cluster.peers(), PeerRemovalRules.isStaged(cluster, readers), decision);
+      decision = PeerRemovalRules.guard(state, cluster.peers(), decision);
       decision = ListenerRules.addReplicas(state, command, decision, cluster.peers()::stays);
     }
     decision = ShardKeyPlacementRules.record(state, command, decision);

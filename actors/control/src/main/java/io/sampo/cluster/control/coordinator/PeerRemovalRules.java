@@ -4,10 +4,8 @@ import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
-import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayList;
@@ -20,7 +18,7 @@ import java.util.Set;
  * a time, so these rules hold for concurrent requests too. Pure.
  *
  * <ul>
- *   <li>A removal only marks its peer as leaving, once all peers can read that event.
+ *   <li>A removal only marks its peer as leaving.
  *   <li>One peer always stays.
  *   <li>A peer that is leaving or has left gets no replica.
  *   <li>A peer is replaced at most once, and not by a member that has been removed.
@@ -29,20 +27,13 @@ import java.util.Set;
 public final class PeerRemovalRules {
   private PeerRemovalRules() {}
 
-  /** Returns true if a removal can use the log entries of release 0.5.0. */
-  public static boolean isStaged(ClusterState state, ProtocolVersionCheck readers) {
-    return state.journal().protocol() >= PeerProtocolVersions.RELEASE_0_5
-        || readers.allPeersSupport(PeerProtocolVersions.RELEASE_0_5);
-  }
-
   /**
    * Returns the decision to commit in place of the catalog's.
    *
    * @param peers a registry that reflects all removals in {@code catalog}
-   * @param staged the result of {@link #isStaged}
    */
   public static CatalogCommandDecision guard(
-      CatalogState catalog, PeerRegistry peers, boolean staged, CatalogCommandDecision decision) {
+      CatalogState catalog, PeerRegistry peers, CatalogCommandDecision decision) {
     if (!decision.events().isEmpty()
         && decision.events().getFirst() instanceof CatalogEvent.PeerRemoved(var index, var peer)) {
       if (peers.staying().equals(Set.of(new PeerId(peer)))) {
@@ -50,7 +41,7 @@ public final class PeerRemovalRules {
       }
       var events = new ArrayList<>(decision.events());
       events.set(0, new CatalogEvent.PeerRemovalStarted(index, peer));
-      return staged ? new CatalogCommandDecision(events, true, Optional.empty()) : decision;
+      return new CatalogCommandDecision(events, true, Optional.empty());
     }
     if (!decision.events().isEmpty()
         && decision.events().getLast()

@@ -160,11 +160,7 @@ class CoordinatorTest {
             metadata,
             new UUID(5, kit == first ? 1 : 2));
     return kit.spawn(
-        Coordinator.create(
-            (moment, _) -> NOW.isAfter(moment),
-            Optional.empty(),
-            ProtocolVersionCheck.alone(),
-            Long.MAX_VALUE));
+        Coordinator.create((moment, _) -> NOW.isAfter(moment), Optional.empty(), Long.MAX_VALUE));
   }
 
   private static Command.Execute command(

@@ -133,7 +133,6 @@ class PeerRemovalRulesTest {
         PeerRemovalRules.guard(
                 state.catalog(),
                 state.peers(),
-                true,
                 CatalogStateMachine.decide(state.catalog(), command, Long.MAX_VALUE))
             .change(new UUID(2, head.sequence()));
     apply(
