@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A thread that waits for sockets and passes their readiness to handlers. A socket stays registered
- * between requests, so a request costs no system call to renew the interest (decision 0057).
+ * between requests, so a request costs no system call to renew the interest (decision 0039).
  */
 final class SocketPoller {
   private static final Logger LOG = LoggerFactory.getLogger(SocketPoller.class);

@@ -1,5 +1,5 @@
 /**
- * Accepts the connections of REST and gRPC clients (decisions 0040, 0057), and accounts for
+ * Accepts the connections of REST and gRPC clients (decisions 0039, 0040), and accounts for
  * responses that they have not read yet. It knows nothing of their requests. Start with {@link
  * ClientListener}.
  */
