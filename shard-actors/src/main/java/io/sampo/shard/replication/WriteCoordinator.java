@@ -33,13 +33,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ## Terms
 ///
-/// - A write *awaits* every replica that it was sent to, except the Listeners that the write
-///   consistency factor does not need.
+/// - The *factor* is the collection's `write_consistency_factor`. It falls with the number of
+///   in-sync replicas, while `sampo_min_in_sync` is a minimum that does not.
+/// - A write *awaits* every replica that it was sent to, except the Listeners, which serve no reads,
+///   as far as the factor does not need them.
 /// - A replica's *outcome* is that it has logged the write, or has failed to. With `wait`, it is
 ///   known only when the replica has also applied the write, or the write's timeout has passed.
 /// - A replica that has missed a write is *disabled* at once: this peer sends it nothing more. It
 ///   is *deactivated* when the catalog has it as Dead. Until then it counts as in sync.
-/// - The leader is *demoted* when it falls out of sync, or is marked stale.
+/// - The leader is *demoted* when it falls out of sync, or may have missed a write. It is *deposed*
+///   when a replica refuses its write because that replica knows of a later leader.
 /// - A write is *exclusive* if it has `strong` ordering, belongs to a linearizable shard or deletes
 ///   expired points. {@link Kind} has the other cases.
 ///
@@ -51,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// 3. The {@link WriteOutcomeCollector} waits for the outcome at each awaited replica.
 /// 4. The write fails if its leader is demoted or deposed. Otherwise the {@link ReplicaDeactivator}
 ///    disables the replicas that have missed it, and proposes them as Dead. It then fails if too
-///    few have logged it for the factor or for `sampo_min_in_sync`.
+///    few have logged it for the factor or, unless it is a barrier, for `sampo_min_in_sync`.
 /// 5. A write without `wait` is acknowledged now, unless it is exclusive, or misses the factor
 ///    because a replica was disabled between steps 1 and 2.
 /// 6. Any other write waits until all disabled replicas of the shard are deactivated:
@@ -66,7 +69,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first row also waits until the other peers know the Dead states, because they may still read
 /// from a replica that the leader cannot reach. A success becomes an error at the very end if the
-/// leader has found a point missing, or if the write repeats one whose result is uncertain.
+/// write has `wait` or is linearizable and the leader has found a point missing, or if the write has
+/// the idempotency key of an earlier one whose result is unknown.
 ///
 /// ## Invariants
 ///
@@ -96,7 +100,7 @@ final class WriteCoordinator {
     MERGE,
     /** A write of {@link LeaderWrite.Order#EXCLUSIVE}. */
     EXCLUSIVE,
-    /** A {@linkplain LeaderWrite#isBarrier no-op that stores nothing}, and is otherwise plain. */
+    /** A {@linkplain LeaderWrite#isBarrier no-op that stores nothing}, and is not exclusive. */
     BARRIER,
     /** Such a no-op that is exclusive, as for a linearizable read. */
     EXCLUSIVE_BARRIER;

@@ -23,7 +23,7 @@ public final class InlineCopy {
   /** Writing takes as long as one search per row saves, and begins at this part of that number. */
   private static final int ROWS_PER_SEARCH = 16;
 
-  // Enough usual searches for the JIT to optimize their kernels.
+  // Enough usual searches for the JIT to optimize their code.
   private static final int REHEARSALS = 256;
   private static final int REHEARSAL_EF = 100;
   private static final int REHEARSAL_LIMIT = 10;
@@ -108,8 +108,8 @@ public final class InlineCopy {
   }
 
   /**
-   * Searches the copy before any client does. A node's first copy needs a SIMD kernel that nothing
-   * else has used, and the callers of such a kernel wait until it is compiled (see bin/jvm).
+   * Searches the copy before any client does. A node's first copy runs code that nothing else has
+   * used, and would be slower than its graph until the JIT has compiled that code.
    */
   private void rehearse(GraphIndex copy, GraphBuildParallelLoop workers) {
     var rows = content.graph().rows();

@@ -38,14 +38,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// ## Terms
 ///
-/// - A *moving* point has different owners in the two rings: a *source* shard, and a *target*
-///   shard.
+/// - A *ring* assigns each point id to a shard. A *moving* point has different owners in the old and
+///   the new ring: a *source* shard, and a *target* shard.
 /// - A shard's *sender* is the one in-sync replica that works for it during this attempt.
 /// - To *migrate* is to have a sender merge its moving points into their targets: all of them at
 ///   first, and then those that its WAL shows to have changed.
 /// - To *gather* is to have a sender fetch the writes that only other in-sync replicas have.
 /// - A shard is *lost* if forced removals have taken all its replicas. That aborts the resharding
-///   while it can be aborted. Later stages skip a lost source, but cannot do without a target.
+///   while it can be aborted. Stage 4 skips a lost source, but cannot do without a target.
+///   Stage 5 skips a lost target.
 ///
 /// ## Stages
 ///
@@ -68,7 +69,8 @@ import org.slf4j.LoggerFactory;
 ///    needs the sources' copies, but not that the targets have everything: a replica that was cut
 ///    off may have taken writes. It migrates those that have turned up, so that reads see them even
 ///    if the rest fails. It then gathers, which needs all replicas in sync, and migrates again.
-///    Last it deletes the moved points, unless the end of the resharding drops their shards.
+///    Last it deletes the moved points, unless the end of the resharding drops their shards. New
+///    shards also gather, and delete the points that they do not own.
 /// 5. **Aborting** replaces stages 3 and 4, and only when shards were to be removed. It may assume
 ///    that no peer has used the new ring, so that the targets' copies are redundant. It gathers on
 ///    the targets, again with all replicas in sync, and deletes those copies.
@@ -104,7 +106,7 @@ final class ReshardingStageRunner {
   private final ReshardingHashRings rings;
   private final ReshardingClusterClient port;
   private final Consumer<TransferActor> spawner;
-  private final Map<ShardId, PeerId> sources = new ConcurrentHashMap<>();
+  private final Map<ShardId, PeerId> senders = new ConcurrentHashMap<>();
 
   ReshardingStageRunner(
       CollectionEntry entry,
@@ -219,13 +221,13 @@ final class ReshardingStageRunner {
   private CompletionStage<Void> migrateFrom(ShardId sourceShard) {
     assert rings.sourceShards().contains(sourceShard) : "shard " + sourceShard + " is no source";
     assert !rings.change().rollsBack() : "points migrate while their copies are deleted";
-    var source = source(sourceShard);
+    var sender = sender(sourceShard);
     var transfer =
         new ReshardingStreamRecordsActor(
             entry.name(),
             sourceShard,
-            source,
-            () -> port.migratePoints(source, entry.replica(sourceShard), rings.change().number()));
+            sender,
+            () -> port.migratePoints(sender, entry.replica(sourceShard), rings.change().number()));
     spawner.accept(transfer);
     return transfer.result();
   }
@@ -238,9 +240,9 @@ final class ReshardingStageRunner {
     assert rings.change().stage().mayEnd() : "the ring is not final in " + rings.change();
     assert rings.readers().contains(shard) : "shard " + shard + " would lose all its points";
     var id = entry.replica(shard);
-    var source = source(shard);
-    return port.clean(source, id)
-        .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, source)));
+    var sender = sender(shard);
+    return port.clean(sender, id)
+        .thenCompose(_ -> each(others(shard), peer -> port.pull(peer, id, sender)));
   }
 
   /**
@@ -256,7 +258,7 @@ final class ReshardingStageRunner {
   /** Returns the peers with an in-sync replica of the shard, except its sender. */
   private List<PeerId> others(ShardId shard) {
     return holders(shard, ReplicaState::mayLeadWrites).stream()
-        .filter(peer -> !peer.equals(source(shard)))
+        .filter(peer -> !peer.equals(sender(shard)))
         .toList();
   }
 
@@ -286,16 +288,16 @@ final class ReshardingStageRunner {
   private CompletionStage<Void> gather(
       ShardId shard, Function<PeerId, CompletionStage<Void>> silent) {
     var id = entry.replica(shard);
-    var source = source(shard);
+    var sender = sender(shard);
 
-    return port.awaitCatalogOn(source, id, since())
+    return port.awaitCatalogOn(sender, id, since())
         .thenCompose(_ ->
             each(
                 others(shard),
                 peer ->
                     port.awaitCatalogOn(peer, id, since())
                         .handle((_, failure) ->
-                            failure == null ? port.pull(source, id, peer) : silent.apply(peer))
+                            failure == null ? port.pull(sender, id, peer) : silent.apply(peer))
                         .thenCompose(done -> done)));
   }
 
@@ -367,7 +369,7 @@ final class ReshardingStageRunner {
     return byPeer(
             rings.sourceShards(),
             shard ->
-                port.versions(source(shard), entry.replica(shard))
+                port.versions(sender(shard), entry.replica(shard))
                     .thenApply(VersionVectorCodec::write)
                     .thenAccept(bytes ->
                         versions.put(shard.value(), Base64.getEncoder().encodeToString(bytes))))
@@ -386,12 +388,12 @@ final class ReshardingStageRunner {
    * Returns the peer of the shard's sender. It stays the same during an attempt, so that the
    * replica that has gathered is the one that migrates.
    */
-  private PeerId source(ShardId shard) {
-    return sources.computeIfAbsent(shard, this::chooseSource);
+  private PeerId sender(ShardId shard) {
+    return senders.computeIfAbsent(shard, this::chooseSender);
   }
 
   /** Selects a peer with an active replica, preferring a live one. */
-  private PeerId chooseSource(ShardId shard) {
+  private PeerId chooseSender(ShardId shard) {
     return holders(shard, ReplicaState::isActive).stream()
         .min(
             Comparator.comparing((PeerId peer) -> !port.canWork(peer))
@@ -414,7 +416,7 @@ final class ReshardingStageRunner {
   private CompletionStage<Void> byPeer(
       List<ShardId> shards, Function<ShardId, CompletionStage<Void>> work) {
     return concurrently(
-        shards.stream().collect(Collectors.groupingBy(this::source)).values(),
+        shards.stream().collect(Collectors.groupingBy(this::sender)).values(),
         own -> each(own, work));
   }
 
