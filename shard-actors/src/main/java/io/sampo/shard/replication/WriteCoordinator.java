@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - The *factor* is the collection's `write_consistency_factor`. It falls with the number of
 ///   in-sync replicas, while `sampo_min_in_sync` is a minimum that does not.
-/// - A write *awaits* every replica that it was sent to, except the Listeners, which serve no reads,
-///   as far as the factor does not need them.
+/// - A write *awaits* every replica that it was sent to, except the Listeners, which serve no
+///   reads, as far as the factor does not need them.
 /// - A replica's *outcome* is that it has logged the write, or has failed to. With `wait`, it is
 ///   known only when the replica has also applied the write, or the write's timeout has passed.
 /// - A replica that has missed a write is *disabled* at once: this peer sends it nothing more. It
@@ -69,8 +69,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The first row also waits until the other peers know the Dead states, because they may still read
 /// from a replica that the leader cannot reach. A success becomes an error at the very end if the
-/// write has `wait` or is linearizable and the leader has found a point missing, or if the write has
-/// the idempotency key of an earlier one whose result is unknown.
+/// write has `wait` or is linearizable and the leader has found a point missing, or if the write
+/// has the idempotency key of an earlier one whose result is unknown.
 ///
 /// ## Invariants
 ///

@@ -82,7 +82,7 @@ final class MergeHistory {
     return views.stream().map(MergeHistory::mergeStats).toList();
   }
 
-  static MergeCandidateStats mergeStats(SegmentView view) {
+  private static MergeCandidateStats mergeStats(SegmentView view) {
     var segment = view.segment();
     long unindexed = 0;
     long dropped = 0;

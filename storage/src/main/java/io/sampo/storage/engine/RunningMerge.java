@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -146,12 +145,11 @@ final class RunningMerge {
    * Runs the merge, and returns true if its output has replaced the sources. After anything else,
    * the caller must {@link #discard} the output.
    *
-   * @param helpers has the further threads of a graph build
    * @throws CancellationException if it is cancelled while it builds an index
    * @throws RejectedException if the memory budget is too small for it
    * @throws StorageException if a source is damaged, or the output cannot be written
    */
-  boolean run(Executor helpers) {
+  boolean run() {
     try (var _ = owner.view().tryKeep();
         var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
       if (!hasSources()) { // so the view that is kept does not have them
@@ -162,7 +160,7 @@ final class RunningMerge {
       if (!copy(points)) {
         return false;
       }
-      index(helpers);
+      index();
       if (!replace()) {
         return false;
       }
@@ -211,12 +209,13 @@ final class RunningMerge {
     return isCopied;
   }
 
-  private void index(Executor helpers) {
+  private void index() {
     progress.begin(Work.INDEX, 0);
     writeIndexFiles(writer.schemas(merger));
     merger.finish(
         writer.indexing(),
-        new GraphBuildParallelLoop(helpers, settings.buildThreads(), this::isOverAfterPause));
+        new GraphBuildParallelLoop(
+            settings.helpers(), settings.buildThreads(), this::isOverAfterPause));
     SegmentPageCachePolicy.disableReadAhead(merger.merged(), writer.indexing());
   }
 

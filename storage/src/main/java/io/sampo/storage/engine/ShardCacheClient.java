@@ -6,7 +6,6 @@ import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -80,7 +79,7 @@ final class ShardCacheClient implements PageCache.Client {
     var sealed = sealed();
     sealed.forEach(InlineCopier::dropUnwanted);
     if (sealed.stream().anyMatch(view -> view.segment().cache().level() == CacheLevel.INLINE)) {
-      runOn(settings.urgent(), this::writeInlineCopies); // only searches ask for a copy
+      runInBackground(this::writeInlineCopies);
     }
   }
 
@@ -98,12 +97,8 @@ final class ShardCacheClient implements PageCache.Client {
 
   /** Runs an action on the mapped files with the shard's merges, unless the shard closes first. */
   void runInBackground(Runnable action) {
-    runOn(settings.background(), action);
-  }
-
-  private void runOn(Executor executor, Runnable action) {
     try {
-      executor.execute(() -> whileOpen(action));
+      settings.background().execute(() -> whileOpen(action));
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
     }

@@ -9,6 +9,7 @@ import io.sampo.storage.optimizer.MergePolicy;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.optimizer.MergeThresholds;
 import io.sampo.storage.search.ShardSearcher;
+import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// 1. After every change, and when the {@link SegmentConsolidator} has counted enough searches,
 ///    {@link #wake} looks for a due merge. Unless {@link IndexingDelay} lets it wait, a task is
-///    *scheduled*: as urgent if searches have paid for it, and otherwise in the background.
+///    *scheduled* on the background executor.
 /// 2. The task plans again, since the segments may have changed, and *runs* what fits on the disk.
 /// 3. Its end wakes the optimizer again. A failure *pauses* merging until {@link #resume}, which is
 ///    due after a delay if memory or disk space was lacking.
@@ -266,12 +266,8 @@ final class ShardOptimizer {
       return;
     }
     scheduled = true;
-    boolean isUrgent =
-        IndexingDelay.isPaid(scans(owner.view().segments()))
-            && next.orElseThrow().merge().reason() == MergeTask.Reason.INDEX;
-    var executor = isUrgent ? settings.urgent() : settings.background();
     try {
-      executor.execute(() -> run(isUrgent ? executor : settings.helpers()));
+      settings.background().execute(this::run);
     } catch (RejectedExecutionException _) {
       // The node is shutting down.
       scheduled = false;
@@ -295,12 +291,15 @@ final class ShardOptimizer {
         && delay.delays(next.merge(), MergeHistory.mergeStats(views), thresholds, scans(views));
   }
 
-  /** Returns the most searches that have met a segment with vectors that lack a graph. */
+  /** Returns the most searches that have scanned a vector field for lack of a graph. */
   private static long scans(List<SegmentView> views) {
     long most = 0;
     for (var view : views) {
-      if (MergeHistory.mergeStats(view).unindexedBytes() > 0) {
-        most = Math.max(most, view.segment().cache().searches());
+      for (int slot = 0; slot < view.segment().layout().slots().size(); slot++) {
+        if (view.segment().vectors(slot) instanceof DenseFieldStorage dense
+            && dense.unindexedBytes(view.indexing()) > 0) {
+          most = Math.max(most, dense.codes().searches());
+        }
       }
     }
     return most;
@@ -345,8 +344,7 @@ final class ShardOptimizer {
         .map(merge -> new DueMerge(group, merge));
   }
 
-  /** Runs the due merge. {@code helpers} has the further threads of a graph build. */
-  private void run(Executor helpers) {
+  private void run() {
     RunningMerge.awaitUnpaused(settings, () -> closed);
     var now = begin();
     if (now == null) {
@@ -354,7 +352,7 @@ final class ShardOptimizer {
     }
     Outcome outcome = null;
     try {
-      outcome = now.run(helpers) ? new Outcome.Done() : null;
+      outcome = now.run() ? new Outcome.Done() : null;
       error = null;
       lacksRoom = false;
       retryDelay.recordAttempt(true);

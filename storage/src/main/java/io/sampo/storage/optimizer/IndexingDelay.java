@@ -9,12 +9,11 @@ import org.jspecify.annotations.Nullable;
 /// merged later, which copies their rows and links many of them again. Not thread-safe.
 ///
 /// The *backlog* is the segments that lack a graph. Searches scan its 1-bit codes. A build waits
-/// for at most {@link #MAX_DELAY}, and never once it is *paid*: once those scans have cost as much
-/// as the build. Until then, it waits while more rows are to be expected:
+/// for at most {@link #MAX_DELAY}, and only while more rows are to be expected:
 ///
 /// - During an *upload*, of at least 1 MiB a second, it waits until the backlog fills a segment.
 /// - During a *trickle*, which is slower but steady, it waits until one scan of the backlog costs
-///   about as much as a search of a graph.
+///   about as much as a search of a graph, or all its scans have cost as much as the build.
 public final class IndexingDelay {
   /** The write rate is measured over windows of at least this length. */
   public static final Duration WINDOW = Duration.ofSeconds(1);
@@ -37,8 +36,8 @@ public final class IndexingDelay {
   /** The same for a trickle, in indexing thresholds: by default 27,000 rows of 384 dimensions. */
   private static final int MAX_TRICKLE_BACKLOG = 4;
 
-  /** Linking a row takes about 100 microseconds, and scanning its code 15 nanoseconds. */
-  private static final long SCANS_PER_BUILD = 6_000;
+  /** Linking a row takes about 100 microseconds, and scanning its code 10 nanoseconds. */
+  private static final long SCANS_PER_BUILD = 10_000;
 
   private Instant windowStart = Instant.EPOCH;
   private long windowBytes;
@@ -102,16 +101,9 @@ public final class IndexingDelay {
     }
     var since = delayStart == null ? windowStart : delayStart;
     boolean waits =
-        windowStart.isBefore(since.plus(MAX_DELAY))
-            && !isPaid(scans)
-            && isWorthWaiting(segments, thresholds);
+        windowStart.isBefore(since.plus(MAX_DELAY)) && isWorthWaiting(segments, thresholds, scans);
     delayStart = waits ? since : null;
     return waits;
-  }
-
-  /** Returns true if this many scans of the backlog have cost as much as its build. */
-  public static boolean isPaid(long scans) {
-    return scans >= SCANS_PER_BUILD;
   }
 
   /** Records that the due build starts without asking, so the next one may wait in full. */
@@ -119,7 +111,8 @@ public final class IndexingDelay {
     delayStart = null;
   }
 
-  private boolean isWorthWaiting(List<MergeCandidateStats> segments, MergeThresholds thresholds) {
+  private boolean isWorthWaiting(
+      List<MergeCandidateStats> segments, MergeThresholds thresholds, long scans) {
     // The first graph never waits. Until it exists, searches are exact scans without 1-bit codes.
     if (segments.stream().allMatch(each -> each.appendable() || each.unindexedBytes() > 0)) {
       return false;
@@ -129,7 +122,9 @@ public final class IndexingDelay {
     long vectorBytes = backlog.stream().mapToLong(MergeCandidateStats::unindexedBytes).sum();
     return bytes < Math.min(MAX_UPLOAD_BACKLOG_BYTES, thresholds.maxSegmentBytes())
         && (isUploading
-            || (isTrickling() && vectorBytes / MAX_TRICKLE_BACKLOG < thresholds.indexingBytes()));
+            || (isTrickling()
+                && vectorBytes / MAX_TRICKLE_BACKLOG < thresholds.indexingBytes()
+                && scans < SCANS_PER_BUILD));
   }
 
   private boolean isTrickling() {

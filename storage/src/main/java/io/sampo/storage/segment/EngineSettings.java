@@ -31,8 +31,6 @@ import java.util.function.Supplier;
  * @param cache decides which files stay in the page cache
  * @param ids draws random ids for files
  * @param damage is told of each damaged file that a shard finds; must not block
- * @param urgent executor for the builds that searches have paid for. Unlike {@code background}, it
- *     does not yield to searches, which would starve the work that makes them faster.
  */
 public record EngineSettings(
     Disk disk,
@@ -49,8 +47,7 @@ public record EngineSettings(
     MemoryBudget memory,
     PageCache cache,
     Supplier<UUID> ids,
-    Consumer<StorageFailure> damage,
-    Executor urgent) {
+    Consumer<StorageFailure> damage) {
   /**
    * Default size of one memory mapping of a vector file. It balances the number of mappings in
    * large shards against the unused space in small ones.
@@ -69,7 +66,7 @@ public record EngineSettings(
     }
   }
 
-  /** Creates settings with which damage is only logged, and no build is urgent. */
+  /** Creates settings with which damage is only logged. */
   public EngineSettings(
       Disk disk,
       Executor search,
@@ -100,19 +97,10 @@ public record EngineSettings(
         memory,
         cache,
         ids,
-        _ -> {},
-        background);
+        _ -> {});
   }
 
   public EngineSettings reportingTo(Consumer<StorageFailure> listener) {
-    return with(listener, urgent);
-  }
-
-  public EngineSettings urgentOn(Executor executor) {
-    return with(damage, executor);
-  }
-
-  private EngineSettings with(Consumer<StorageFailure> listener, Executor executor) {
     return new EngineSettings(
         disk,
         search,
@@ -128,8 +116,7 @@ public record EngineSettings(
         memory,
         cache,
         ids,
-        listener,
-        executor);
+        listener);
   }
 
   /** Returns settings with default sizes on the local disk. */

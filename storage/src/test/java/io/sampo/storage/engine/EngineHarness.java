@@ -70,7 +70,6 @@ public final class EngineHarness implements AutoCloseable {
   private Executor searches = HERE;
   private SegmentedShard engine;
   private long operation;
-  private int urgentTasks;
 
   /** True while the closed engine, whose unflushed files get truncated, must not be read. */
   private boolean reopening;
@@ -90,34 +89,30 @@ public final class EngineHarness implements AutoCloseable {
     this.config = config;
     settings =
         new EngineSettings(
-                disk,
-                task -> searches.execute(task),
-                3,
-                HERE,
-                background::add,
-                background::add,
-                1,
-                sealBytes == LARGE_SEGMENTS ? EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES : 4096,
-                sealBytes,
-                () -> {
-                  if (engine != null && !reopening && engine.stats().runningOptimizations() > 0) {
-                    runRewriteHook();
-                  }
-                  Optional.ofNullable(atClockRead.poll()).ifPresent(Runnable::run);
-                  return now;
-                },
-                () -> false,
-                memory,
-                new PageCache(
-                    () -> pageCacheBytes,
-                    (_, _) -> inlineRoomBytes,
-                    reviews::add,
-                    () -> Duration.between(NOW, now).toNanos()),
-                UUID::randomUUID)
-            .urgentOn(task -> {
-              urgentTasks++;
-              background.add(task);
-            });
+            disk,
+            task -> searches.execute(task),
+            3,
+            HERE,
+            background::add,
+            background::add,
+            1,
+            sealBytes == LARGE_SEGMENTS ? EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES : 4096,
+            sealBytes,
+            () -> {
+              if (engine != null && !reopening && engine.stats().runningOptimizations() > 0) {
+                runRewriteHook();
+              }
+              Optional.ofNullable(atClockRead.poll()).ifPresent(Runnable::run);
+              return now;
+            },
+            () -> false,
+            memory,
+            new PageCache(
+                () -> pageCacheBytes,
+                (_, _) -> inlineRoomBytes,
+                reviews::add,
+                () -> Duration.between(NOW, now).toNanos()),
+            UUID::randomUUID);
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();
   }
@@ -277,11 +272,6 @@ public final class EngineHarness implements AutoCloseable {
     for (int i = 0; i < 5; i++) {
       unmapper.sweep();
     }
-  }
-
-  /** Returns how many of the background tasks so far were urgent. */
-  public int urgentTasks() {
-    return urgentTasks;
   }
 
   public Queue<Runnable> background() {

@@ -118,13 +118,6 @@ class IndexingDelayTest {
   }
 
   @Test
-  void aBacklogThatIsSearchedOftenDoesNotWaitForAnUpload() {
-    write(3, 10 * MIB);
-    scans = 10_000;
-    assertThat(delays(INDEX)).isFalse();
-  }
-
-  @Test
   void theEndOfALongUploadIsNotTakenForAPause() {
     write(15, 2 * MIB);
     write(1, 0);

@@ -350,10 +350,6 @@ final class DataPlane {
                     settings::pageCacheBytes,
                     (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
                 settings.uuids())
-            .urgentOn(
-                settings.get(StorageKeys.OPTIMIZER_CPU_BUDGET) == 0
-                    ? executors.urgent()
-                    : executors.background())
             .reportingTo(damagedFiles::add),
         copies,
         volume,

@@ -16,10 +16,9 @@ import java.util.function.LongConsumer;
 
 /**
  * The node's thread pools, separated by workload so that none starves another: reads and searches,
- * management requests, applying small and large updates, flushes, optimization, optimization that
- * searches have paid for, optimization on idle cores, short chores, opening shards, joins, waiting
- * for other peers, snapshot copies, backup files, steps of restores and resharding, samples of
- * recall, and probes of the disk.
+ * management requests, applying small and large updates, flushes, optimization, optimization on
+ * idle cores, short chores, opening shards, joins, waiting for other peers, snapshot copies, backup
+ * files, steps of restores and resharding, samples of recall, and probes of the disk.
  */
 record NodeExecutors(
     ReadPool reads,
@@ -28,7 +27,6 @@ record NodeExecutors(
     WritePool applies,
     ExecutorService flushes,
     ExecutorService background,
-    ExecutorService urgent,
     ExecutorService spare,
     ExecutorService chores,
     WritePool opens,
@@ -79,11 +77,9 @@ record NodeExecutors(
     // At least two, so that one shard proceeds while another waits for a page from the disk.
     int shardThreads = Math.max(2, processors);
     var flushes = pool("flushes", Math.clamp(processors / 2, 1, MAX_FLUSH_THREADS));
-    var urgent = pool("background-urgent", backgroundThreads, ThreadPriority.BULK);
-    // Start these threads now. A thread inherits its creator's priority, so one started on demand
-    // by an optimizer thread would run at low priority.
+    // Start the flush threads now. A thread inherits its creator's priority, so one started on
+    // demand by an optimizer thread would run at low priority.
     flushes.prestartAllCoreThreads();
-    urgent.prestartAllCoreThreads();
     return new NodeExecutors(
         new ReadPool(readThreads, readWaits),
         pool("management", MANAGEMENT_THREADS),
@@ -91,7 +87,6 @@ record NodeExecutors(
         new WritePool("sampo-applies", shardThreads, ThreadPriority.BULK::adopt),
         flushes,
         pool("background", backgroundThreads, ThreadPriority.BACKGROUND),
-        urgent,
         pool("background-idle", Math.max(1, buildThreads - 1), ThreadPriority.BACKGROUND),
         pool("chores", 1, ThreadPriority.BULK),
         new WritePool("sampo-opens", Math.max(2, processors / 2), () -> {}),
@@ -146,7 +141,6 @@ record NodeExecutors(
             joins,
             chores,
             background,
-            urgent,
             spare,
             smallApplies,
             flushes,

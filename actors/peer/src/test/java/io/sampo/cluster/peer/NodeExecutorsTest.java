@@ -59,12 +59,6 @@ class NodeExecutorsTest {
   }
 
   @Test
-  void anUrgentBuildStartedByAMergeHasNormalPriority() throws Exception {
-    assertThat(executors.background().submit(() -> nice(executors.urgent())).get())
-        .isEqualTo(nice());
-  }
-
-  @Test
   void aFlushStartedByAMergeHasNormalPriority() throws Exception {
     assertThat(executors.background().submit(() -> nice(executors.flushes())).get())
         .isEqualTo(nice());

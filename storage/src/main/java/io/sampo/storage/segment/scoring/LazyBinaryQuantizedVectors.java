@@ -80,6 +80,11 @@ public final class LazyBinaryQuantizedVectors {
     return extend(bound, Math.clamp(worth, MIN_BATCH, Integer.MAX_VALUE), isLate).count() >= bound;
   }
 
+  /** Returns how many searches have asked for the codes with {@link #catchUp}. */
+  public long searches() {
+    return searches.get();
+  }
+
   /** Returns true if the first {@code bound} vectors are quantized. */
   public boolean covers(int bound) {
     var codes = known;

@@ -38,15 +38,15 @@ import org.slf4j.LoggerFactory;
 ///
 /// ## Terms
 ///
-/// - A *ring* assigns each point id to a shard. A *moving* point has different owners in the old and
-///   the new ring: a *source* shard, and a *target* shard.
+/// - A *ring* assigns each point id to a shard. A *moving* point has different owners in the old
+///   and the new ring: a *source* shard, and a *target* shard.
 /// - A shard's *sender* is the one in-sync replica that works for it during this attempt.
 /// - To *migrate* is to have a sender merge its moving points into their targets: all of them at
 ///   first, and then those that its WAL shows to have changed.
 /// - To *gather* is to have a sender fetch the writes that only other in-sync replicas have.
 /// - A shard is *lost* if forced removals have taken all its replicas. That aborts the resharding
-///   while it can be aborted. Stage 4 skips a lost source, but cannot do without a target.
-///   Stage 5 skips a lost target.
+///   while it can be aborted. Stage 4 skips a lost source, but cannot do without a target. Stage 5
+///   skips a lost target.
 ///
 /// ## Stages
 ///
