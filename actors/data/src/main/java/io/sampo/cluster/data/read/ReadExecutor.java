@@ -33,6 +33,7 @@ public final class ReadExecutor {
 
   private final RoutingTable routes;
   private final ReadRetrier retrier;
+  private final ReadTicker ticker;
   private final RetrieveAndScrollExecutor records;
   private final QueryExecutor queries;
   private final GroupQueryExecutor grouped;
@@ -68,6 +69,7 @@ public final class ReadExecutor {
       Duration searchTimeout) {
     this.routes = routes;
     this.retrier = retrier;
+    this.ticker = new ReadTicker(retrier.scheduler());
     this.records = new RetrieveAndScrollExecutor(routes, retrier);
     this.queries = new QueryExecutor(routes, seeds, reads);
     this.grouped = new GroupQueryExecutor(queries, records);
@@ -79,7 +81,9 @@ public final class ReadExecutor {
   public <R> CompletionStage<R> read(String collection, PointRead<R> request, ReadOptions options) {
     var ticket = ticket(collection, request, options);
     var plan = plan(collection, request, options, Integer.MAX_VALUE);
-    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket), false);
+    var read =
+        new StreamingReadResourceTracker(
+            deadline(plan.operation(), options, ticket), false, ticker);
     Supplier<CompletionStage<R>> whole =
         read.attempts(attempt ->
             plan.start()
@@ -92,7 +96,8 @@ public final class ReadExecutor {
       String collection, PointRead<R> request, ReadOptions options) {
     var ticket = ticket(collection, request, options);
     var plan = plan(collection, request, options, SCROLL_STEP);
-    var read = new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket), true);
+    var read =
+        new StreamingReadResourceTracker(deadline(plan.operation(), options, ticket), true, ticker);
     var first = read.attempts(plan.start());
     return (plan.retriesItself() ? first.get() : retrier.pages(collection, first))
         .thenCompose(read::stream)

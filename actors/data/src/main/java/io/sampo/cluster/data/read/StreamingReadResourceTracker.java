@@ -5,19 +5,19 @@ import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.data.routing.CollectionRouting;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.cluster.data.routing.read.ReadScope;
-import io.sampo.cluster.wire.CoarseTimeoutScheduler;
+import io.sampo.storage.io.Hold;
 import io.sampo.storage.memory.ChildMemoryReservation;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ViewKeeper;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +30,6 @@ final class StreamingReadResourceTracker {
   /** Memory reserved before the response starts, so that later pages rarely wait for memory. */
   private static final long HEADROOM_BYTES = 2 * HitPayloadAndVectorLoader.PAGE_BYTES;
 
-  /** Below the shortest idle time of a replica, which is a second. */
-  private static final Duration TOUCH_INTERVAL = Duration.ofMillis(500);
-
   private final Progress progress;
   private final Reservation memory;
   private final ViewKeeper views;
@@ -40,14 +37,38 @@ final class StreamingReadResourceTracker {
   /** What all parts of a read share. */
   private static final class Progress {
     final boolean isStreamed;
+    final ReadTicker ticker;
     final Set<PeerId> failedPeers = ConcurrentHashMap.newKeySet();
     volatile Deadline deadline;
     volatile long remainingNanos;
-    volatile boolean hasEnded;
 
-    Progress(Deadline deadline, boolean isStreamed) {
+    Progress(Deadline deadline, boolean isStreamed, ReadTicker ticker) {
       this.deadline = deadline;
       this.isStreamed = isStreamed;
+      this.ticker = ticker;
+    }
+  }
+
+  /**
+   * Tells whether a part of the read has ended. Leases and timers keep it for a while after that,
+   * so it then refers to nothing of the read.
+   */
+  private static final class Lifetime implements Hold {
+    private volatile @Nullable Reservation memory;
+
+    Lifetime(Reservation memory) {
+      this.memory = memory;
+    }
+
+    /** A client that disconnects only closes the request's reservation. */
+    boolean hasEnded() {
+      var reserved = memory;
+      return reserved == null || reserved.isClosed();
+    }
+
+    @Override
+    public void close() {
+      memory = null;
     }
   }
 
@@ -56,9 +77,9 @@ final class StreamingReadResourceTracker {
    *
    * @param isStreamed true if the client gets each page before the next one is loaded
    */
-  StreamingReadResourceTracker(Deadline deadline, boolean isStreamed) {
+  StreamingReadResourceTracker(Deadline deadline, boolean isStreamed, ReadTicker ticker) {
     this(
-        new Progress(deadline, isStreamed),
+        new Progress(deadline, isStreamed, ticker),
         ChildMemoryReservation.buffered(deadline.memory()),
         new ViewKeeper());
   }
@@ -107,44 +128,43 @@ final class StreamingReadResourceTracker {
   /** Opens views of the shards that last until this part is closed, or the read ends. */
   PerQueryShardReaders pin(
       CollectionRouting target, Collection<ShardReadTarget> shards, ReadOptions options) {
-    // A client that disconnects only closes the request's reservation.
-    var scope = new ReadScope(() -> progress.hasEnded || memory.isClosed(), progress.failedPeers);
+    var scope = openScope();
     if (progress.isStreamed) {
-      keepOpen(shards, scope);
+      // A replica that closes loses its views, so local ones must not fall idle between two pages.
+      repeat(() -> {
+        shards.forEach(shard -> shard.router().touch());
+        return !scope.hasEnded().getAsBoolean();
+      });
     }
     return new PerQueryShardReaders(
         target, ScatterGather.pinned(shards, options, scope), deadline());
   }
 
-  /** A replica that closes loses its views, so local ones must not fall idle between two pages. */
-  private static void keepOpen(Collection<ShardReadTarget> shards, ReadScope scope) {
-    CoarseTimeoutScheduler.later(
-        TOUCH_INTERVAL,
-        () -> !scope.hasEnded().getAsBoolean(),
-        () -> {
-          shards.forEach(shard -> shard.router().touch());
-          keepOpen(shards, scope);
-        });
+  /** Returns a scope that ends with this part. */
+  ReadScope openScope() {
+    var lifetime = new Lifetime(memory);
+    views.add(lifetime);
+    return new ReadScope(lifetime::hasEnded, progress.failedPeers);
+  }
+
+  /** Repeats a task until it returns false, or this part ends. */
+  private void repeat(BooleanSupplier task) {
+    views.add(progress.ticker.add(task));
   }
 
   /** Releases the views of all parts. The memory stays reserved for the response. */
   void end() {
-    progress.hasEnded = true;
     views.close();
   }
 
   /** A client that disconnects between two pages only closes the request's reservation. */
   private void endAfterDisconnection() {
-    CoarseTimeoutScheduler.later(
-        TOUCH_INTERVAL,
-        () -> !progress.hasEnded,
-        () -> {
-          if (memory.isClosed()) {
-            end();
-          } else {
-            endAfterDisconnection();
-          }
-        });
+    repeat(() -> {
+      if (memory.isClosed()) {
+        end();
+      }
+      return true;
+    });
   }
 
   /**
