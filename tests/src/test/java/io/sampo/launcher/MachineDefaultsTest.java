@@ -54,8 +54,10 @@ class MachineDefaultsTest {
       call(server, "PUT", collection + "/points?wait=true", point(1));
       var hour = DateTimeFormatter.ofPattern("yyyy-MM-dd-HH", Locale.ROOT).withZone(ZoneOffset.UTC);
       var before = hour.format(Instant.now());
-      var snapshot = call(server, "POST", collection + "/snapshots", "").path("name").asText();
-      assertThat(snapshot).containsAnyOf(before, hour.format(Instant.now()));
+      var created = call(server, "POST", collection + "/snapshots", "");
+      var snapshot = created.path("name").asText();
+      assertThat(List.of(snapshot, created.path("creation_time").asText().replace('T', '-')))
+          .allSatisfy(text -> assertThat(text).containsAnyOf(before, hour.format(Instant.now())));
       call(server, "POST", "/backups", "{}");
       call(server, "PUT", collection + "/points?wait=true", point(2));
       server.kill();

@@ -67,6 +67,25 @@ class RestoredPlacementTest extends ArchiveFixture {
   }
 
   @Test
+  void aKeyThatKeepsTooFewPeersWarnsOfItsMissingReplicas() {
+    var first = start(1, 2);
+    first.create(1, 2, ShardingMethod.CUSTOM);
+    var both = List.of(first.id(), peers.getLast().id());
+    var key = new NewShardKey(ShardKeyFixtures.A, 1, 2, both, null);
+    get(first.node().collections().createShardKey("c", key, TestNode.PATIENCE));
+    var snapshot =
+        folder.resolve("peer-1/snapshots/c/" + get(first.node().snapshots().create(C)).name());
+    stopPeers();
+    var kept = folder.resolve("kept.snapshot");
+    ImmutableFileOperations.rename(snapshot, kept);
+    LocalDisk.INSTANCE.delete(folder.resolve("peer-1"));
+
+    recover(start(1), kept);
+
+    assertThat(warnings).singleElement().asString().contains("on [1], with 1 of its 2 replicas");
+  }
+
+  @Test
   void aListenersSnapshotLacksOnlyWhatAPlacementKeepsFromIt() {
     var first = start(1);
     first.create(1, 1, ShardingMethod.CUSTOM);

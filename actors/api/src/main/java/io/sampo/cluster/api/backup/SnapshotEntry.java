@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The description of a stored snapshot.
  *
- * @param created creation time in the server's time zone, to the second
+ * @param created creation time in UTC, to the second
  * @param checksum SHA-256 of the file in hex; {@code null} if the snapshot is unpacked or was
  *     copied in without one
  * @param omitted the shards that it should hold but lacks; known only when it is created

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The shard keys that a restore creates. A key keeps the peers of its placement that are members of
@@ -41,6 +42,17 @@ record RestoredKeys(RestorePlan plan, List<PeerId> members) {
     return warnings;
   }
 
+  /** A key's replication factor is not stored, so nothing adds the missing replicas later. */
+  private String describeReplicas(ShardKeyProperties key, int peers) {
+    int replicas =
+        Objects.requireNonNullElse(
+            key.replicas(), plan.content().config().params().replicationFactor());
+    return peers >= replicas
+        ? ""
+        : ", with %d of its %d replicas. Add the others with replicate_shard"
+            .formatted(peers, replicas);
+  }
+
   private String describe(ShardKeyProperties key) {
     var kept = keptPeers(key);
     return "Shard key %s of `%s` cannot keep its placement %s in this cluster, and is placed on %s"
@@ -48,6 +60,6 @@ record RestoredKeys(RestorePlan plan, List<PeerId> members) {
             key.key().shown(),
             plan.collection(),
             key.placement(),
-            kept.isEmpty() ? "any peers" : kept.toString());
+            kept.isEmpty() ? "any peers" : kept + describeReplicas(key, kept.size()));
   }
 }

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
@@ -40,8 +40,7 @@ public record SnapshotDirectory(SnapshotStore store, String folder) {
   private SnapshotEntry entry(StoredFile file, boolean hasChecksum) {
     return new SnapshotEntry(
         file.shortName(),
-        LocalDateTime.ofInstant(file.written(), ZoneId.systemDefault())
-            .truncatedTo(ChronoUnit.SECONDS),
+        LocalDateTime.ofInstant(file.written(), ZoneOffset.UTC).truncatedTo(ChronoUnit.SECONDS),
         file.sizeBytes(),
         hasChecksum ? readChecksum(file.name() + CHECKSUM) : null);
   }

@@ -2,8 +2,10 @@ package io.sampo.cluster.control.catalog;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -71,7 +73,17 @@ public record Deletion(
    * diverged may give one shard id to different keys.
    */
   public static int keyHash(CollectionEntry entry, ShardId shard) {
-    return entry.keyOf(shard).map(key -> key.shown().hashCode()).orElse(0);
+    return entry.keyOf(shard).map(Deletion::hash).orElse(0);
+  }
+
+  private static int hash(ShardKey key) {
+    return key.shown().hashCode();
+  }
+
+  /** Returns true if these keys give the shard to the one that was deleted. */
+  public boolean isOfKeyIn(Map<ShardKey, List<Integer>> keys, ShardId shard) {
+    return keys.entrySet().stream()
+        .anyMatch(key -> hash(key.getKey()) == keyHash && key.getValue().contains(shard.value()));
   }
 
   public boolean coversCollection() {

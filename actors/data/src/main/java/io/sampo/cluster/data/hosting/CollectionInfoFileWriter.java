@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes informational JSON files for operators: {@value #CONFIG} per collection, {@value
  * #KEY_MAPPING} with custom sharding, and {@value #REPLICA_STATE} per shard. They have no effect on
- * the server and may lag; a write failure only logs a warning. Files are written only into existing
- * folders, so that deleted ones are not recreated. Thread-safe.
+ * the shards that are served, and may lag; a write failure only logs a warning. Files are written
+ * only into existing folders, so that deleted ones are not recreated. Thread-safe.
  */
 public final class CollectionInfoFileWriter {
   public static final String CONFIG = "config.json";
@@ -136,6 +136,10 @@ public final class CollectionInfoFileWriter {
     owners.moveAside(shard, collection, mayReturn);
     remove(shard);
     return true;
+  }
+
+  boolean isOrphaned(Path shard, UUID collection) {
+    return new ShardFolderOwnerMarker(disk, folders).isOrphaned(shard, collection);
   }
 
   /** Removes a shard's folder, unless another collection has claimed it. */

@@ -62,11 +62,14 @@ public final class LocalShardEngineFactory implements EngineFactory {
     return markers.renew(id, folder);
   }
 
-  /** Also reports the damage, since no engine opens that would. */
+  /**
+   * Also reports the damage, since no engine opens that would. Files that this peer has moved to
+   * {@code orphans/} are no damage.
+   */
   @Override
   public boolean hasVanished(ReplicaId id, Path folder) {
     boolean hasVanished = markers.hasVanished(id, folder);
-    if (hasVanished) {
+    if (hasVanished && !copies.isOrphaned(folder, id.collection())) {
       var manifest = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
       settings.damage().accept(new StorageFailure.Lost(manifest, "the file is missing"));
     }

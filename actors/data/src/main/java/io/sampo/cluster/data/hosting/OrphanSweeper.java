@@ -8,6 +8,7 @@ import io.sampo.shard.port.WalTruncator;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.journal.ClosedWalEraser;
+import io.sampo.storage.model.ShardKey;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,9 +92,9 @@ final class OrphanSweeper {
         .filter(dependencies.isHosted().negate())
         .forEach(this::forget);
     sweepSalvaged(state, isDeleted);
-    Predicate<ReplicaId> isCollectionDeleted =
-        id -> isDeleted.test(id) && proofs.apply(id).orElseThrow().coversCollection();
-    sweepKept(folders.orphans(), isCollectionDeleted);
+    Function<ReplicaId, Optional<Deletion>> deletions =
+        id -> proofs.apply(id).filter(_ -> isDeleted.test(id));
+    findDeleted(folders.orphans(), deletions).keySet().forEach(copies::remove);
     verdicts
         .values()
         .removeIf(verdict ->
@@ -103,7 +104,7 @@ final class OrphanSweeper {
     isSwept = waiting.isEmpty();
     // These come last, because they fail while an operator runs a node on such a folder.
     for (var former : ShardFolders.subfolders(folders.storage().resolve("former"))) {
-      sweepFormer(former, isCollectionDeleted);
+      sweepFormer(former, deletions);
     }
     return isSwept;
   }
@@ -157,29 +158,49 @@ final class OrphanSweeper {
     dependencies.onDeleted().accept(id);
   }
 
-  /** Shards there may be from another history, in which only a collection's id means the same. */
-  private void sweepKept(Path collections, Predicate<ReplicaId> isCollectionDeleted) {
+  /**
+   * Returns the deleted shards among kept ones. They may be from another history, in which a
+   * shard's id means another key, so the key's name must match too.
+   */
+  private Map<Path, ReplicaId> findDeleted(
+      Path collections, Function<ReplicaId, Optional<Deletion>> deletions) {
+    var mappings = new HashMap<Path, Map<ShardKey, List<Integer>>>();
+    var deleted = new HashMap<Path, ReplicaId>();
     owners
         .storedBelow(collections)
-        .forEach((folder, id) -> {
-          if (isCollectionDeleted.test(id)) {
-            copies.remove(folder);
-          }
-        });
+        .forEach((folder, id) ->
+            deletions
+                .apply(id)
+                .filter(deletion ->
+                    deletion.coversCollection()
+                        || deletion.isOfKeyIn(
+                            mappings.computeIfAbsent(
+                                folder.resolveSibling(""),
+                                parent -> ShardKeyMapping.read(dependencies.disk(), parent)),
+                            id.shard()))
+                .ifPresent(_ -> deleted.put(folder, id)));
+    return deleted;
   }
 
   /** Sweeps the storage folder of a former membership, and deletes it with its last shard. */
-  private void sweepFormer(Path former, Predicate<ReplicaId> isCollectionDeleted) {
+  private void sweepFormer(Path former, Function<ReplicaId, Optional<Deletion>> deletions) {
     var wal = former.resolve("journal");
+    var collections = new ShardFolders(former).collections();
+    var deleted = findDeleted(collections, deletions);
+    var deletedIds = Set.copyOf(deleted.values());
     Predicate<String> isDeleted =
-        id -> ReplicaId.ofPersistenceId(id).filter(isCollectionDeleted).isPresent();
+        persistenceId ->
+            ReplicaId.ofPersistenceId(persistenceId)
+                .filter(id ->
+                    deletedIds.contains(id)
+                        || deletions.apply(id).filter(Deletion::coversCollection).isPresent())
+                .isPresent();
     var logged = formerlyLogged.get(wal);
     if ((logged == null || logged.stream().anyMatch(isDeleted))
         && dependencies.disk().exists(wal)) {
       formerlyLogged.put(wal, ClosedWalEraser.erase(wal, isDeleted));
     }
-    var collections = new ShardFolders(former).collections();
-    sweepKept(collections, isCollectionDeleted);
+    deleted.keySet().forEach(copies::remove);
     if (dependencies.disk().exists(collections)
         && ShardFolders.subfolders(collections).stream()
             .allMatch(collection -> ShardFolders.shardsIn(collection).isEmpty())) {

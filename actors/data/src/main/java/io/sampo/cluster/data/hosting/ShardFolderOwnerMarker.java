@@ -110,6 +110,11 @@ record ShardFolderOwnerMarker(Disk disk, ShardFolders folders) {
         orphan);
   }
 
+  /** Returns true if files of this shard were moved to {@code orphans/} for good. */
+  boolean isOrphaned(Path folder, UUID owner) {
+    return disk.exists(orphan(folder, name(owner, 1)));
+  }
+
   private static String name(UUID owner, int copy) {
     return MARKER + owner + (copy == 0 ? "" : "-" + copy);
   }

@@ -252,6 +252,7 @@ public final class IssueRegistry {
     long largest =
         entry.shardIds().stream()
             .flatMap(shard -> replicas.apply(entry.replica(shard)).stream())
+            .filter(replica -> replica.damage().isEmpty())
             .mapToLong(replica -> replica.stats().summary().points())
             .max()
             .orElse(0);

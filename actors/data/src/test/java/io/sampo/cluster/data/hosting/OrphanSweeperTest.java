@@ -151,6 +151,26 @@ class OrphanSweeperTest {
   }
 
   @Test
+  void aDeletedKeyLeavesKeptFoldersThatNameIt() throws IOException {
+    var before = ShardKeyFixtures.withTenants(1);
+    var entry = CatalogFixtures.entry(before);
+    var id = entry.shardIds().getFirst();
+    var rows = new ArrayList<Path>();
+    for (var key : List.of("1", "9", "\"1\"", "damaged")) {
+      var collection = "../former/" + rows.size() + "/collections/c/";
+      rows.add(shard(collection + id, entry.uuid()));
+      Files.writeString(
+          storage.resolve("collections/" + collection + "shard_key_mapping.json").normalize(),
+          "[{\"key\": %s, \"shard_ids\": [%s]}]".formatted(key, id));
+    }
+    catalog = committed(before, new CatalogCommand.DropShardKey("c", new ShardKey.Num(1)));
+
+    sweep();
+
+    assertThat(rows).map(Files::exists).containsExactly(false, true, true, true);
+  }
+
+  @Test
   void aReshardedShardGoesOnlyIfItsHeirsHaveItsPoints() throws IOException {
     catalog = resharded(withShards(2), 1);
     var ended = shard("c/1", COLLECTION_ID);

@@ -28,4 +28,20 @@ class ShardFolderOwnerMarkerTest {
     ownership.claim(folder, first);
     assertThat(data).hasContent("of an earlier build");
   }
+
+  @Test
+  void onlyAShardThatCannotReturnCountsAsOrphaned(@TempDir Path storage) {
+    var ownership = new ShardFolderOwnerMarker(LocalDisk.INSTANCE, new ShardFolders(storage));
+    var folder = storage.resolve("collections/c/0");
+    var owner = new UUID(0, 1);
+    ownership.claim(folder, owner);
+    ownership.moveAside(folder, owner, true);
+    assertThat(ownership.isOrphaned(folder, owner)).isFalse();
+
+    ownership.claim(folder, owner);
+    ownership.moveAside(folder, owner, false);
+
+    assertThat(ownership.isOrphaned(folder, owner)).isTrue();
+    assertThat(ownership.isOrphaned(folder.resolveSibling("1"), owner)).isFalse();
+  }
 }

@@ -54,6 +54,7 @@ class IssueRegistryTest {
           null);
 
   private long pointsPerReplica;
+  private Optional<String> damage = Optional.empty();
   private CatalogState state = CatalogState.EMPTY;
   private Instant now = Instant.EPOCH;
   private final DamagedFiles damagedFiles = new DamagedFiles(() -> now);
@@ -92,10 +93,14 @@ class IssueRegistryTest {
             (self, method, _) ->
                 switch (method.getName()) {
                   case "stats" -> self;
-                  case "damage" -> Optional.empty();
+                  case "damage" -> damage;
                   case "failedIndexes" -> Map.of();
-                  case "summary" ->
-                      new ShardStatusAndSize(CollectionInfo.Status.GREEN, pointsPerReplica, 0);
+                  case "summary" -> {
+                    assertThat(damage)
+                        .as("a replica that is set aside has no statistics")
+                        .isEmpty();
+                    yield new ShardStatusAndSize(CollectionInfo.Status.GREEN, pointsPerReplica, 0);
+                  }
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }
@@ -124,6 +129,14 @@ class IssueRegistryTest {
 
     var issue = new Issue.SmallShards("c", shards, shards * points, advised, Instant.EPOCH);
     assertThat(issues.list()).isEqualTo(advised == 0 ? List.of() : List.of(issue));
+  }
+
+  @Test
+  void theSetAsideShardsOfAShardedCollectionAreListed() {
+    damage = Optional.of("a bit");
+    sharded(new UUID(0, 1), 2);
+
+    assertThat(issues.list()).hasSize(2).allMatch(issue -> issue.toString().contains("a bit"));
   }
 
   @Test

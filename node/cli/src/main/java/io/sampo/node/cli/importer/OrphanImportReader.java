@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.hosting.ShardKeyMapping;
 import io.sampo.http.json.request.QdrantJsonReader;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -140,22 +141,9 @@ final class OrphanImportReader {
   }
 
   /** Returns the shard keys of these shards, or none unless each has one. */
-  private static Map<ShardKey, List<Integer>> keys(Path folder, Set<Integer> shards)
-      throws IOException {
-    var keys = new LinkedHashMap<ShardKey, List<Integer>>();
-    read(folder.resolve(CollectionInfoFileWriter.KEY_MAPPING)).stream()
-        .flatMap(JsonNode::valueStream)
-        .forEach(entry -> {
-          var ids = entry.path("shard_ids").valueStream().map(JsonNode::asInt).toList();
-          var key = entry.path("key");
-          if (ids.stream().anyMatch(shards::contains)) {
-            keys.put(
-                key.isNumber()
-                    ? new ShardKey.Num(key.bigIntegerValue().longValue())
-                    : new ShardKey.Name(key.asText()),
-                ids);
-          }
-        });
+  private static Map<ShardKey, List<Integer>> keys(Path folder, Set<Integer> shards) {
+    var keys = new LinkedHashMap<>(ShardKeyMapping.read(LocalDisk.INSTANCE, folder));
+    keys.values().removeIf(ids -> ids.stream().noneMatch(shards::contains));
     return keys.values().stream().flatMap(List::stream).toList().containsAll(shards)
         ? keys
         : Map.of();
