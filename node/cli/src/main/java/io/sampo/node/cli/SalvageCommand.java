@@ -103,7 +103,7 @@ final class SalvageCommand extends ClientCommand {
 
   private static Optional<String> atMost(@Nullable Long count, String noun) {
     if (count == null) {
-      return Optional.of("an unknown number");
+      return Optional.of("unknown");
     }
     return count == 0
         ? Optional.empty()
