@@ -47,6 +47,7 @@ TAGS = 20
 SEARCH_PERIOD_SECONDS = 0.1
 SEARCHES_PER_GENERATION = 24  # At most, so that a slow machine gets no more work.
 QUERIES = 200
+UNMAP_SECONDS = 12
 ROUNDS = 2
 SEARCH_THREADS = "sampo-reads"
 RETENTION_SECONDS = 640  # A little longer than a peer keeps a tombstone.
@@ -242,7 +243,7 @@ def measure(peers: list[Server], points: Population, options: Options) -> dict[s
         results = send_batches(server, channel, points.searches()["dense"]).results
     time.sleep(options.scaled(3))  # For the last flush.
     # The disk comes first, because the collection that measures the heap also unmaps files.
-    deleted = sum(peer.deleted_mapped_mb() for peer in peers)
+    deleted = await_unmapped(peers)
     wal = sum(peer.disk_mb("journal") for peer in peers)
     figures = {
         "recall": points.data.recall(list(map(points.rows, results))),
@@ -253,6 +254,14 @@ def measure(peers: list[Server], points: Population, options: Options) -> dict[s
         **tombstones(peers),
     }
     return figures | restart(peers) | search_costs(server, points, options)
+
+
+def await_unmapped(peers: list[Server]) -> float:
+    """Returns what stays mapped. The wait ends before an idle node's collection can help."""
+    end = time.monotonic() + UNMAP_SECONDS
+    while (mb := sum(peer.deleted_mapped_mb() for peer in peers)) and time.monotonic() < end:
+        time.sleep(0.2)
+    return mb
 
 
 def restart(peers: list[Server]) -> dict[str, float]:

@@ -11,6 +11,7 @@ import io.sampo.node.config.PeerUri;
 import io.sampo.node.startup.ClusterArguments;
 import io.sampo.node.startup.StartFailure;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,6 +24,7 @@ import java.util.Optional;
 
 /** A full in-process node on free ports, configured from its folder. */
 public record StartedNode(Node node, int restPort, int grpcPort) implements AutoCloseable {
+  private static final int MAX_ATTEMPTS = 3;
   private static final HttpClient CLIENT =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
@@ -31,7 +33,22 @@ public record StartedNode(Node node, int restPort, int grpcPort) implements Auto
     return start(folder, variables, ClusterArguments.of(Optional.empty(), Optional.empty()));
   }
 
+  /** Tries other ports if another process takes one between its allocation and the start. */
   public static StartedNode start(
+      Path folder, Map<String, String> variables, ClusterArguments arguments)
+      throws IOException, StartFailure {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return startOnNextPorts(folder, variables, arguments);
+      } catch (StartFailure e) {
+        if (!(e.getCause() instanceof BindException) || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static StartedNode startOnNextPorts(
       Path folder, Map<String, String> variables, ClusterArguments arguments)
       throws IOException, StartFailure {
     int rest = FreePortAllocator.next();

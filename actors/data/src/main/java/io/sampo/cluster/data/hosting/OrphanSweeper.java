@@ -187,13 +187,13 @@ final class OrphanSweeper {
     var wal = former.resolve("journal");
     var collections = new ShardFolders(former).collections();
     var deleted = findDeleted(collections, deletions);
-    var deletedIds = Set.copyOf(deleted.values());
+    var kept = new HashSet<>(owners.storedBelow(collections).values());
+    kept.removeAll(Set.copyOf(deleted.values()));
+    // The WAL may also have shards whose folders were deleted just before the peer left.
     Predicate<String> isDeleted =
         persistenceId ->
             ReplicaId.ofPersistenceId(persistenceId)
-                .filter(id ->
-                    deletedIds.contains(id)
-                        || deletions.apply(id).filter(Deletion::coversCollection).isPresent())
+                .filter(id -> !kept.contains(id) && deletions.apply(id).isPresent())
                 .isPresent();
     var logged = formerlyLogged.get(wal);
     if ((logged == null || logged.stream().anyMatch(isDeleted))
