@@ -88,6 +88,8 @@ public record CollectionClusterInfoProvider(
       replicas
           .find(entry.replica(shard))
           .filter(ReplicaStatus::isOpen)
+          // A replica that has moved away is retained for a while, but gets no more writes.
+          .filter(_ -> entry.stateAt(self, shard).isPresent())
           .ifPresent(replica ->
               digests.put(
                   shard.value(),
