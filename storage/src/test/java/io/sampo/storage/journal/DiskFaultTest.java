@@ -179,6 +179,7 @@ class DiskFaultTest {
       assertThat(numbers(journal, "a")).hasSize(5);
 
       files.truncate = null;
+      get(journal.highest("a")); // a failed attempt to resume starts its pause when it ends
       nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
       get(journal.highest("a")); // a step that began before the clock moved may take one request
       write(journal, "a", 6, 7);
