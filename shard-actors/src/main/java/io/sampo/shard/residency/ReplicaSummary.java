@@ -4,6 +4,7 @@ import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaPosition;
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.model.Stamp;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 
 /**
  * What a peer knows of a closed replica. It is also stored beside the replica's files, so that a
@@ -207,8 +207,6 @@ public record ReplicaSummary(
   }
 
   private static int checksum(byte[] bytes) {
-    var crc = new CRC32C();
-    crc.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
-    return (int) crc.getValue();
+    return Crc32c.of(bytes, Integer.BYTES, bytes.length - Integer.BYTES);
   }
 }

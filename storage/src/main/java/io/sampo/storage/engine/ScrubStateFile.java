@@ -2,6 +2,7 @@ package io.sampo.storage.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,9 +81,7 @@ record ScrubStateFile(Disk disk, Path storage, InstantSource clock) {
   }
 
   private static int checksum(ByteBuffer file) {
-    var crc = new CRC32C();
-    crc.update(file.slice(Integer.BYTES, file.limit() - Integer.BYTES));
-    return (int) crc.getValue();
+    return Crc32c.of(file.slice(Integer.BYTES, file.limit() - Integer.BYTES));
   }
 
   private Path path() {

@@ -2,12 +2,12 @@ package io.sampo.storage.io;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sampo.storage.hash.Crc32c;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
 
 /**
  * A small text file that is replaced as a whole. Its first line holds the checksum of the rest, so
@@ -53,8 +53,6 @@ public record CheckedFile(Disk disk, Path path) {
   }
 
   private static String header(byte[] text) {
-    var crc = new CRC32C();
-    crc.update(text);
-    return "crc32c " + HexFormat.of().toHexDigits((int) crc.getValue()) + "\n";
+    return "crc32c " + HexFormat.of().toHexDigits(Crc32c.of(text)) + "\n";
   }
 }

@@ -1,11 +1,11 @@
 package io.sampo.storage.io;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.memory.MappedFilePrefetcher;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,9 +110,7 @@ final class MappingVerifier {
     int length = (int) Math.min(SECTOR, tail.lengthBytes() - sector * SECTOR);
     try {
       file.read(sector * SECTOR, buffer, 0, length);
-      var crc = new CRC32C();
-      crc.update(buffer, 0, length);
-      if (checksums.matches(tail, sector, (int) crc.getValue())) {
+      if (checksums.matches(tail, sector, Crc32c.of(buffer, 0, length))) {
         return true;
       }
       raisePendingFault();

@@ -1,5 +1,6 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.hash.Crc32c;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
@@ -93,9 +94,7 @@ final class LogRecord implements WalSegmentReader.Item {
   }
 
   static int checksum(ByteBuffer file, int start, int length) {
-    var crc = new CRC32C();
-    crc.update(file.slice(start + AT_MAGIC, length - AT_MAGIC));
-    return (int) crc.getValue();
+    return Crc32c.of(file.slice(start + AT_MAGIC, length - AT_MAGIC));
   }
 
   /** Returns true if nothing but the length is damaged, and this is the right one. */

@@ -1,8 +1,8 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.hash.Crc32c;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +42,6 @@ final class SegmentHeader {
   }
 
   private static int checksum(ByteBuffer file) {
-    var crc = new CRC32C();
-    crc.update(file.slice(4, BYTES - 4));
-    return (int) crc.getValue();
+    return Crc32c.of(file.slice(4, BYTES - 4));
   }
 }

@@ -1,9 +1,9 @@
 package io.sampo.storage.keyvalue;
 
+import io.sampo.storage.hash.Crc32c;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Objects;
-import java.util.zip.CRC32C;
 
 /** The encodings that all files of LevelDB share. */
 final class LevelDbCoding {
@@ -44,8 +44,6 @@ final class LevelDbCoding {
 
   /** Returns the masked CRC-32C of a range. */
   static int checksum(byte[] bytes, int offset, int length) {
-    var crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return Integer.rotateRight((int) crc.getValue(), CRC_ROTATION) + CRC_DELTA;
+    return Integer.rotateRight(Crc32c.of(bytes, offset, length), CRC_ROTATION) + CRC_DELTA;
   }
 }

@@ -1,12 +1,12 @@
 package io.sampo.storage.keyvalue;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,8 +106,6 @@ record Mirror(Disk disk, Path file) implements StoreCopy.Source {
   }
 
   private static int checksum(byte[] bytes, int from) {
-    var crc = new CRC32C();
-    crc.update(bytes, from, bytes.length - from);
-    return (int) crc.getValue();
+    return Crc32c.of(bytes, from, bytes.length - from);
   }
 }

@@ -1,6 +1,6 @@
 package io.sampo.storage.salvage;
 
-import java.util.zip.CRC32C;
+import io.sampo.storage.hash.Crc32c;
 
 /** Corrects one flipped bit by a CRC32C, in which the flip of each bit makes another difference. */
 final class BitFlips {
@@ -15,18 +15,12 @@ final class BitFlips {
 
   private BitFlips() {}
 
-  static int checksum(byte[] bytes) {
-    var crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
-  }
-
   /**
    * Returns true if the bytes match their checksum, apart from at most one bit in either. Corrects
    * that bit in place.
    */
   static boolean correct(byte[] bytes, int expected) {
-    int difference = checksum(bytes) ^ expected;
+    int difference = Crc32c.of(bytes) ^ expected;
     if (Integer.bitCount(difference) <= 1) {
       return true;
     }

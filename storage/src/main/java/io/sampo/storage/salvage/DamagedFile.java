@@ -1,5 +1,6 @@
 package io.sampo.storage.salvage;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskFile;
 import io.sampo.storage.io.FileLengthAndChecksums;
@@ -132,7 +133,7 @@ final class DamagedFile implements AutoCloseable {
   /** The last sector's checksum may also cover bytes that were appended after the last flush. */
   private boolean matches(long offsetBytes, int length, int expected) {
     return IntStream.rangeClosed(length, SECTOR)
-        .anyMatch(bytes -> BitFlips.checksum(bytes(offsetBytes, bytes)) == expected);
+        .anyMatch(bytes -> Crc32c.of(bytes(offsetBytes, bytes)) == expected);
   }
 
   private boolean correct(long offsetBytes, int length, int expected) {

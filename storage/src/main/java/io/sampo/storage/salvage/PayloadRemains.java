@@ -1,5 +1,6 @@
 package io.sampo.storage.salvage;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.segment.Segment;
@@ -27,8 +28,7 @@ record PayloadRemains(DamagedFile file) {
     var bytes = file.bytes(offsetBytes + HEADER_BYTES, length);
     int expected = header.getInt(Integer.BYTES);
     boolean mayCorrect = header.getInt(0) == length && length <= BitFlips.MAX_BYTES;
-    if (BitFlips.checksum(bytes) != expected
-        && !(mayCorrect && BitFlips.correct(bytes, expected))) {
+    if (Crc32c.of(bytes) != expected && !(mayCorrect && BitFlips.correct(bytes, expected))) {
       return null;
     }
     int end = Cbor.skip(bytes, 0);

@@ -1,6 +1,7 @@
 package io.sampo.storage.segment;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
@@ -32,7 +33,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a {@link Manifest} as JSON, wrapped in an object with its CRC32C. */
@@ -77,9 +77,7 @@ public final class ManifestCodec {
   }
 
   private static String checksum(byte[] body) {
-    var crc = new CRC32C();
-    crc.update(body);
-    return "%08x".formatted(crc.getValue());
+    return "%08x".formatted(Crc32c.of(body));
   }
 
   private static void write(Manifest manifest, JsonGenerator json) throws IOException {

@@ -1,5 +1,6 @@
 package io.sampo.storage.index.column;
 
+import io.sampo.storage.hash.Crc32c;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
@@ -27,7 +28,7 @@ public final class IndexFileSectionReader {
     require(count > 0 && count <= MAX_SECTIONS && start >= 0, "the section count is invalid");
     var directory = file.asSlice(start, footerStart - start);
     require(
-        footer.get(1) == IndexFileSectionWriter.checksum(directory.toArray(ValueLayout.JAVA_BYTE)),
+        footer.get(1) == Crc32c.of(directory.toArray(ValueLayout.JAVA_BYTE)),
         "the checksum of the section directory differs");
     content = file.asSlice(0, start);
     ends = Longs.of(directory);

@@ -1,5 +1,6 @@
 package io.sampo.storage.index.column;
 
+import io.sampo.storage.hash.Crc32c;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
-import java.util.zip.CRC32C;
 
 /// Writes a file as a sequence of sections, front to back. Not thread-safe.
 ///
@@ -106,15 +106,9 @@ public final class IndexFileSectionWriter {
     ends.forEach(directory::putLong);
     putBytes(directory.array());
     putInt(ends.size());
-    putInt(checksum(directory.array()));
+    putInt(Crc32c.of(directory.array()));
     putInt(format);
     flush();
-  }
-
-  static int checksum(byte[] directory) {
-    var crc = new CRC32C();
-    crc.update(directory);
-    return (int) crc.getValue();
   }
 
   private void ensureRoom(int bytes) {

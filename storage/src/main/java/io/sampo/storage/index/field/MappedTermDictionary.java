@@ -2,6 +2,7 @@ package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
@@ -15,7 +16,6 @@ import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 
 /**
  * A term dictionary in a mapped file. Terms are sorted, so a prefix is a range of ids, and a hash
@@ -78,9 +78,7 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
 
   /** Hashes a term for the on-disk hash table. The function is part of the file format. */
   private static int hash(byte[] term) {
-    var crc = new CRC32C();
-    crc.update(term);
-    return (int) crc.getValue() * 0x9E3779B9;
+    return Crc32c.of(term) * 0x9E3779B9;
   }
 
   private static int firstSlot(int hash, int capacity) {

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.shard.model.Origin;
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.operation.OperationCodec;
@@ -15,7 +16,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// The stored form of a chunk, big-endian. The header has its own checksum, so that it can be read
@@ -70,9 +70,9 @@ final class ChunkCodec {
 
   /** Writes a chunk, with its {@link #header}, to the start of a buffer. */
   static void write(byte[] header, Chunk chunk, ByteBuffer out) {
-    out.putInt(FORMAT).putInt(header.length).putInt(crc(header, 0, header.length)).put(header);
+    out.putInt(FORMAT).putInt(header.length).putInt(Crc32c.of(header)).put(header);
     chunk.operations().forEach(operation -> write(operation, out));
-    out.putInt(crc(out.slice(0, out.position())));
+    out.putInt(Crc32c.of(out.slice(0, out.position())));
   }
 
   private static void write(FeedOperation operation, ByteBuffer out) {
@@ -114,7 +114,7 @@ final class ChunkCodec {
     long end = headerEnd(start);
     if (end > start.length
         || ByteBuffer.wrap(start).getInt(2 * Integer.BYTES)
-            != crc(start, PREFIX_BYTES, (int) end)) {
+            != Crc32c.of(start, PREFIX_BYTES, (int) end - PREFIX_BYTES)) {
       throw new BadSnapshotException("its header does not match its checksum");
     }
     try {
@@ -126,7 +126,7 @@ final class ChunkCodec {
 
   static Chunk read(byte[] bytes) throws BadSnapshotException {
     var header = readHeader(bytes);
-    if (checksum(bytes) != crc(bytes, 0, bytes.length - Integer.BYTES)) {
+    if (checksum(bytes) != Crc32c.of(bytes, 0, bytes.length - Integer.BYTES)) {
       throw new BadSnapshotException("it does not match its checksum");
     }
     var in = ByteBuffer.wrap(bytes).position((int) headerEnd(bytes));
@@ -151,15 +151,5 @@ final class ChunkCodec {
     var logged = OperationCodec.read(in.slice(in.position(), length));
     in.position(in.position() + length);
     return new FeedOperation(logged.stamp(), logged.operation(), origin, time, vectorVersion);
-  }
-
-  private static int crc(byte[] bytes, int from, int to) {
-    return crc(ByteBuffer.wrap(bytes, from, to - from));
-  }
-
-  private static int crc(ByteBuffer bytes) {
-    var crc = new CRC32C();
-    crc.update(bytes);
-    return (int) crc.getValue();
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
+import io.sampo.storage.hash.Crc32c;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -7,7 +8,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,8 +90,6 @@ record ChunkName(
    * so this identifies the chunk with all its ancestors.
    */
   int id() {
-    var crc = new CRC32C();
-    crc.update(file().getBytes(StandardCharsets.US_ASCII));
-    return (int) crc.getValue();
+    return Crc32c.of(file().getBytes(StandardCharsets.US_ASCII));
   }
 }

@@ -1,10 +1,10 @@
 package io.sampo.cluster.backup.store;
 
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /**
  * Protects a stored JSON object with a first member, {@code crc32c}, that covers all bytes after
@@ -39,8 +39,7 @@ public final class JsonChecksum {
   }
 
   private static byte[] head(byte[] content, int membersOffset) {
-    var crc = new CRC32C();
-    crc.update(content, membersOffset, content.length - membersOffset);
-    return (START + "%08x\",".formatted(crc.getValue())).getBytes(StandardCharsets.US_ASCII);
+    int crc = Crc32c.of(content, membersOffset, content.length - membersOffset);
+    return (START + "%08x\",".formatted(crc)).getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes cursors as Base64 of a format byte, their fields and a CRC32C. */
@@ -67,7 +67,7 @@ final class CursorCodec {
     try (var out = new DataOutputStream(bytes)) {
       out.writeByte(format);
       writer.write(out);
-      out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
+      out.writeInt(Crc32c.of(bytes.toByteArray()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -80,7 +80,7 @@ final class CursorCodec {
       int end = bytes.length - Integer.BYTES;
       if (end < 1
           || bytes[0] != format
-          || ByteBuffer.wrap(bytes).getInt(end) != checksum(bytes, end)) {
+          || ByteBuffer.wrap(bytes).getInt(end) != Crc32c.of(bytes, 0, end)) {
         throw new RejectedException(MALFORMED);
       }
       var in = new DataInputStream(new ByteArrayInputStream(bytes, 1, end - 1));
@@ -92,12 +92,6 @@ final class CursorCodec {
     } catch (IOException | IllegalArgumentException | BufferUnderflowException _) {
       throw new RejectedException(MALFORMED);
     }
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    var crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 
   static void write(FeedCursor cursor, DataOutputStream out) throws IOException {

@@ -4,6 +4,7 @@ import io.sampo.shard.codec.ReplicaEventSerializer;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.model.Stamp;
 import java.io.ByteArrayOutputStream;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.util.zip.CRC32C;
 
 /**
  * The unflushed operations of a replica, in numbered files beside a copy of its segments. Each file
@@ -100,7 +100,7 @@ record OperationBatches(Disk disk, Path copy) {
     disk.replace(
         file,
         ByteBuffer.allocate(Integer.BYTES + batch.length)
-            .putInt(checksum(batch))
+            .putInt(Crc32c.of(batch))
             .put(batch)
             .array());
   }
@@ -111,12 +111,6 @@ record OperationBatches(Disk disk, Path copy) {
       return new byte[0];
     }
     var batch = Arrays.copyOfRange(content, Integer.BYTES, content.length);
-    return ByteBuffer.wrap(content).getInt() == checksum(batch) ? batch : new byte[0];
-  }
-
-  private static int checksum(byte[] batch) {
-    var crc = new CRC32C();
-    crc.update(batch);
-    return (int) crc.getValue();
+    return ByteBuffer.wrap(content).getInt() == Crc32c.of(batch) ? batch : new byte[0];
   }
 }
