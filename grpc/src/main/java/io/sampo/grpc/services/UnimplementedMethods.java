@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -53,6 +52,6 @@ public final class UnimplementedMethods {
   }
 
   static <A> CompletionStage<A> rejection(Rejection rejection) {
-    return CompletableFuture.failedFuture(new RejectedException(rejection));
+    return RejectedException.failed(rejection);
   }
 }

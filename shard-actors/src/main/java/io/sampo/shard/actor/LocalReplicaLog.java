@@ -103,7 +103,7 @@ final class LocalReplicaLog implements ReplicaLog {
   /** Responds for a closed replica, unless it has been taken out of service. */
   private <T> CompletionStage<T> respondClosed(T response) {
     return status.isClosed()
-        ? CompletableFuture.failedFuture(new RejectedException(LocalReplicaStatus.CLOSED))
+        ? RejectedException.failed(LocalReplicaStatus.CLOSED)
         : CompletableFuture.completedFuture(response);
   }
 

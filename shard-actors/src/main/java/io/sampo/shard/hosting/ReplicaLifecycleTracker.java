@@ -88,8 +88,6 @@ final class ReplicaLifecycleTracker {
 
   private CompletableFuture<Void> settled(ReplicaId id) {
     var replica = replicas.get(id);
-    return replica != null
-        ? replica.settled()
-        : CompletableFuture.failedFuture(new RejectedException(ReplicaRemover.REMOVED));
+    return replica != null ? replica.settled() : RejectedException.failed(ReplicaRemover.REMOVED);
   }
 }

@@ -110,9 +110,7 @@ public record CommitVerifier(
         .find(id)
         .map(replica -> version(replica.log()))
         .orElseGet(() ->
-            CompletableFuture.failedFuture(
-                new RejectedException(
-                    new Rejection.Precondition("no local replica of shard " + id.shard()))));
+            RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard())));
   }
 
   /** Returns the version of a local replica, once it has applied all operations in it. */

@@ -109,7 +109,7 @@ public final class ReplicaPointCopier {
     }
     var local = replicas.find(id).filter(ReplicaHandle::isOpen);
     if (local.isEmpty()) {
-      return reject("no local replica of shard " + id.shard());
+      return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
     }
     long untilNanos = nanoTime.getAsLong() + MAX_STEP_TIME.toNanos();
     var step = new Step(source, id, transfer, complete, local.get(), untilNanos);
@@ -123,8 +123,7 @@ public final class ReplicaPointCopier {
   }
 
   private static <T> CompletionStage<T> reject(String reason) {
-    return CompletableFuture.failedFuture(
-        new RejectedException(new Rejection.Precondition(reason)));
+    return RejectedException.failed(new Rejection.Precondition(reason));
   }
 
   private final class Step {

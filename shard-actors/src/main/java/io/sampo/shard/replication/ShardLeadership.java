@@ -156,7 +156,7 @@ public final class ShardLeadership {
       return deposed(id);
     }
     if (!peers.hasQuorum()) {
-      return CompletableFuture.failedFuture(new RejectedException(noQuorum(id)));
+      return RejectedException.failed(noQuorum(id));
     }
     int demotions = local.demotions();
     boolean wasInSync = sets.of(id).isInSync(leader.peer());

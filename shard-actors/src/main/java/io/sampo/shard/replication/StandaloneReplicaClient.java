@@ -13,7 +13,6 @@ import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -86,7 +85,6 @@ final class StandaloneReplicaClient implements ReplicaClient {
   }
 
   private static <T> CompletionStage<T> noSuchPeer(PeerId peer) {
-    return CompletableFuture.failedFuture(
-        new RejectedException(new Rejection.ShardUnavailable("there is no peer " + peer)));
+    return RejectedException.failed(new Rejection.ShardUnavailable("there is no peer " + peer));
   }
 }

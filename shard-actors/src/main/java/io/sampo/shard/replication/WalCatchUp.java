@@ -135,9 +135,7 @@ public final class WalCatchUp {
   private CompletionStage<Result> fetchBatch(PeerId source, ReplicaId id, long taken) {
     var local = replicas.find(id).filter(ReplicaHandle::isOpen);
     if (local.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.Precondition("no local replica of shard " + id.shard())));
+      return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
     }
     return local
         .get()
@@ -251,11 +249,9 @@ public final class WalCatchUp {
     var set = sets.of(id);
     return set.isInSync(set.self()) && !set.isInSync(source)
         ? CompletableFuture.completedFuture(new Result.CaughtUp(0, offer.yours()))
-        : CompletableFuture.failedFuture(
-            new RejectedException(
-                new Rejection.Precondition(
-                    "the replica of shard %s on peer %s is outdated"
-                        .formatted(id.shard(), source))));
+        : RejectedException.failed(
+            new Rejection.Precondition(
+                "the replica of shard %s on peer %s is outdated".formatted(id.shard(), source)));
   }
 
   /**

@@ -363,6 +363,6 @@ final class WriteCoordinator {
   }
 
   private static CompletionStage<UpdateResult> reject(Rejection rejection) {
-    return CompletableFuture.failedFuture(new RejectedException(rejection));
+    return RejectedException.failed(rejection);
   }
 }

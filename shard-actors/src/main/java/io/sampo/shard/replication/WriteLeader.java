@@ -64,13 +64,13 @@ public final class WriteLeader {
     if (!LeaderWrite.isBarrier(write.draft(), write.terms())
         && !ReplicaRoutingAndConsistencyRules.hasMinInSync(
             set, peer -> peers.allows(PeerUse.REPLICATE, peer))) {
-      return reject(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
+      return RejectedException.failed(ReplicaRoutingAndConsistencyRules.tooFewInSync(id, set));
     }
     if (set.settings().isLinearizable() && sets.fences() && !peers.hasQuorum()) {
-      return reject(ShardLeadership.noQuorum(id));
+      return RejectedException.failed(ShardLeadership.noQuorum(id));
     }
     if (sets.fences() && peers.mayHaveMissedMetadata()) {
-      return reject(ShardLeadership.OUTDATED_METADATA);
+      return RejectedException.failed(ShardLeadership.OUTDATED_METADATA);
     }
     var writeId = write.terms().id();
     if (writeId == null || !writeId.request().hasKey()) {
@@ -141,7 +141,7 @@ public final class WriteLeader {
           }
           return write.order() == LeaderWrite.Order.SERIAL
               ? CompletableFuture.completedFuture(0L)
-              : reject(
+              : RejectedException.failed(
                   new Rejection.ShardUnavailable(
                       "shard %s cannot elect a leader: %s"
                           .formatted(id.shard(), cause.getMessage())));
@@ -185,9 +185,5 @@ public final class WriteLeader {
             .reduce(now, BinaryOperator.maxBy(Comparator.naturalOrder()));
     return Math.min(
         latest.plus(CLOCK_MARGIN).toEpochMilli(), now.plus(MAX_CLOCK_LEAD).toEpochMilli());
-  }
-
-  private static <T> CompletionStage<T> reject(Rejection rejection) {
-    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 }

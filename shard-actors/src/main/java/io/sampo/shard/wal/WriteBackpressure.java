@@ -74,10 +74,9 @@ public final class WriteBackpressure {
     return scheduler
         .within(wait, room)
         .exceptionallyCompose(_ ->
-            CompletableFuture.failedFuture(
-                new RejectedException(
-                    new Rejection.Overloaded(
-                        "writes arrive faster than this node applies them; retry later"))));
+            RejectedException.failed(
+                new Rejection.Overloaded(
+                    "writes arrive faster than this node applies them; retry later")));
   }
 
   /** Delays the ack of a replicated write until the backlog has room, for at most 30 s. */

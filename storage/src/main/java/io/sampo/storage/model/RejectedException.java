@@ -19,6 +19,11 @@ public class RejectedException extends RuntimeException {
     return rejection;
   }
 
+  /** Returns a future that has failed with the rejection. */
+  public static <T> CompletableFuture<T> failed(Rejection rejection) {
+    return CompletableFuture.failedFuture(new RejectedException(rejection));
+  }
+
   /** Runs {@code work}, and returns a rejection that it throws as a failed stage. */
   public static <T> CompletionStage<T> catching(Supplier<CompletionStage<T>> work) {
     try {

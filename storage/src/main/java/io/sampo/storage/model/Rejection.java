@@ -192,7 +192,12 @@ public sealed interface Rejection {
   record Internal(String what) implements Rejection {}
 
   /** The current state does not allow the operation. */
-  record Precondition(String what) implements Rejection {}
+  record Precondition(String what) implements Rejection {
+    /** Returns the error of a request for a replica that this peer does not have. */
+    public static Precondition noLocalReplica(ShardId shard) {
+      return new Precondition("no local replica of shard " + shard);
+    }
+  }
 
   /** A conditional update changed no point, and its client asked for an error in that case. */
   record ConditionNotMet(String what) implements Rejection {}

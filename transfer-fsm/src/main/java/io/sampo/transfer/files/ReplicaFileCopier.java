@@ -192,8 +192,7 @@ public final class ReplicaFileCopier {
       return files
           .folder(id)
           .orElseThrow(() ->
-              new RejectedException(
-                  new Rejection.Precondition("no local replica of shard " + id.shard())));
+              new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
     }
 
     private Path incoming() {

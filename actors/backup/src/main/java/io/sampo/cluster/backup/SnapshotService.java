@@ -175,8 +175,7 @@ final class SnapshotService implements SnapshotsApi {
     return FailureLog.watch(
         action + scope.named().map(name -> " of collection " + name).orElse(" of the storage"),
         dependencies.members().hasHungDisk(dependencies.self())
-            ? CompletableFuture.failedFuture(
-                new RejectedException(Rejection.ShardUnavailable.hungDisk(dependencies.self())))
+            ? RejectedException.failed(Rejection.ShardUnavailable.hungDisk(dependencies.self()))
             : CompletableFuture.supplyAsync(work, dependencies.longTasks()));
   }
 

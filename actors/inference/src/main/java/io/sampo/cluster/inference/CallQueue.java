@@ -89,9 +89,8 @@ final class CallQueue {
     }
     var lane = admit(request);
     if (lane == null) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.Overloaded("too many requests are waiting for " + server)));
+      return RejectedException.failed(
+          new Rejection.Overloaded("too many requests are waiting for " + server));
     }
     var allowed =
         timeout == null || timeout.compareTo(limits.timeout()) > 0 ? limits.timeout() : timeout;

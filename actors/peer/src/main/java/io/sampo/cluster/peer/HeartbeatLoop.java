@@ -116,7 +116,7 @@ final class HeartbeatLoop implements AutoCloseable {
       return caughtUp;
     }
     var rejection = new Rejection.ShardUnavailable("this peer has not yet received the metadata");
-    var error = CompletableFuture.failedFuture(new RejectedException(rejection));
+    var error = RejectedException.failed(rejection);
     var timeout = settings.scheduler().pause(CATCH_UP_WAIT).thenCompose(_ -> error);
     return CompletableFuture.anyOf(caughtUp, timeout);
   }

@@ -219,9 +219,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         .state()
         .resolve(collection)
         .map(request)
-        .orElseGet(() ->
-            CompletableFuture.failedFuture(
-                new RejectedException(Rejection.NotFound.collection(collection))));
+        .orElseGet(() -> RejectedException.failed(Rejection.NotFound.collection(collection)));
   }
 
   @Override

@@ -122,12 +122,11 @@ public record CollectionInfoCollector(
         .forEach(candidates::add);
     if (candidates.isEmpty()) {
       // The catalog lists a new replica before it opens, so the caller retries that case.
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              entry.stateAt(self, shard).isPresent()
-                  ? new Rejection.ShardUnavailable(
-                      "the local replica of shard " + shard + " is not open yet")
-                  : new Rejection.Internal("no peer that holds shard " + shard + " can be asked")));
+      return RejectedException.failed(
+          entry.stateAt(self, shard).isPresent()
+              ? new Rejection.ShardUnavailable(
+                  "the local replica of shard " + shard + " is not open yet")
+              : new Rejection.Internal("no peer that holds shard " + shard + " can be asked"));
     }
     return first(
         candidates.iterator(),

@@ -85,7 +85,6 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
     return replicas
         .find(id)
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.Precondition("no local replica of shard " + id.shard())));
+            new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
   }
 }

@@ -202,10 +202,9 @@ public final class ShardUpdateDispatcher {
   private CompletionStage<UpdateResult> later(
       CollectionRouting before, Part part, RetryContext retry) {
     if (scheduler.nanoTime() - retry.untilNanos() > 0) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.ShardUnavailable(
-                  "points of shard " + part.shard() + " are handed over to another one")));
+      return RejectedException.failed(
+          new Rejection.ShardUnavailable(
+              "points of shard " + part.shard() + " are handed over to another one"));
     }
     return scheduler
         .pause(POLL)

@@ -471,20 +471,18 @@ public final class Balancer {
     staying.removeAll(now.balancerState().draining());
     staying.remove(peer);
     if (staying.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.BadRequest(
-                  "Cannot empty peer " + peer + ": no other peer would stay in the cluster")));
+      return RejectedException.failed(
+          new Rejection.BadRequest(
+              "Cannot empty peer " + peer + ": no other peer would stay in the cluster"));
     }
     var leaving = new HashSet<>(now.balancerState().draining());
     if (leaving.add(peer) && !dependencies.voters().get().haveQuorumWithout(leaving)) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.BadRequest(
-                  "Cannot drain peer "
-                      + peer
-                      + ": no majority of the remaining voters is up. Restart or remove the peers"
-                      + " that are down first")));
+      return RejectedException.failed(
+          new Rejection.BadRequest(
+              "Cannot drain peer "
+                  + peer
+                  + ": no majority of the remaining voters is up. Restart or remove the peers"
+                  + " that are down first"));
     }
     var left = Objects.requireNonNullElse(timeout, DEFAULT_DRAIN_TIMEOUT);
     long deadlineNanos = dependencies.scheduler().nanoTime() + left.toNanos();

@@ -109,7 +109,8 @@ public final class DistributedClusterApi implements ClusterApi {
   @Override
   public CompletionStage<Boolean> recover() {
     if (dependencies.group().view().leader().isEmpty()) {
-      return rejected(new Rejection.Internal("no leader is known that could give a snapshot"));
+      return RejectedException.failed(
+          new Rejection.Internal("no leader is known that could give a snapshot"));
     }
     return dependencies.group().snapshot().handle((_, _) -> true);
   }
@@ -166,7 +167,7 @@ public final class DistributedClusterApi implements ClusterApi {
     var value = json == null || json.strip().equals("null") ? null : json;
     // A client may still delete a key of its own that it stored here with an earlier release.
     if (CatalogState.isReservedKey(key) && (value != null || isInternal(key))) {
-      return rejected(
+      return RejectedException.failed(
           new Rejection.BadRequest(
               ("Metadata keys that start with `%s` are reserved for the server. To change its"
                       + " state, use /cluster/plan, /cluster/peer, /quotas or /backups/schedules")
@@ -179,7 +180,7 @@ public final class DistributedClusterApi implements ClusterApi {
     return done.exceptionallyCompose(failure ->
         Futures.cause(failure) instanceof RejectedException rejected
                 && rejected.rejection() instanceof Rejection.Internal
-            ? rejected(
+            ? RejectedException.failed(
                 new Rejection.Internal(
                     "Failed to propose and confirm metadata update operation through"
                         + " consensus: "
@@ -282,9 +283,5 @@ public final class DistributedClusterApi implements ClusterApi {
   @Override
   public CompletionStage<Boolean> ready(Duration longest) {
     return dependencies.readiness().within(longest);
-  }
-
-  private static <T> CompletionStage<T> rejected(Rejection rejection) {
-    return CompletableFuture.failedFuture(new RejectedException(rejection));
   }
 }

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -99,8 +98,7 @@ public final class StandaloneClusterApi implements ClusterApi {
 
   @Override
   public CompletionStage<ClusterTelemetry> telemetry(int detailsLevel, @Nullable Duration timeout) {
-    return CompletableFuture.failedFuture(
-        new RejectedException(new Rejection.Internal("Could not get telemetry from cluster")));
+    return RejectedException.failed(new Rejection.Internal("Could not get telemetry from cluster"));
   }
 
   @Override
@@ -120,6 +118,6 @@ public final class StandaloneClusterApi implements ClusterApi {
   }
 
   private static <T> CompletionStage<T> rejected() {
-    return CompletableFuture.failedFuture(new RejectedException(new Rejection.Standalone()));
+    return RejectedException.failed(new Rejection.Standalone());
   }
 }

@@ -45,7 +45,6 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -286,11 +285,10 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   private CompletionStage<byte[]> exchange(
       PeerId peer, byte[] body, LongFunction<CompletionStage<byte[]>> transmit) {
     if (body.length > PeerNetwork.MAX_MESSAGE_BYTES) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(
-              new Rejection.BadRequest(
-                  "the request for one shard exceeds %d bytes"
-                      .formatted(PeerNetwork.MAX_MESSAGE_BYTES))));
+      return RejectedException.failed(
+          new Rejection.BadRequest(
+              "the request for one shard exceeds %d bytes"
+                  .formatted(PeerNetwork.MAX_MESSAGE_BYTES)));
     }
     return reach(peer, transmit);
   }
@@ -305,8 +303,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   private <T> CompletionStage<T> reach(PeerId peer, LongFunction<CompletionStage<T>> request) {
     var at = metadata.state().peers().of(peer);
     if (at.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new RejectedException(new Rejection.Internal("no address found for peer " + peer)));
+      return RejectedException.failed(new Rejection.Internal("no address found for peer " + peer));
     }
     return request
         .apply(at.get().member())

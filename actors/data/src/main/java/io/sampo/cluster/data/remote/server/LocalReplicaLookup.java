@@ -23,8 +23,7 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
     return registry
         .find(id)
         .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.Precondition("no local replica of shard " + id.shard())));
+            new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
   }
 
   /**

@@ -107,10 +107,7 @@ public final class ReplicationServer {
       // The replica did not open in time, so reject each operation. The leader tolerates this if
       // the replica is a transfer's target, which gets the operations from the transfer's source.
       CompletionStage<Long> rejected =
-          CompletableFuture.failedFuture(
-              new RejectedException(
-                  new Rejection.Precondition(
-                      "no local replica of shard " + batch.replica().shard())));
+          RejectedException.failed(Rejection.Precondition.noLocalReplica(batch.replica().shard()));
       return CompletableFuture.completedFuture(
           batch.operations().stream()
               .map(_ -> new WriteCompletionFutures(rejected, rejected))

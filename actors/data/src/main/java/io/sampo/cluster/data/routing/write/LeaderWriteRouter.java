@@ -618,6 +618,6 @@ public final class LeaderWriteRouter {
   }
 
   private static CompletionStage<UpdateResult> reject(Rejection rejection) {
-    return CompletableFuture.failedFuture(new RejectedException(rejection));
+    return RejectedException.failed(rejection);
   }
 }
