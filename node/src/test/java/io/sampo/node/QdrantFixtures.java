@@ -114,13 +114,15 @@ final class QdrantFixtures {
 
   private static JsonNode points(QdrantCollection collection) throws BadSnapshotException {
     var all = new TreeMap<PointId, JsonNode>();
+    var keyOfShard = new TreeMap<Integer, ShardKey>();
+    collection.shardKeys().forEach((key, ids) -> ids.forEach(id -> keyOfShard.put(id, key)));
     for (var shard : collection.shards()) {
       try (var points = shard.open()) {
         var cursor = points.from(null);
         var ids = new ArrayList<PointId>();
         for (var point = cursor.next(); point != null; point = cursor.next()) {
           ids.add(point.id());
-          assertThat(all.put(point.id(), json(point, shard.key()))).isNull();
+          assertThat(all.put(point.id(), json(point, keyOfShard.get(shard.id())))).isNull();
         }
         assertThat(ids).isSorted();
       }

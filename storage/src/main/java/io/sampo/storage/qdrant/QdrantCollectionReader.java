@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /** Reads the settings of a collection and finds its shards, which are in numbered folders. */
@@ -35,7 +36,7 @@ record QdrantCollectionReader(
     var settings = new ShardConfigReconstructor(folder, heap);
     var config = settings.config();
     var schema = new QdrantCollectionSchema(config, settings.indexes(), context.json());
-    var shard = new QdrantShard(0, null, folder, schema, context);
+    var shard = new QdrantShard(0, folder, schema, context);
     return new QdrantCollection(
         "", config.toMap(), plain(settings.indexes()), Map.of(), List.of(shard), List.of());
   }
@@ -50,19 +51,17 @@ record QdrantCollectionReader(
     }
     var config = ParsedJsonValue.json(folder.file(CONFIG), heap);
     var keys = shardKeys();
-    var keyOfShard = new TreeMap<Integer, ShardKey>();
-    keys.forEach((key, ids) -> ids.forEach(id -> keyOfShard.put(id, key)));
+    var keyedShards = new TreeSet<Integer>();
+    keys.values().forEach(keyedShards::addAll);
     var local = new ArrayList<Integer>();
     var missing = new ArrayList<Integer>();
-    shardIds(config.get("params"), keyOfShard.keySet())
+    shardIds(config.get("params"), keyedShards)
         .forEach(id -> (hasInSyncReplica(id) ? local : missing).add(id));
     requireNoOtherShards(local.size() + missing.size());
     var indexes = indexes(local);
     var schema = new QdrantCollectionSchema(config, indexes, context.json());
     var shards =
-        local.stream()
-            .map(id -> new QdrantShard(id, keyOfShard.get(id), shard(id), schema, context))
-            .toList();
+        local.stream().map(id -> new QdrantShard(id, shard(id), schema, context)).toList();
     return new QdrantCollection(name, config.toMap(), plain(indexes), keys, shards, missing);
   }
 

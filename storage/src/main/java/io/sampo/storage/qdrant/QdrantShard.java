@@ -1,29 +1,24 @@
 package io.sampo.storage.qdrant;
 
-import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.qdrant.source.SourceFolder;
 import io.sampo.storage.qdrant.source.UnreadableQdrantDataException;
 import io.sampo.storage.snapshot.BadSnapshotException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of a {@link QdrantCollection}. Valid until its {@link QdrantStorageReader} is closed.
  */
 public final class QdrantShard {
   private final int id;
-  private final @Nullable ShardKey key;
   private final SourceFolder folder;
   private final QdrantCollectionSchema schema;
   private final QdrantReaderDependencies context;
 
   QdrantShard(
       int id,
-      @Nullable ShardKey key,
       SourceFolder folder,
       QdrantCollectionSchema schema,
       QdrantReaderDependencies context) {
     this.id = id;
-    this.key = key;
     this.folder = folder;
     this.schema = schema;
     this.context = context;
@@ -32,10 +27,6 @@ public final class QdrantShard {
   /** Returns the shard id. It is 0 for a shard snapshot, whose files do not record the id. */
   public int id() {
     return id;
-  }
-
-  public @Nullable ShardKey key() {
-    return key;
   }
 
   /**

@@ -20,8 +20,4 @@ public record Losses(
   public record Ids(long count, List<PointId> first) {
     public static final int MAX_LISTED = 1000;
   }
-
-  public boolean isEmpty() {
-    return lost.count() == 0 && uncertain.count() == 0 && unnamed.equals(OptionalLong.of(0));
-  }
 }

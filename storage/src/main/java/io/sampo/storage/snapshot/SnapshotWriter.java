@@ -1,7 +1,6 @@
 package io.sampo.storage.snapshot;
 
 import io.sampo.storage.hash.Sha256;
-import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -39,15 +38,6 @@ public final class SnapshotWriter implements AutoCloseable {
   /** Adds a file with this name and in-memory content to the archive. */
   public void add(String name, byte[] content) {
     add(name, new ByteArrayInputStream(content), content.length);
-  }
-
-  /** Adds the first {@code lengthBytes} of a file to the archive under this name. */
-  public void add(String name, Path content, long lengthBytes) {
-    try (var in = ImmutableFileOperations.read(content)) {
-      add(name, in, lengthBytes);
-    } catch (IOException e) {
-      throw StorageException.of(content, e);
-    }
   }
 
   /** Adds the next {@code lengthBytes} of a stream to the archive under this name. */

@@ -59,9 +59,11 @@ class HardLinkSnapshotTest {
   private EngineHarness thawed(ShardSnapshotFiles frozen) throws Exception {
     var archive = folder.resolve("archive");
     try (var writer = new SnapshotWriter(archive)) {
-      frozen
-          .lengths()
-          .forEach((name, length) -> writer.add(name, frozen.folder().resolve(name), length));
+      for (var file : frozen.lengths().entrySet()) {
+        try (var in = ImmutableFileOperations.read(frozen.folder().resolve(file.getKey()))) {
+          writer.add(file.getKey(), in, file.getValue());
+        }
+      }
       writer.finish();
     }
     try (var in = ImmutableFileOperations.read(archive)) {

@@ -222,7 +222,8 @@ class RemainsTest {
   @MethodSource("files")
   void aFlippedBitLosesNothing(String file, long length) {
     for (long offset : new long[] {0, Math.min(12, length - 1), length / 2, length - 1}) {
-      assertThat(salvage(damaged(file, FileDamage.FLIPPED_BIT, offset))).matches(Losses::isEmpty);
+      assertThat(salvage(damaged(file, FileDamage.FLIPPED_BIT, offset)))
+          .matches(RemainsTest::isLossless);
     }
   }
 
@@ -253,7 +254,7 @@ class RemainsTest {
       assertThat(losses.saved()).isEqualTo(expected.size());
       assertThat(losses.lost().count() + losses.uncertain().count()).isZero();
       assertThat(losses)
-          .matches(file.equals(Manifest.NAME) ? Losses::sourcesAgree : Losses::isEmpty);
+          .matches(file.equals(Manifest.NAME) ? Losses::sourcesAgree : RemainsTest::isLossless);
     }
   }
 
@@ -261,7 +262,7 @@ class RemainsTest {
   void lostDeletionsWithoutTombstonesLeaveTheirSegmentUncertain() {
     var shard = replica();
     DISK.delete(shard.resolve("segment-0/deleted"));
-    assertThat(salvage(shard)).matches(Losses::isEmpty);
+    assertThat(salvage(shard)).matches(RemainsTest::isLossless);
     assertThat(salvage(withoutTombstones(shard)).uncertain().first())
         .contains(PointId.num(7), PointId.num(8));
   }
@@ -270,7 +271,7 @@ class RemainsTest {
   void deletionLogsWithDifferentHolesNeedNoTombstones() {
     var first = withoutTombstones(damaged("segment-0/deleted", FileDamage.ZEROED_SECTOR, 512));
     var second = withoutTombstones(damaged("segment-0/deleted", FileDamage.ZEROED_SECTOR, 1024));
-    assertThat(salvage(first, second)).matches(Losses::isEmpty);
+    assertThat(salvage(first, second)).matches(RemainsTest::isLossless);
     assertThat(salvage(first, first).uncertain().count()).isPositive();
   }
 
@@ -361,5 +362,11 @@ class RemainsTest {
                 after.apply(
                     arguments == null ? List.of() : List.of(arguments),
                     method.invoke(real, arguments))));
+  }
+
+  private static boolean isLossless(Losses losses) {
+    return losses.lost().count() == 0
+        && losses.uncertain().count() == 0
+        && losses.unnamed().equals(OptionalLong.of(0));
   }
 }

@@ -55,7 +55,7 @@ class SnapshotReaderTest {
 
   @Test
   void givesBackWhatWasWritten() throws Exception {
-    var source = Files.write(folder.resolve("source"), new byte[3_000_000]);
+    var source = new ByteArrayInputStream(new byte[3_000_000]);
     try (var writer = new SnapshotWriter(file)) {
       writer.add("first.json", "{}".getBytes(StandardCharsets.UTF_8));
       writer.add("deep/er/rows", source, 2_000_001);

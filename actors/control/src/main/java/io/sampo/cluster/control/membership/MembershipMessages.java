@@ -88,11 +88,7 @@ public final class MembershipMessages {
   public record StatusRequest(
       long asker,
       int detailsLevel,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean loadsOnly) {
-    public StatusRequest(long asker, int detailsLevel) {
-      this(asker, detailsLevel, false);
-    }
-  }
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean loadsOnly) {}
 
   /**
    * A peer's version, Raft status and replicas by collection, as reported to another peer.

@@ -5,7 +5,6 @@ import io.sampo.cluster.control.catalog.Successor;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -86,14 +85,6 @@ public record PeerRegistry(
   /** Returns the registered peers that are not leaving. */
   public Set<PeerId> staying() {
     return known.keySet().stream().map(PeerId::new).filter(this::stays).collect(Collectors.toSet());
-  }
-
-  /** Returns the peer registered with a URI; a leaving one only if no other has taken the URI. */
-  public Optional<PeerId> at(String uri) {
-    return known.entrySet().stream()
-        .filter(entry -> entry.getValue().uri().equals(uri))
-        .map(entry -> new PeerId(entry.getKey()))
-        .min(Comparator.comparing(this::isLeaving));
   }
 
   /**

@@ -118,7 +118,7 @@ class PeerRemovalRulesTest {
 
     execute(new CatalogCommand.ReplacePeer(HOST, successor));
     assertThat(state.peers().staying()).containsOnly(OTHER, peer);
-    assertThat(state.peers().at("http://p5")).contains(peer);
+    assertThat(state.peers().uriOf(MemberId.of(peer, 0))).contains("http://p5");
     assertThat(execute(new CatalogCommand.ReplacePeer(HOST, successor)).result()).isFalse();
 
     execute(new RemovePeer(peer, false));

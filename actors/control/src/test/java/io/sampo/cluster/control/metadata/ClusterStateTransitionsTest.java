@@ -187,14 +187,6 @@ class ClusterStateTransitionsTest {
   }
 
   @Test
-  void aSharedUriBelongsToThePeerThatStays() {
-    var heir = new PeerRegistry.Peer(member(7, 0).value(), "http://p5", "1", id(7));
-
-    assertThat(after(leaving(), new Announce(heir)).peers().at("http://p5"))
-        .contains(new PeerId(7));
-  }
-
-  @Test
   void theLeavingPeersSurviveSerialization() {
     var peers = leaving().peers();
 
@@ -211,7 +203,6 @@ class ClusterStateTransitionsTest {
     var state = after(taken, new Announce(peer(5, 0)), new Announce(moved));
 
     assertThat(state.peers().of(new PeerId(5))).contains(moved);
-    assertThat(state.peers().at("http://p5")).isEmpty();
   }
 
   @Test
