@@ -38,7 +38,7 @@ final class SchemaReconciler {
   }
 
   /**
-   * Takes the schema from the engine, which a write from a peer of 0.3.0 may have changed. Does
+   * Takes the schema from the engine, which an operation logged under 0.3.0 may have changed. Does
    * nothing until the engine has applied the log.
    */
   void refresh() {

@@ -21,8 +21,8 @@ import java.util.function.UnaryOperator;
  * @param indexes the operation that created each payload index
  * @param segments the point segments, oldest first; the last is appendable
  * @param tombstones the tombstone segments in the same order; empty if nothing was ever deleted
- * @param modifiers those of the sparse vectors, only for a peer of 0.3.0 that receives the files:
- *     it corrupts a vector whose stored modifier differs from the collection's
+ * @param modifiers those of the sparse vectors, only for a server of 0.3.0 that receives the files
+ *     in a snapshot: it corrupts a vector whose stored modifier differs from the collection's
  */
 public record Manifest(
     long operation,

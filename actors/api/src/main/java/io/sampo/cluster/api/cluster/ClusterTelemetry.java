@@ -20,10 +20,7 @@ public record ClusterTelemetry(
   /** The telemetry of one shard: its shard key, if any, and the replicas whose peers responded. */
   public record Shard(int id, @Nullable ShardKey key, List<Replica> replicas) {}
 
-  /**
-   * The state and size that a peer reports for its replica. Peers on older releases omit the
-   * version vector summary.
-   */
+  /** The state and size that a peer reports for its replica. */
   public record Replica(
       PeerId peer,
       ReplicaState state,

@@ -80,7 +80,7 @@ public record CatalogRestoresApi(
           new RejectedException(Rejection.NotFound.collection(collection)));
     }
     if (entry.restore() == null) {
-      return CompletableFuture.completedStage(false); // an older coordinator cannot be asked
+      return CompletableFuture.completedStage(false);
     }
     var limit = Objects.requireNonNullElse(timeout, MetadataCommandClient.DEFAULT_TIMEOUT);
     return commands

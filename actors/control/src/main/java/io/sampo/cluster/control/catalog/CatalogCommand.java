@@ -164,7 +164,7 @@ public sealed interface CatalogCommand {
    *
    * @param collection the collection's id
    * @param from a peer with an in-sync replica
-   * @param policy {@code null} means the default, which older coordinators always use
+   * @param policy {@code null} means the default
    */
   record RecoverReplica(
       UUID collection,
@@ -220,8 +220,7 @@ public sealed interface CatalogCommand {
    * @param peers the peers for the first new shard or, when scaling down, the peer reported for the
    *     operation
    * @param resize {@code null} to add or remove one shard, whatever the current count
-   * @param fenced true to give the new shards an incarnation; false only from a 0.3.0 peer that has
-   *     not reached all others
+   * @param fenced true to give the new shards an incarnation; every supported release sends true
    */
   record StartResharding(
       UUID collection,
@@ -348,8 +347,7 @@ public sealed interface CatalogCommand {
    * become Dead. That is rejected if another peer has an in-sync replica.
    *
    * @param collection the collection's id
-   * @param renewal a change of the shard's incarnation; {@code null} only from a 0.3.0 peer that
-   *     has not reached all others
+   * @param renewal a change of the shard's incarnation; every supported release sends one
    */
   record ReviveShard(UUID collection, ShardId shard, PeerId peer, @Nullable Renewal renewal)
       implements CatalogCommand {

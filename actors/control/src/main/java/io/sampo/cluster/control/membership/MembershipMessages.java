@@ -96,7 +96,7 @@ public final class MembershipMessages {
    * @param knowsAsker true if the responder lists the requester as a member
    * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
    * @param askerMayVote true if the requester is removed, but Raft may still count its vote
-   * @param activity grows with the reads and writes of its replicas; null from older releases
+   * @param activity grows with the reads and writes of its replicas
    * @param starting true until the process has first been ready; false from releases before 0.6.0
    */
   public record StatusReport(
@@ -125,7 +125,7 @@ public final class MembershipMessages {
 
   /**
    * A replica's state and size. {@code searchedBytes} counts the vector bytes that searches have
-   * compared; peers on older releases report 0.
+   * compared.
    */
   public record ReplicaReport(
       int shard,

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param pending updates that are not visible yet
  * @param indexedPoints indexed points per payload index path
  * @param deferred points whose latest version is hidden until it is indexed
- * @param vectorBytes the vector size of live points; 0 from older peers
- * @param payloadBytes the payload size of live points; 0 from older peers
+ * @param vectorBytes the vector size of live points
+ * @param payloadBytes the payload size of live points
  */
 public record ReplicaStatusAndCounts(
     Status status,
