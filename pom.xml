@@ -60,7 +60,7 @@
     <test.jvm.flags>-XX:TieredStopAtLevel=1 -Dsampo.simd=false</test.jvm.flags>
     <optimizing.jvm.flags>"@${maven.multiModuleProjectDirectory}/target/jit-options"</optimizing.jvm.flags>
     <test.os.flags/>
-    <!-- Modules are built three at a time. Those that others wait for run more test JVMs. -->
+    <!-- Each test JVM loads and compiles the same code again. Only modules whose tests mostly wait have two. -->
     <forkCount>1</forkCount>
     <!-- ./dev extended and ./dev long run these; see docs/contributing/testing.md. -->
     <excluded.tags>extended,long</excluded.tags>

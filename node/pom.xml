@@ -4,7 +4,7 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.6.0</version></parent>
   <artifactId>sampo-node</artifactId>
   <description>The server process and the distribution: configuration, wiring, shutdown.</description>
-  <properties><forkCount>3</forkCount></properties>
+  <properties><forkCount>2</forkCount></properties>
 
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-peer</artifactId></dependency>

@@ -4,7 +4,6 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.6.0</version></parent>
   <artifactId>sampo-shard-actors</artifactId>
   <description>Shard replicas and their replication.</description>
-  <properties><forkCount>2</forkCount></properties>
 
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>

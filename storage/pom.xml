@@ -5,7 +5,6 @@
   <artifactId>sampo-storage</artifactId>
   <description>One node's data: model, vectors, payloads, segments, journal. Also the helpers that all modules share.</description>
   <properties>
-    <forkCount>2</forkCount>
     <!-- The vector kernels need the optimizing compiler. -->
     <test.jvm.flags>${optimizing.jvm.flags}</test.jvm.flags>
   </properties>

@@ -4,7 +4,6 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.6.0</version></parent>
   <artifactId>sampo-tests</artifactId>
   <description>Architecture tests, contract tests, fault tests and benchmarks.</description>
-  <properties><forkCount>2</forkCount></properties>
 
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-node</artifactId><scope>test</scope></dependency>

@@ -5,7 +5,6 @@
   <artifactId>sampo-backup</artifactId>
   <description>Snapshots, backups, archives and restores.</description>
   <properties>
-    <forkCount>2</forkCount>
     <confined.library>software.amazon.awssdk</confined.library>
     <fixtures.private>false</fixtures.private>
   </properties>

@@ -5,7 +5,6 @@
   <artifactId>sampo-control</artifactId>
   <description>The control plane: catalog, coordinator, membership and the hosts of jobs.</description>
   <properties>
-    <forkCount>2</forkCount>
     <fixtures.private>false</fixtures.private>
   </properties>
   <dependencies>

@@ -5,7 +5,6 @@
   <artifactId>sampo-data</artifactId>
   <description>The data plane: admission, routing, reads, writes and the feed.</description>
   <properties>
-    <forkCount>2</forkCount>
     <fixtures.private>false</fixtures.private>
   </properties>
   <dependencies>

@@ -4,7 +4,7 @@
   <parent><groupId>io.sampo</groupId><artifactId>sampo-actors</artifactId><version>0.6.0</version></parent>
   <artifactId>sampo-peer</artifactId>
   <description>Assembles a standalone node or a peer. Tests that need several subsystems are here.</description>
-  <properties><forkCount>3</forkCount></properties>
+  <properties><forkCount>2</forkCount></properties>
 
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-placement</artifactId></dependency>
