@@ -57,8 +57,10 @@
     <!-- Flags that every Sampo JVM needs: the server, the tests and the tools. -->
     <jvm.flags>--add-modules jdk.incubator.vector --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before the optimizing compiler pays off. Modules with hot loops override this. -->
-    <test.jvm.flags>-XX:TieredStopAtLevel=1 -Dsampo.simd=false</test.jvm.flags>
+    <test.jvm.flags>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -Dsampo.simd=false</test.jvm.flags>
     <optimizing.jvm.flags>"@${maven.multiModuleProjectDirectory}/target/jit-options"</optimizing.jvm.flags>
+    <!-- Class loading then causes no full collections. Server processes still verify the bytecode that they load. -->
+    <test.loading.flags>-XX:MetaspaceSize=256m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.loading.flags>
     <test.os.flags/>
     <!-- Each test JVM loads and compiles the same code again. Only modules whose tests mostly wait have two. -->
     <forkCount>1</forkCount>
@@ -271,7 +273,7 @@
           <!-- With several forks, 3.5 loads the test classes in Maven's own JVM, which may be too old for them. -->
           <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${jvm.flags} ${test.jvm.flags} ${test.os.flags} -Duser.language=en -Duser.country=US -XX:+UseSerialGC -Xms512m -Xmn256m -ea</argLine>
+            <argLine>${jvm.flags} ${test.jvm.flags} ${test.loading.flags} ${test.os.flags} -Duser.language=en -Duser.country=US -XX:+UseSerialGC -Xms512m -Xmn256m -ea</argLine>
             <excludedGroups>${excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <additionalClasspathElements><element>${ci.directory}/resources</element></additionalClasspathElements>
