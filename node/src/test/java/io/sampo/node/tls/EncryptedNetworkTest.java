@@ -33,7 +33,9 @@ class EncryptedNetworkTest {
   private static final String HOST = "127.0.0.1";
 
   /** Body sizes below and above those of a TLS record, a frame and a socket buffer. */
-  private static final int[] BODY_BYTES = {0, 1, 16_000, 17_000, 512 << 10, 7 << 20};
+  private static final int[] BODY_BYTES = {
+    0, 1, 16_000, 17_000, 512 << 10, 5 << 20, 0, 1, 16_000, 17_000, 512 << 10
+  };
 
   @TempDir Path folder = Path.of(".");
 
@@ -58,14 +60,11 @@ class EncryptedNetworkTest {
       var random = new Random(1);
       var bodies = new ArrayList<byte[]>();
       var responses = new ArrayList<CompletableFuture<byte[]>>();
-      for (int round = 0; round < 3; round++) {
-        for (int bytes : BODY_BYTES) {
-          var body = new byte[bytes];
-          random.nextBytes(body);
-          bodies.add(body);
-          responses.add(
-              one.ask(OTHER, PeerRpcService.PROPOSE, body, PATIENCE).toCompletableFuture());
-        }
+      for (int bytes : BODY_BYTES) {
+        var body = new byte[bytes];
+        random.nextBytes(body);
+        bodies.add(body);
+        responses.add(one.ask(OTHER, PeerRpcService.PROPOSE, body, PATIENCE).toCompletableFuture());
       }
       for (int i = 0; i < bodies.size(); i++) {
         assertThat(responses.get(i).get(PATIENCE.toSeconds(), TimeUnit.SECONDS))

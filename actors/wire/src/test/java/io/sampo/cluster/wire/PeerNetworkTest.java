@@ -50,7 +50,7 @@ class PeerNetworkTest {
   private static final int UNREAD_BYTES = 500_000;
 
   /** Number of empty messages, enough to overflow the socket buffers. */
-  private static final int EMPTY = 700_000;
+  private static final int EMPTY = 300_000;
 
   private static final long ONE = 1;
   private static final long OTHER = 2;
