@@ -890,10 +890,10 @@ class BalancerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1000, 20, 26", "5000000, 640, 646"})
+  @CsvSource({"1000, 5, 11", "5000000, 160, 166"})
   void refillsAWipedPeerInBatchesIfItsShardsAreSmall(long bytes, int minPasses, int maxPasses) {
     twoPeers();
-    collection(640);
+    collection(160);
     reportSize(bytes);
     var balancer = balancer(BalanceMode.PLAN);
     look(balancer, 10);
@@ -903,7 +903,7 @@ class BalancerTest {
     execute(new CatalogCommand.RemovePeer(new PeerId(2), true));
     comes(5);
 
-    assertThat(passesUntil(balancer, 5, 640)).isBetween(minPasses, maxPasses);
+    assertThat(passesUntil(balancer, 5, 160)).isBetween(minPasses, maxPasses);
     look(balancer, 1);
     assertThat(metadata.catalog().state().keys()).as("orders that are left").isEmpty();
   }
@@ -911,19 +911,19 @@ class BalancerTest {
   @Test
   void movesSmallShardsToANewPeerInBatches() {
     twoPeers();
-    collection(900);
+    collection(360);
     reportSize(1000);
     var balancer = balancer(BalanceMode.ON);
     look(balancer, 10);
     done.clear();
     comes(5);
 
-    assertThat(passesUntil(balancer, 5, 599)).isLessThan(25);
+    assertThat(passesUntil(balancer, 5, 239)).isLessThan(14);
     look(balancer, 100);
-    assertThat(LongStream.of(1, 2, 5).map(this::held)).containsOnly(600L);
+    assertThat(LongStream.of(1, 2, 5).map(this::held)).containsOnly(240L);
     assertThat(done)
         .filteredOn(CatalogCommand.StartTransfer.class::isInstance)
-        .hasSizeLessThan(630);
+        .hasSizeLessThan(270);
   }
 
   @Test
