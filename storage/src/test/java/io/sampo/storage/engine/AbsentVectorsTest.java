@@ -45,7 +45,6 @@ class AbsentVectorsTest {
       rig.reopen();
       assertThat(rig.all())
           .extracting(PointRecord::vectors)
-          .usingRecursiveComparison()
           .isEqualTo(points.stream().map(Point::vectors).toList());
     }
   }
@@ -76,7 +75,6 @@ class AbsentVectorsTest {
 
       assertThat(rig.all())
           .extracting(PointRecord::vectors)
-          .usingRecursiveComparison()
           .isEqualTo(points.stream().skip(2).map(Point::vectors).toList());
     }
   }

@@ -83,6 +83,8 @@ class ReadsBesideWritesTest {
   private static final Query NEAREST = new Query.Nearest(new VectorInput.Raw(vector(0)), null);
   private static final ReadOptions UNHURRIED =
       new ReadOptions(null, Duration.ofHours(1), RequestContext.INTERNAL);
+  private static final long[] HASHES_OF_ANN =
+      LongStream.range(0, POINTS).map(id -> ContentHash.payload(payload(id, "ann"))).toArray();
   private static final List<TestNode> PEERS = new ArrayList<>();
 
   @BeforeAll
@@ -186,7 +188,7 @@ class ReadsBesideWritesTest {
         .as(name)
         .filteredOn(point ->
             ContentHash.payload(Objects.requireNonNull(point.payload()))
-                == ContentHash.payload(payload(((PointId.Num) point.id()).value(), "ann")))
+                == HASHES_OF_ANN[Math.toIntExact(((PointId.Num) point.id()).value())])
         .map(PointRecord::id)
         .hasSameSizeAs(found)
         .containsExactlyInAnyOrderElementsOf(
