@@ -40,6 +40,13 @@ class FailoverTest {
   }
 
   @Test
+  void anUnknownPeerIsRejectedWithTheValidNumbers() {
+    assertThatThrownBy(() -> SAMPO.peer(3))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("0 to 2");
+  }
+
+  @Test
   void resetRevivesAndEmptiesAClusterWithoutAMajority() {
     createCollection(SAMPO.peer(0), "birds");
     call(SAMPO.peer(2), "POST", "/collections/birds/snapshots", "");

@@ -117,9 +117,18 @@ public final class Sampo
     return group().handles();
   }
 
-  /** Returns a peer by its number, which counts from 0. */
+  /**
+   * Returns a peer by its number, which counts from 0.
+   *
+   * @throws IllegalArgumentException if there is no such peer
+   */
   public SampoPeer peer(int number) {
-    return peers().get(number);
+    var peers = peers();
+    if (number < 0 || number >= peers.size()) {
+      throw new IllegalArgumentException(
+          "There is no peer " + number + ": the numbers are 0 to " + (peers.size() - 1));
+    }
+    return peers.get(number);
   }
 
   /**
