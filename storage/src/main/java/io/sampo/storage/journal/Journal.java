@@ -311,8 +311,9 @@ final class Journal implements AutoCloseable {
   /** Clears the flag first, so that no request or timer is missed. Steps still cannot overlap. */
   private void scheduleNextStep() {
     scheduled.set(false);
+    long nowNanos = nanoTime.getAsLong(); // read first, or a late timer could seem early enough
     long pauseNanos = queue.isEmpty() ? loop.nanosUntilWork() : 0;
-    long dueNanos = nanoTime.getAsLong() + pauseNanos;
+    long dueNanos = nowNanos + pauseNanos;
     if (pauseNanos <= 0) {
       wake();
     } else if (pauseNanos != Long.MAX_VALUE && (timer.isDone() || dueNanos - timerNanos < 0)) {
