@@ -196,7 +196,7 @@
 
       <!-- Azure Blob Storage, without its Netty client, and without the token cache for desktops. -->
       <dependency>
-        <groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId><version>12.37.2</version>
+        <groupId>com.azure</groupId><artifactId>azure-storage-blob</artifactId><version>12.37.3</version>
         <exclusions>
           <exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion>
         </exclusions>
@@ -211,7 +211,7 @@
       </dependency>
       <!-- Google Cloud Storage: the client of its JSON API, without Apache's HTTP client and the older OAuth library. -->
       <dependency>
-        <groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20261107-2.9.2</version>
+        <groupId>com.google.apis</groupId><artifactId>google-api-services-storage</artifactId><version>v1-rev20261117-2.9.4</version>
         <exclusions>
           <exclusion><groupId>org.apache.httpcomponents</groupId><artifactId>*</artifactId></exclusion>
           <exclusion><groupId>com.google.http-client</groupId><artifactId>google-http-client-apache-v2</artifactId></exclusion>
