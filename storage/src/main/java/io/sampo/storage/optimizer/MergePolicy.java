@@ -16,7 +16,8 @@ public final class MergePolicy {
 
   /**
    * Minimum reclaimable bytes for vacuuming the appendable segment or a segment with few rows. This
-   * keeps updates of a few points from constantly rewriting a small shard.
+   * keeps updates of a few points from constantly rewriting a small shard. An appendable segment
+   * without live rows, such as one of purged tombstones, has nothing to rewrite.
    */
   private static final long MIN_RECLAIMED_BYTES = 4L << 20;
 
@@ -141,7 +142,7 @@ public final class MergePolicy {
     }
     return segment.rows() >= thresholds.vacuumRows()
         && segment.deadShare() > thresholds.deadShare()
-        && (savesSpace || !segment.appendable());
+        && (savesSpace || !segment.appendable() || segment.liveRows() == 0);
   }
 
   /** Plans to compact a segment's payload updates, unless a due merge will do that anyway. */

@@ -120,6 +120,13 @@ class MergePolicyTest {
   }
 
   @Test
+  void anAppendableSegmentWithoutLiveRowsIsDroppedOnceItHasEnoughRows() {
+    assertThat(plan(appendable(2, 1_000, 1_000, 72_000))).containsExactly(2);
+    assertThat(plan(appendable(2, 1_000, 999, 72_000))).as("a live row").isEmpty();
+    assertThat(plan(appendable(2, 999, 999, 72_000))).as("too few rows").isEmpty();
+  }
+
+  @Test
   void aSegmentWithFewRowsIsVacuumedByItsDeadBytes() {
     assertThat(plan(sealed(1, 10, 5, 8 * MB))).containsExactly(1);
     assertThat(plan(appendable(1, 10, 5, 8 * MB))).containsExactly(1);
