@@ -109,8 +109,8 @@ public record CommitVerifier(
     return replicas
         .find(id)
         .map(replica -> version(replica.log()))
-        .orElseGet(() ->
-            RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard())));
+        .orElseGet(
+            () -> RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard())));
   }
 
   /** Returns the version of a local replica, once it has applied all operations in it. */

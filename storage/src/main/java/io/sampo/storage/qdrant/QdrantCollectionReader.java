@@ -60,8 +60,7 @@ record QdrantCollectionReader(
     requireNoOtherShards(local.size() + missing.size());
     var indexes = indexes(local);
     var schema = new QdrantCollectionSchema(config, indexes, context.json());
-    var shards =
-        local.stream().map(id -> new QdrantShard(id, shard(id), schema, context)).toList();
+    var shards = local.stream().map(id -> new QdrantShard(id, shard(id), schema, context)).toList();
     return new QdrantCollection(name, config.toMap(), plain(indexes), keys, shards, missing);
   }
 

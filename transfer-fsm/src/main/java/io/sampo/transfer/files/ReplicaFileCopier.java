@@ -191,8 +191,8 @@ public final class ReplicaFileCopier {
     private Path folder() {
       return files
           .folder(id)
-          .orElseThrow(() ->
-              new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
+          .orElseThrow(
+              () -> new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
     }
 
     private Path incoming() {

@@ -84,7 +84,7 @@ public final class InternalWriteService implements ReshardingPointMigrator.Shard
   private ReplicaHandle local(ReplicaId id) {
     return replicas
         .find(id)
-        .orElseThrow(() ->
-            new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
+        .orElseThrow(
+            () -> new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
   }
 }

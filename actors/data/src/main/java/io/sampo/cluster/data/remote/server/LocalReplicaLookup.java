@@ -22,8 +22,8 @@ record LocalReplicaLookup(ReplicaRegistry registry, Scheduler scheduler, Executo
   ReplicaHandle get(ReplicaId id) {
     return registry
         .find(id)
-        .orElseThrow(() ->
-            new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
+        .orElseThrow(
+            () -> new RejectedException(Rejection.Precondition.noLocalReplica(id.shard())));
   }
 
   /**
