@@ -17,13 +17,16 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests that a replica dropped while its peer is unreachable does not lose writes that only it
  * holds.
  */
-@Timeout(240)
+@Timeout(420)
 class DroppedReplicaFaultTest {
   private static final Duration START_LIMIT = Duration.ofSeconds(60);
   private static final Duration ALONE_LIMIT = Duration.ofSeconds(60);
-  private static final Duration GONE_LIMIT = Duration.ofSeconds(60);
+  private static final Duration HANDOFF_LIMIT = Duration.ofSeconds(60);
   private static final Duration READ_LIMIT = Duration.ofSeconds(5);
   private static final int POINTS = 20;
+
+  /** A peer retains the files of a dropped replica for two minutes. */
+  private static final Duration GONE_LIMIT = Duration.ofMinutes(3);
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
@@ -54,11 +57,11 @@ class DroppedReplicaFaultTest {
 
     alone.start(START_LIMIT);
 
-    cluster.awaitTrue("removed replica", GONE_LIMIT, () -> !Files.exists(replica));
     cluster.awaitTrue(
         "all points at the others",
-        GONE_LIMIT,
+        HANDOFF_LIMIT,
         () -> others.stream().allMatch(peer -> has(collection, peer, POINTS)));
+    cluster.awaitTrue("removed replica", GONE_LIMIT, () -> !Files.exists(replica));
     assertThat(collection.holders()).containsExactlyInAnyOrderElementsOf(others);
   }
 
