@@ -31,9 +31,9 @@ public record RaftVoterLiveness(Set<PeerId> all, Set<PeerId> alive) {
 
   /**
    * Filters out the peer removals that have begun or are not safe yet, and returns the remaining
-   * steps. Live peers are removed one at a time, because a leader of release 0.4.0 could apply
-   * several removals in an order that loses the quorum. A peer that is down does not wait, since it
-   * may be what holds up another removal.
+   * steps. Live peers are removed one at a time, so that the quorum does not depend on the order in
+   * which the leader applies the removals. A peer that is down does not wait, since it may be what
+   * holds up another removal.
    *
    * @param staying the registered peers that are not leaving
    */
