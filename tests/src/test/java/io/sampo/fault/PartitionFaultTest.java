@@ -9,6 +9,7 @@ import io.sampo.peers.PartitionProxy;
 import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjIntConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -135,6 +136,53 @@ class PartitionFaultTest {
     cluster.network().heal();
     cluster.awaitHealth();
     assertThat(cluster.awaitSameCollections()).contains("meanwhile");
+  }
+
+  /**
+   * The follower still reaches the coordinator, which is on the third peer. The long silence limit
+   * lets its write fail while it still knows its leader.
+   */
+  @Test
+  @Tag("long")
+  @Timeout(400)
+  void aFollowerThatIsCutFromTheLeaderDoesNotKeepAShardToItself() {
+    var cluster = clusters.cuttable(3);
+    cluster.peers().forEach(peer -> peer.set("cluster.consensus.silence_limit_ms", "10000"));
+    cluster.start();
+    separateLeaderAndCoordinator(cluster);
+    var leader = cluster.leader();
+    var between = cluster.coordinatorsHost();
+    var cut = cluster.followers().stream().filter(peer -> peer != between).findAny().orElseThrow();
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
+    collection.dropReplica(between);
+    cluster.awaitTrue("a write", MAJORITY_LIMIT, () -> collection.upsert(cut, 1, 1, "weak").isOk());
+
+    cluster.network().cutBothWays(leader.number(), cut.number());
+    var first = CompletableFuture.supplyAsync(() -> collection.upsert(cut, 1, 2, "weak"));
+    cluster.awaitTrue(
+        "the end of the follower's write",
+        MAJORITY_LIMIT,
+        () -> {
+          cluster.network().closeRoute(cut.number(), leader.number());
+          return first.isDone();
+        });
+    cluster.awaitTrue(
+        "a write through the leader",
+        MAJORITY_LIMIT,
+        () -> collection.upsert(leader, 2, 2, "weak").isOk());
+
+    cluster.network().heal();
+    cluster.awaitHealth();
+    assertThat(first.join().isOk()).isFalse();
+    assertThat(collection.number(cut, 2)).contains(2L);
+  }
+
+  private static void separateLeaderAndCoordinator(LocalCluster cluster) {
+    for (var peer = cluster.leader(); peer == cluster.coordinatorsHost(); peer = cluster.leader()) {
+      peer.terminate();
+      peer.start(MAJORITY_LIMIT);
+      cluster.awaitHealth();
+    }
   }
 
   /** A starved machine can cause an election, so {@code RaftTimingSimTest} checks for those. */

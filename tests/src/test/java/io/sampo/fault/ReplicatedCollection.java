@@ -79,6 +79,14 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
     cluster.running().getFirst().drop(name, CREATE_LIMIT);
   }
 
+  /** Drops the peer's replica of shard 0. */
+  void dropReplica(Peer peer) {
+    var drop =
+        "{\"drop_replica\": {\"shard_id\": 0, \"peer_id\": %d}}"
+            .formatted(peer.view().orElseThrow().peerId());
+    peer.call("POST", "/collections/" + name + "/cluster", drop, CREATE_LIMIT);
+  }
+
   RequestOutcome upsert(Peer peer, long point, long number, String ordering) {
     return RequestOutcome.to(
         peer.process().url(),

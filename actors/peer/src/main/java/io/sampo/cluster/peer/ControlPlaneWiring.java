@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.control.coordinator.ClaimGuard;
 import io.sampo.cluster.control.coordinator.Coordinator;
 import io.sampo.cluster.control.coordinator.CoordinatorRequest;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -50,14 +51,14 @@ final class ControlPlaneWiring {
                     belongsInControlCluster() && others.view().allows(PeerUse.READY, parts.self()),
                 settings.scheduler(),
                 settings.metrics()::controlPlaneRestarted));
+    var relay =
+        RelayingCoordinatorClient.start(
+            others.controlCalls(), this::coordinate, controlPlane::isIn, controlPlane::relayPeer);
     commands =
         new MetadataCommandClient(
             group,
-            RelayingCoordinatorClient.start(
-                others.controlCalls(),
-                this::coordinate,
-                controlPlane::isIn,
-                controlPlane::relayPeer),
+            ClaimGuard.start(
+                relay, group, others.controlCalls(), others.versions(), settings.scheduler()),
             others.versions(),
             parts.metadata().catalog(),
             parts.self(),

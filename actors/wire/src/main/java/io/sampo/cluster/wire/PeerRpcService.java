@@ -49,7 +49,10 @@ public enum PeerRpcService {
   VIEW_LEASES(25, Lane.BULK),
 
   /** A request for what is left of a damaged shard. Releases before 0.6.0 lack it. */
-  SALVAGE(28, Lane.BULK);
+  SALVAGE(28, Lane.BULK),
+
+  /** A test of the link to a peer, which responds at once. Releases before 0.6.0 lack it. */
+  PING(29, Lane.SMALL);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -106,7 +109,8 @@ public enum PeerRpcService {
           SURVEY,
           OBSERVATIONS,
           RECOVERY_DEMAND,
-          VIEW_LEASES ->
+          VIEW_LEASES,
+          PING ->
           false;
     };
   }
