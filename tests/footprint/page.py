@@ -105,6 +105,16 @@ LIFE = [
     Figure("Restart: time until ready, s", "restart: s until ready"),
     Figure("Time for the next 100 searches, s", "restart: s for the first 100 searches"),
 ]
+RUSH = [
+    Figure("Searches per second at rest", "at rest: requests per second", max),
+    Figure("Searches per second beside the writes", "beside writes: requests per second", max),
+    Figure("Their p99, ms", "beside writes: p99 ms"),
+    Figure("Their recall@10, percent", "beside writes: recall, %", max),
+    Figure("The writes' p50, ms", "writes: p50 ms"),
+    Figure("The writes' p99, ms", "writes: p99 ms"),
+    Figure("Searches that missed an acknowledged point", "acknowledged points not found"),
+    Figure("Bytes written per byte of the vectors", "bytes written per byte"),
+]
 CURVE = [
     Figure(f"Top {limit} at recall {target}, CPU ms", f"top {limit}, recall {target}: CPU ms")
     for limit in BEAMS
@@ -183,6 +193,7 @@ ARCHIVE = [
 # By name: the scenario, and its table.
 TABLES: dict[str, tuple[str, Callable[[Run], str]]] = {
     "life": ("life", partial(figure_table, LIFE)),
+    "rush": ("rush", partial(figure_table, RUSH)),
     "kinds_summary": ("kinds", summary_table),
     "kinds": ("kinds", partial(series_table, "Request", KINDS, [CPU, RECALL])),
     "curve": ("curve", partial(figure_table, CURVE)),

@@ -41,6 +41,7 @@ WORDNET = Page(
     HOME / "docs/benchmarks.md",
     {
         "life": Part(),
+        "rush": Part(),
         "kinds": Part(),
         "replicas": Part(options=("--only=3x2", "--skip=idle")),
         "neighbours": Part(),
