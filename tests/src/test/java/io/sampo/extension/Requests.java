@@ -30,7 +30,7 @@ final class Requests {
             .method(method, BodyPublishers.ofString(body));
     try (var client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       var response = client.send(request.build(), BodyHandlers.ofString());
-      if (response.statusCode() != 200) {
+      if (response.statusCode() / 100 != 2) {
         throw new AssertionError(method + " " + path + ": " + response.body());
       }
       return JSON.readTree(response.body()).path("result");

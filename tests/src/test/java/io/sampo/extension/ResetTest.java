@@ -4,11 +4,16 @@ import static io.sampo.extension.Requests.call;
 import static io.sampo.extension.Requests.collections;
 import static io.sampo.extension.Requests.createCollection;
 import static io.sampo.extension.Requests.get;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.sampo.junit.Sampo;
 import io.sampo.junit.WithSampo;
 import io.sampo.junit.process.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
@@ -18,6 +23,9 @@ import org.junit.jupiter.api.Test;
 class ResetTest {
   /** A name with a space, a plus, a percent sign, a quote, a bracket and an umlaut. */
   private static final String ODD_NAME = "a%20b%2B%25'%5D%C3%A4";
+
+  /** Below the minute after which the server itself gives up a silent download. */
+  private static final int SOCKET_LIMIT_MILLIS = 30_000;
 
   @RepeatedTest(2)
   void eachTestBeginsWithARunningAndEmptyNode(Sampo sampo) {
@@ -56,6 +64,44 @@ class ResetTest {
     assertThat(get(node, "/snapshots")).isEmpty();
     assertThat(get(node, "/backups")).isEmpty();
     assertThat(get(node, "/backups/schedules")).isEmpty();
+  }
+
+  @Test
+  @Tag("extended")
+  void endsARestoreThatTheTestDidNotAwait(Sampo sampo) throws IOException {
+    try (var source = new ServerSocket(0, 1, InetAddress.getByName(ServerProcess.HOST))) {
+      source.setSoTimeout(SOCKET_LIMIT_MILLIS);
+      call(
+          sampo.peer(0),
+          "PUT",
+          "/collections/birds/snapshots/recover?wait=false",
+          "{\"location\": \"http://%s:%d/birds.snapshot\"}"
+              .formatted(ServerProcess.HOST, source.getLocalPort()));
+      try (var download = source.accept()) {
+        download.setSoTimeout(SOCKET_LIMIT_MILLIS);
+        assertThat(download.getInputStream().readNBytes(3)).asString(UTF_8).isEqualTo("GET");
+
+        sampo.reset();
+
+        assertThatNoException()
+            .as("the server closes the connection")
+            .isThrownBy(download.getInputStream()::readAllBytes);
+      }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void restartsOnlyAfterATestThatUsedSnapshots(Sampo sampo) {
+    var node = sampo.peer(0);
+    call(node, "POST", "/snapshots", "");
+    sampo.reset();
+    var startup = get(node, "/telemetry").required("app").required("startup");
+
+    createCollection(node, "birds");
+    sampo.reset();
+
+    assertThat(get(node, "/telemetry").at("/app/startup")).isEqualTo(startup);
   }
 
   @Test

@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sampo.junit.process.ServerProcess;
 import io.sampo.junit.process.Shell;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -19,9 +18,6 @@ import java.util.concurrent.Callable;
 final class PeerGroup implements AutoCloseable {
   /** Deleting this key changes nothing, but succeeds only if the peer reaches the coordinator. */
   private static final String UNUSED_KEY = "/cluster/metadata/keys/sampo-junit?wait=true";
-
-  private static final String DELETE_SNAPSHOTS =
-      "find \"$1\" -type f \\( -name '*.snapshot' -o -name '*.snapshot.checksum' \\) -delete";
 
   private final Path folder;
   private final Process guard;
@@ -132,32 +128,44 @@ final class PeerGroup implements AutoCloseable {
   /** Heals the group, and deletes what tests have stored. Aliases go with their collections. */
   void reset() {
     heal();
-    peers.forEach(peer -> retry("reset", () -> deleteData(peer)));
-  }
-
-  private PeerProcess deleteData(PeerProcess peer) throws IOException {
-    var snapshots = peer.folder().resolve("snapshots");
-    deleteEach(peer, "/backups/schedules", "name");
-    deleteEach(peer, "/collections", "name");
-    // Listing backups and archives is slow the first time, and both have files in this folder.
-    if (Files.exists(snapshots.resolve("backups"))) {
-      deleteEach(peer, "/archives", "id");
-      deleteEach(peer, "/backups", "name");
+    boolean hadSchedules = deleteEach("/backups/schedules", "name");
+    deleteEach("/collections", "name");
+    if (hadSchedules || peers.stream().anyMatch(peer -> Files.exists(peer.snapshots()))) {
+      deleteSnapshots();
     }
     if (peers.size() > 1) {
-      deleteEach(peer, "/cluster/metadata/keys", "result");
+      deleteEach("/cluster/metadata/keys", "result");
     }
-    if (Files.exists(snapshots)) { // the API does not list those of a deleted collection
-      Shell.run(DELETE_SNAPSHOTS, snapshots, InputStream.nullInputStream());
-    }
-    return peer;
   }
 
-  private static void deleteEach(PeerProcess peer, String path, String field) throws IOException {
-    for (var name : RawJson.strings(peer.call("GET", path), field)) {
-      var segment = URLEncoder.encode(name, UTF_8).replace("+", "%20");
-      peer.call("DELETE", path + "/" + segment + "?wait=true");
+  /**
+   * Deletes all snapshots, backups and archives. The servers are down meanwhile, because a
+   * schedule, an archive or a request with {@code wait=false} may still be creating one, and the
+   * API can neither show nor end that work.
+   */
+  private void deleteSnapshots() {
+    peers.forEach(PeerProcess::close);
+    peers.forEach(peer -> Shell.delete(peer.snapshots()));
+    heal();
+    deleteEach("/collections", "name"); // a restore may have created one at the last moment
+  }
+
+  /** Deletes what any peer lists under the path, and returns true if there was something. */
+  private boolean deleteEach(String path, String field) {
+    var found = new HashSet<String>();
+    for (var peer : peers) {
+      retry(
+          "reset",
+          () -> {
+            for (var name : RawJson.strings(peer.call("GET", path), field)) {
+              found.add(name);
+              var segment = URLEncoder.encode(name, UTF_8).replace("+", "%20");
+              peer.call("DELETE", path + "/" + segment + "?wait=true");
+            }
+            return peer;
+          });
     }
+    return !found.isEmpty();
   }
 
   /** Repeats a step until it no longer throws. */

@@ -142,7 +142,8 @@ public final class Sampo
 
   /**
    * Restarts killed peers and resumes paused ones. Then deletes all collections, aliases,
-   * snapshots, backups, backup schedules, archives and keys of the cluster's metadata.
+   * snapshots, backups, backup schedules, archives and keys of the cluster's metadata. After a test
+   * that used snapshots, backups or archives, it restarts all peers on the same ports.
    */
   public void reset() {
     group().reset();

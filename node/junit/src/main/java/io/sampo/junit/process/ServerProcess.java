@@ -94,7 +94,7 @@ public abstract class ServerProcess implements AutoCloseable {
     environment.put(variable("service.http_port"), Integer.toString(httpPort));
     environment.put(variable("service.grpc_port"), Integer.toString(grpcPort));
     environment.put(variable("storage.storage_path"), folder.resolve("storage").toString());
-    environment.put(variable("storage.snapshots_path"), folder.resolve("snapshots").toString());
+    environment.put(variable("storage.snapshots_path"), snapshots().toString());
     environment.putAll(variables());
     try {
       var started = builder.redirectOutput(Redirect.appendTo(log.toFile())).start();
@@ -217,6 +217,11 @@ public abstract class ServerProcess implements AutoCloseable {
 
   public Path folder() {
     return folder;
+  }
+
+  /** Returns the folder of snapshots, backups and archives, which the server creates on demand. */
+  public Path snapshots() {
+    return folder.resolve("snapshots");
   }
 
   /** Returns the server's output so far, across all restarts. */
