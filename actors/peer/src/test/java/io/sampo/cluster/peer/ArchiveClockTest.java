@@ -128,6 +128,7 @@ class ArchiveClockTest extends ArchiveFixture {
     var json = new ObjectMapper();
     var stored = (ObjectNode) json.readTree(descriptor.toFile());
     assertThat(stored.remove("timeline")).isNotNull();
+    assertThat(stored.remove("crc32c")).isNotNull();
     Files.write(descriptor, json.writeValueAsBytes(stored));
 
     node = step(node, Duration.ZERO, true);
