@@ -48,6 +48,22 @@ final class ByteReader {
     return bytes.getLong();
   }
 
+  /** Reads the output of {@link ByteWriter#varint}, and rejects a number above {@code max}. */
+  long varint(long max) {
+    long value = 0;
+    for (int shift = 0; shift < Long.SIZE - 1; shift += 7) {
+      int next = bytes.get();
+      value |= (next & 0x7FL) << shift;
+      if (value > max) {
+        break;
+      }
+      if (next >= 0) {
+        return value;
+      }
+    }
+    throw new IllegalArgumentException("no number up to " + max);
+  }
+
   private static long checked(long value) {
     if (value < 0) {
       throw new IllegalArgumentException("negative: " + value);

@@ -39,6 +39,15 @@ final class ByteWriter {
     return this;
   }
 
+  /** Writes a non-negative number with seven bits per byte, the lowest first. */
+  ByteWriter varint(long value) {
+    assert value >= 0 : "negative: " + value;
+    for (; value > 0x7F; value >>>= 7) {
+      int8((int) value | 0x80);
+    }
+    return int8((int) value);
+  }
+
   /** Writes a length-prefixed byte array. */
   ByteWriter block(byte[] value) {
     int32(value.length);

@@ -112,7 +112,16 @@ final class RaftCodec {
       case VoteResponse m -> head(out, VOTED, m).flag(m.isGranted());
       default -> throw new IllegalArgumentException("no message: " + message);
     }
-    return (history == null ? out : history.writeTo(out)).toBytes();
+    return (history == null ? out : history(out, history)).toBytes();
+  }
+
+  /** This is shorter than the stored form, because each heartbeat to each learner has a history. */
+  private static ByteWriter history(ByteWriter out, LogHistory history) {
+    out.varint(history.tenures().size());
+    for (var tenure : history.tenures()) {
+      out.varint(tenure.start()).varint(tenure.term()).int64(tenure.id());
+    }
+    return out.varint(history.end());
   }
 
   private static ByteWriter head(ByteWriter out, int kind, RaftMessage message) {
@@ -147,7 +156,7 @@ final class RaftCodec {
         return new Incoming.Foreign();
       }
       var message = message(in);
-      var history = version == VERSION ? null : LogHistory.readFrom(in);
+      var history = version == VERSION ? null : history(in);
       in.end();
       return MicroRaftMemberId.member(message.getSender()).equals(self)
           ? new Incoming.Foreign()
@@ -268,6 +277,15 @@ final class RaftCodec {
               .build();
       default -> throw new IllegalArgumentException("no message of kind " + kind);
     };
+  }
+
+  private static LogHistory history(ByteReader in) {
+    var tenures = new ArrayList<LogHistory.Tenure>();
+    for (long left = in.varint(LogHistory.MAX_TENURES); left > 0; left--) {
+      long start = in.varint(Long.MAX_VALUE);
+      tenures.add(new LogHistory.Tenure(start, (int) in.varint(Integer.MAX_VALUE), in.int64()));
+    }
+    return new LogHistory(tenures, in.varint(Long.MAX_VALUE));
   }
 
   private static List<LogEntry> entries(ByteReader in) {

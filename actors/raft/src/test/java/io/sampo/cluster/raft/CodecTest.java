@@ -7,6 +7,7 @@ import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.RaftMessage;
+import io.sampo.cluster.raft.LogHistory.Tenure;
 import io.sampo.storage.model.PeerId;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,15 @@ class CodecTest {
   private static final MemberId OTHER = MemberId.of(new PeerId((1L << 53) - 1), 3);
   private static final RaftEndpoint SENDER = new MicroRaftMemberId(OTHER);
   private static final RaftCodec CODEC = new RaftCodec(CLUSTER, SELF);
+
+  /** Its numbers are at the limits of their types, and on both sides of a varint's first byte. */
+  private static final LogHistory HISTORY =
+      new LogHistory(
+          List.of(
+              new Tenure(0, 0, Tenure.NO_ID),
+              new Tenure(127, 128, -1),
+              new Tenure(1L << 56, Integer.MAX_VALUE, Long.MIN_VALUE)),
+          Long.MAX_VALUE);
 
   static RaftMessage vote(MemberId sender, int term) {
     return MODELS
@@ -206,7 +216,7 @@ class CodecTest {
   @ParameterizedTest
   @MethodSource("messages")
   void everyCutMessageIsDamagedAndSoIsALongerOne(RaftMessage message) {
-    var bytes = CODEC.encode(SELF, message, null);
+    var bytes = CODEC.encode(SELF, message, HISTORY);
     for (var length = 0; length < bytes.length; length++) {
       assertThat(CODEC.decode(java.util.Arrays.copyOf(bytes, length)))
           .isInstanceOf(RaftCodec.Incoming.Damaged.class);
@@ -220,12 +230,36 @@ class CodecTest {
   void aDamagedMessageNeverThrows(RaftMessage message) {
     var random = new Random(message.getTerm());
     for (var i = 0; i < 2000; i++) {
-      var bytes = CODEC.encode(SELF, message, null);
+      var bytes = CODEC.encode(SELF, message, HISTORY);
       for (var flips = random.nextInt(1, 4); flips > 0; flips--) {
         bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
       }
       assertThat(CODEC.decode(bytes)).isNotNull();
     }
+  }
+
+  @Test
+  void aHistoryIsReadAsItWasWritten() {
+    var longest = LogHistory.UNKNOWN;
+    for (int term = 1; term <= 2 * LogHistory.MAX_TENURES; term++) {
+      longest = longest.append(1_000L * term, term, -term);
+    }
+
+    for (var history : List.of(LogHistory.UNKNOWN, HISTORY, longest)) {
+      assertThat(CODEC.decode(CODEC.encode(SELF, vote(OTHER, 1), history)))
+          .isInstanceOfSatisfying(
+              RaftCodec.Incoming.Message.class,
+              read -> assertThat(read.history()).isEqualTo(history));
+    }
+  }
+
+  @Test
+  void theHistoryOfAHeartbeatTakesAtMostSixteenBytesUpToTwoMillionEntries() {
+    var history = new LogHistory(List.of(new Tenure(1_999_000, 100, -1)), 2_000_000);
+    var message = vote(OTHER, 100);
+
+    assertThat(CODEC.encode(SELF, message, history))
+        .hasSizeLessThanOrEqualTo(encoded(message).length + 16);
   }
 
   @Test
