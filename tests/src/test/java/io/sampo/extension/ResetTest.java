@@ -69,7 +69,7 @@ class ResetTest {
   @Test
   @Tag("extended")
   void endsARestoreThatTheTestDidNotAwait(Sampo sampo) throws IOException {
-    try (var source = new ServerSocket(0, 1, InetAddress.getByName(ServerProcess.HOST))) {
+    try (var source = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       source.setSoTimeout(SOCKET_LIMIT_MILLIS);
       call(
           sampo.peer(0),
