@@ -108,7 +108,7 @@ final class ChangeConsumer implements AutoCloseable {
   /**
    * Reads the rest, once the writes have ended, and returns the violations.
    *
-   * @param mayLoseHistory whether a peer has left with its WAL, which permits a gap
+   * @param mayLoseHistory whether a WAL has lost changes that no archive has, which permits a gap
    */
   List<ConsistencyViolation> check(History history, boolean mayLoseHistory) {
     try {

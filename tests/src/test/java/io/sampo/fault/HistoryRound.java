@@ -46,6 +46,8 @@ final class HistoryRound {
   /** Maximum number of violations whose point histories are printed. */
   private static final int TOLD = 5;
 
+  private static final String EVICTION = "the disk is almost full: evicting WAL history";
+
   private final LocalCluster cluster;
   private final RoundSettings settings;
   private final Nemesis nemesis;
@@ -54,6 +56,7 @@ final class HistoryRound {
   private final RandomOperator operator;
   private final RandomClocks clocks;
   private final History history;
+  private final long earlierEvictions;
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private final CollectionLedger collections = new CollectionLedger();
   private int restored;
@@ -70,6 +73,7 @@ final class HistoryRound {
     this.cluster = cluster;
     this.settings = settings;
     this.history = history;
+    this.earlierEvictions = countEvictions();
     this.collection =
         ReplicatedCollection.create(
             cluster, settings.shards(), settings.copies(), settings.factor(), settings.metadata());
@@ -161,8 +165,18 @@ final class HistoryRound {
   }
 
   private void checkChanges(RoundChanges changes, boolean hasDrained) {
-    wrong.addAll(changes.check(history, hasDrained));
+    // A full disk evicts changes from a WAL. The archive then has them, unless a step of the clock
+    // has ended its range.
+    boolean hasEvicted = countEvictions() > earlierEvictions;
+    wrong.addAll(changes.check(history, hasDrained || (hasEvicted && clocks.jumps() > 0)));
     changeCounts = changes.counts();
+  }
+
+  private long countEvictions() {
+    return cluster.peers().stream()
+        .flatMap(peer -> peer.process().output().lines())
+        .filter(line -> line.contains(EVICTION))
+        .count();
   }
 
   private void operate(RoundBackups backups, IdleTenant tenant, RoundChanges changes)
