@@ -2,7 +2,13 @@ package io.sampo.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.node.config.ConfigLoadResult;
+import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.warmup.UpsertClient;
+import io.sampo.node.warmup.Warmup;
+import io.sampo.runtime.settings.NodeConfig;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -11,12 +17,16 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(180)
 class ScratchNodeTest {
+  private static final long GC_INTERVAL_MILLIS = 5_000;
+
   @TempDir Path folder;
 
   @Test
@@ -44,6 +54,39 @@ class ScratchNodeTest {
       assertThat(rehearsal).doesNotExist();
       assertThat(get(server.restPort(), "/readyz", "").statusCode()).isEqualTo(200);
     }
+  }
+
+  /** The wait lasts until the node's last timer has fired, which takes two minutes. */
+  @Test
+  @Tag("long")
+  @Timeout(600)
+  void aStoppedNodeIsGarbageCollected() throws Exception {
+    var collected = new ReferenceQueue<NodeConfig>();
+    var config = new WeakReference<>(startAndStop(), collected);
+
+    do {
+      System.gc();
+    } while (collected.remove(GC_INTERVAL_MILLIS) == null);
+
+    assertThat(config.get()).isNull();
+  }
+
+  /** Returns the node's configuration, to which most of its parts refer. */
+  private NodeConfig startAndStop() throws Exception {
+    var variables =
+        Map.of(
+            "QDRANT__SERVICE__HOST", "127.0.0.1",
+            "QDRANT__SERVICE__HTTP_PORT", "0",
+            "QDRANT__SERVICE__GRPC_PORT", "0",
+            "QDRANT__STORAGE__WARM_UP", "false");
+    var loaded = (ConfigLoadResult.Valid) ConfigLoader.load(folder, variables, Optional.empty());
+    var node = Node.startScratch(loaded.settings());
+    var servers = new Warmup.Servers(node.restPort(), node.grpcPort(), "", node::stop);
+    try (servers;
+        var client = new UpsertClient(servers)) {
+      client.upsert(0.5);
+    }
+    return loaded.settings().config();
   }
 
   private static HttpResponse<String> get(int port, String path, String key) throws Exception {

@@ -50,8 +50,9 @@ public interface Scheduler extends Executor {
   <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> future);
 
   /**
-   * Runs the task repeatedly with a fixed delay, until the process ends. An exception is logged and
-   * does not cancel later runs.
+   * Runs the task repeatedly with a fixed delay, until the executor rejects it. So pass one that
+   * stops with the task's node, which otherwise stays in memory. An exception is logged and does
+   * not cancel later runs.
    */
   default void repeat(Duration pause, Executor executor, Runnable task) {
     later(

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -48,6 +49,7 @@ public final class ReplicaDeactivator {
   private final ReplicaClient client;
   private final ClusterMembershipView peers;
   private final Scheduler scheduler;
+  private final Executor executor;
   private final Map<Target, Attempts> attempts = new ConcurrentHashMap<>();
 
   /** An entry for each written shard that has Dead replicas. */
@@ -83,20 +85,22 @@ public final class ReplicaDeactivator {
       DeadProposer declaring,
       ReplicaClient client,
       ClusterMembershipView peers,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      Executor executor) {
     this.sets = sets;
     this.committed = committed;
     this.declaring = declaring;
     this.client = client;
     this.peers = peers;
     this.scheduler = scheduler;
+    this.executor = executor;
   }
 
   /** Starts periodically retrying deactivations that are not committed yet. */
   public void start() {
     scheduler.repeat(
         PERIOD,
-        scheduler,
+        executor,
         () -> {
           sets.disabled()
               .forEach((replica, failed) ->

@@ -45,7 +45,8 @@ public record ReplicationComponents(
             dependencies.declaring(),
             dependencies.client(),
             dependencies.peers(),
-            dependencies.scheduler());
+            dependencies.scheduler(),
+            dependencies.executor());
     var catchUp = new WalCatchUp(dependencies.replicas(), sets, dependencies.client());
     var caughtUp =
         new StaleReplicaReadGuard(

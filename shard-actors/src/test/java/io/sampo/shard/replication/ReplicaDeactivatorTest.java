@@ -53,7 +53,8 @@ class ReplicaDeactivatorTest {
           },
           client,
           ClusterMembershipView.alone(OTHER, () -> health),
-          new TestScheduler());
+          new TestScheduler(),
+          Runnable::run);
 
   private void claim() {
     assertThat(deactivation.deactivate(SHARD, OTHER, "it missed a write")).isNotNull();
@@ -95,7 +96,8 @@ class ReplicaDeactivatorTest {
             (_, _, _, _, _) -> applied,
             client,
             peers,
-            new TestScheduler());
+            new TestScheduler(),
+            Runnable::run);
 
     var writes = List.of(deactivator.propagated(SHARD), deactivator.propagated(SHARD));
     assertThat(writes).allSatisfy(write -> assertThat(write).isNotDone());
