@@ -80,7 +80,6 @@ final class Sweep {
   }
 
   private Process startWorker(Path library, int firstRun) throws IOException {
-
     var command =
         new ArrayList<>(
             List.of(
@@ -94,6 +93,8 @@ final class Sweep {
                 "-Xmn512m",
                 "-XX:MetaspaceSize=256m",
                 "-Xmx3g",
+                // A stopped node keeps its WAL's buffer until its last timer has fired.
+                "-XX:MaxDirectMemorySize=6g",
                 "-XX:-CreateCoredumpOnCrash",
                 "-XX:ErrorFile=" + folder.resolve("crash-%p.log"),
                 "-D" + Patience.PROPERTY + "=" + options.patienceSeconds,
