@@ -3,6 +3,7 @@ package io.sampo.cluster.data.read;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
+import io.sampo.cluster.data.routing.CatalogGate;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Scheduler;
@@ -11,7 +12,6 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ViewLostException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,14 +25,6 @@ import java.util.function.Supplier;
  * the view of a shard.
  */
 public record ReadRetrier(RoutingTable routes, ClusterMembershipView peers, Scheduler scheduler) {
-  private static final Duration POLL = Duration.ofMillis(20);
-
-  /**
-   * The maximum number of polls (3 s in total) while a read waits for this peer's catalog to catch
-   * up. After that, the read uses the local catalog as it is.
-   */
-  private static final int MAX_POLLS = 150;
-
   /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */
   private static final int MAX_ATTEMPTS = 4;
 
@@ -104,11 +96,12 @@ public record ReadRetrier(RoutingTable routes, ClusterMembershipView peers, Sche
     } catch (RejectedException e) {
       return CompletableFuture.failedFuture(e);
     }
+    // A peer that was paused or down may have missed a resharding.
     return response
         .handle((_, _) -> peers.mayHaveMissedMetadata())
         .thenCompose(wasInDoubt ->
-            awaitCurrentCatalog(MAX_POLLS)
-                .thenCompose(_ ->
+            new CatalogGate(peers, scheduler)
+                .pass(() ->
                     routes.readVersion(collection) == version
                             && !(wasInDoubt && hasOtherKeys(collection, before))
                         ? response
@@ -131,15 +124,5 @@ public record ReadRetrier(RoutingTable routes, ClusterMembershipView peers, Sche
   private static boolean servesReads(CollectionEntry entry, int shard) {
     return entry.shards().getOrDefault(shard, Map.of()).values().stream()
         .anyMatch(ReplicaState::servesReads);
-  }
-
-  /**
-   * Waits until this peer has confirmed that its catalog is current, checking at most {@code polls}
-   * times. A peer that was paused or down may have missed a resharding.
-   */
-  private CompletionStage<Void> awaitCurrentCatalog(int polls) {
-    return polls > 0 && peers.mayHaveMissedMetadata()
-        ? scheduler.pause(POLL).thenCompose(_ -> awaitCurrentCatalog(polls - 1))
-        : CompletableFuture.completedFuture(null);
   }
 }
