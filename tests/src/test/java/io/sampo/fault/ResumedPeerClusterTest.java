@@ -1,12 +1,14 @@
 package io.sampo.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,11 +20,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ResumedPeerClusterTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final String COLLECTION = "{\"vectors\": {}, \"replication_factor\": 3}";
+  private static final String INDEX = "{\"field_name\": \"a\", \"field_schema\": \"integer\"}";
 
   @RegisterExtension final Clusters clusters = new Clusters();
 
   @Test
-  void readsAndWritesFollowAnAliasThatMovedDuringThePause() {
+  void requestsFollowAnAliasThatMovedDuringThePause() {
     var cluster = clusters.direct(3);
     cluster.start();
     var other = cluster.leader();
@@ -39,16 +42,30 @@ class ResumedPeerClusterTest {
 
     paused.pause();
     moveAlias(other, "new");
-    var write =
-        CompletableFuture.runAsync(() -> upsert(paused, "live", 2), Thread::startVirtualThread);
-    var read =
-        CompletableFuture.supplyAsync(() -> find(paused, "live", 1), Thread::startVirtualThread);
+    var write = send(() -> upsert(paused, "live", 2));
+    var read = send(() -> find(paused, "live", 1));
+    var index = send(() -> paused.call("PUT", "/collections/live/index?wait=true", INDEX, LIMIT));
+    var aliases = send(() -> paused.call("GET", "/aliases", "", LIMIT));
     paused.resume();
 
     write.join();
-    assertThat(find(other, "old", 2)).isEmpty();
-    assertThat(find(other, "new", 2)).hasSize(1);
-    assertThat(read.join()).hasSize(1);
+    index.join();
+    assertSoftly(softly -> {
+      softly.assertThat(find(other, "old", 2)).as("points of the old collection").isEmpty();
+      softly.assertThat(find(other, "new", 2)).as("points of the new collection").hasSize(1);
+      softly.assertThat(read.join()).as("the read").hasSize(1);
+      softly.assertThat(indexes(other, "old")).as("indexes of the old collection").isEmpty();
+      softly.assertThat(indexes(other, "new")).as("indexes of the new collection").hasSize(1);
+      softly.assertThat(aliases.join().at("/aliases/0/collection_name").asText()).isEqualTo("new");
+    });
+  }
+
+  private static CompletableFuture<JsonNode> send(Supplier<JsonNode> request) {
+    return CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
+  }
+
+  private static JsonNode indexes(Peer peer, String collection) {
+    return peer.call("GET", "/collections/" + collection, "", LIMIT).path("payload_schema");
   }
 
   private static void moveAlias(Peer peer, String collection) {
@@ -60,9 +77,9 @@ class ResumedPeerClusterTest {
     peer.call("POST", "/collections/aliases", body, LIMIT);
   }
 
-  private static void upsert(Peer peer, String collection, long id) {
+  private static JsonNode upsert(Peer peer, String collection, long id) {
     var body = "{\"points\": [{\"id\": %d, \"vector\": {}}]}".formatted(id);
-    peer.call("PUT", "/collections/" + collection + "/points?wait=true", body, LIMIT);
+    return peer.call("PUT", "/collections/" + collection + "/points?wait=true", body, LIMIT);
   }
 
   private static JsonNode find(Peer peer, String collection, long id) {

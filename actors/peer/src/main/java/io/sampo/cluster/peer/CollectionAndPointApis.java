@@ -9,7 +9,6 @@ import io.sampo.cluster.data.admission.Admission;
 import io.sampo.cluster.data.admission.AdmittingPointsApi;
 import io.sampo.cluster.data.admission.CollectionSizeCache;
 import io.sampo.cluster.data.admission.EmbeddingStep;
-import io.sampo.cluster.data.admission.GatedPointsApi;
 import io.sampo.cluster.data.admission.IndexAdviceStep;
 import io.sampo.cluster.data.admission.PlaceStep;
 import io.sampo.cluster.data.admission.QuotaStep;
@@ -29,7 +28,6 @@ import io.sampo.cluster.data.points.RoutingPointsApi;
 import io.sampo.cluster.data.read.EditedPointsCheck;
 import io.sampo.cluster.data.read.ReadExecutor;
 import io.sampo.cluster.data.read.ReadRetrier;
-import io.sampo.cluster.data.routing.CatalogGate;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.ShardRouter;
 import io.sampo.cluster.data.routing.write.ReshardingWriteFence;
@@ -176,9 +174,7 @@ record CollectionAndPointApis(
     return new CollectionAndPointApis(
         routes,
         collections,
-        new GatedPointsApi(
-            new AdmittingPointsApi(points, catalog, admission, repetitions, permits),
-            new CatalogGate(peers, scheduler)),
+        new AdmittingPointsApi(points, catalog, admission, repetitions, permits),
         points,
         updates,
         new RestoredPointWriter(collections, routes, scheduler),

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.formation.HeartbeatSender;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.start.MoveAnnouncer;
+import io.sampo.cluster.data.routing.CatalogGate;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.shard.model.PeerHealth;
@@ -113,12 +114,18 @@ final class HeartbeatLoop implements AutoCloseable {
   /** Implements {@link MetadataServices#awaitMetadata}. */
   CompletionStage<?> awaitMetadata() {
     if (caughtUp.isDone()) {
-      return caughtUp;
+      return others.view().mayHaveMissedMetadata() ? awaitResumption() : caughtUp;
     }
     var rejection = new Rejection.ShardUnavailable("this peer has not yet received the metadata");
     var error = RejectedException.failed(rejection);
     var timeout = settings.scheduler().pause(CATCH_UP_WAIT).thenCompose(_ -> error);
     return CompletableFuture.anyOf(caughtUp, timeout);
+  }
+
+  /** The request continues on a virtual thread, so that it does not hold up timers. */
+  private CompletionStage<?> awaitResumption() {
+    return new CatalogGate(others.view(), settings.scheduler())
+        .pass(() -> caughtUp.thenRunAsync(() -> {}, parts.executors().gathers()));
   }
 
   /** Returns the coordinator's host as the voters' heartbeats report it. */

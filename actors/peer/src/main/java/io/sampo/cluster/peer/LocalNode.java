@@ -565,7 +565,11 @@ public final class LocalNode {
     return loaded.minimalCompletionStage();
   }
 
-  /** Fails with a retryable error unless this node has caught up once, or does so shortly. */
+  /**
+   * Completes when this node's metadata can serve a request. Fails with a retryable error unless
+   * the node has caught up once, or does so shortly. After a pause it waits briefly for the changes
+   * that it has missed, so that no request follows an alias that has moved meanwhile.
+   */
   public CompletionStage<?> awaitMetadata() {
     return services.awaitMetadata();
   }
