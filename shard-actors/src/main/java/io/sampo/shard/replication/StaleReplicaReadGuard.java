@@ -15,6 +15,7 @@ import io.sampo.shard.replication.ReplicaReadinessRule.Verdict;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -207,36 +208,35 @@ public final class StaleReplicaReadGuard {
 
   /**
    * Marks all replicated shards stale, because this process was paused or lost contact with
-   * consensus and may have missed writes. Runs on the heartbeat thread, so it must do little per
-   * replica: a late heartbeat counts as another pause.
+   * consensus and may have missed writes. With thousands of replicas on a busy machine, this takes
+   * longer than the gap between heartbeats that counts as a pause.
    */
   public void markAllStale() {
     // Backdate the check to shorten the wait for unreachable peers. The full wait is needed only at
     // startup, when it is not yet known which peers are alive.
     long sinceNanos =
         scheduler.nanoTime() - ReplicaReadinessRule.UNREACHABLE_TIMEOUT.toNanos() * 2 / 3;
+    var begun = new ArrayList<ReplicaId>();
     replicas
         .all()
         .forEach((id, replica) -> {
           if (sets.hasOthers(id)) {
             replica.freshness().markStale();
-            confirm(id, sinceNanos);
+            if (!replica.isCaughtUp() && staleSince.put(id, sinceNanos) == null) {
+              begun.add(id);
+            }
           }
         });
+    // One task starts all catch-ups, because a task for each would compete with the marking.
+    if (!begun.isEmpty()) {
+      executor.execute(() -> begun.forEach(this::attempt));
+    }
   }
 
+  /** Starts a catch-up for a stale replica, unless one is already running. */
   private void confirm(ReplicaId id) {
-    confirm(id, scheduler.nanoTime());
-  }
-
-  /**
-   * Starts a catch-up for a stale replica, unless one is already running.
-   *
-   * @param staleSinceNanos the time since which the replica counts as stale
-   */
-  private void confirm(ReplicaId id, long staleSinceNanos) {
     if (replicas.find(id).filter(replica -> !replica.isCaughtUp()).isPresent()
-        && staleSince.put(id, staleSinceNanos) == null) {
+        && staleSince.put(id, scheduler.nanoTime()) == null) {
       executor.execute(() -> attempt(id));
     }
   }

@@ -352,7 +352,7 @@ final class ClusterMetadataServices implements MetadataServices {
             parts.executors())
         .start(data, updates, feed);
     var replication = data.replication();
-    parts.liveness().onStall(replication.caughtUp()::markAllStale);
+    parts.liveness().onStall(ownThread("sampo-resume"), replication.caughtUp()::markAllStale);
     parts.liveness().onBeat(replication.partitionHealing()::check);
     group.listen(view -> {
       if (view.condition() instanceof RaftMemberStatus.Condition.Failed) {
@@ -519,5 +519,9 @@ final class ClusterMetadataServices implements MetadataServices {
     return CompletableFuture.runAsync(control.controlPlane()::close)
         .thenCompose(_ -> group.stop())
         .thenRun(network::close);
+  }
+
+  private static Executor ownThread(String name) {
+    return Thread.ofPlatform().daemon().name(name)::start;
   }
 }

@@ -344,7 +344,7 @@ final class SimulatedPeerProcess {
                 process))
         .start();
     if (!lacks(SafetyMechanism.STALL)) {
-      liveness.onStall(replication.caughtUp()::markAllStale);
+      liveness.onStall(process, replication.caughtUp()::markAllStale);
     }
     if (!lacks(SafetyMechanism.PARTITION_HEALING)) {
       liveness.onBeat(replication.partitionHealing()::check);

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Keeps the other members' latest heartbeats, and derives their {@link PeerHealth} from them. It
@@ -55,6 +57,7 @@ public final class PeerLivenessTracker {
   private final Map<Long, MemberId> incarnations = new HashMap<>();
   private final List<Runnable> stallListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> beatListeners = new CopyOnWriteArrayList<>();
+  private final AtomicInteger runningListeners = new AtomicInteger();
   private volatile long beatNanos;
   private volatile boolean beats;
   private volatile long wokeNanos;
@@ -164,9 +167,21 @@ public final class PeerLivenessTracker {
     heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));
   }
 
-  /** Registers a listener for detected pauses of this process. It runs on the heartbeat thread. */
-  public void onStall(Runnable listener) {
-    stallListeners.add(listener);
+  /**
+   * Registers a listener for detected pauses of this process. A listener that may be slow needs an
+   * executor with another thread: a late heartbeat counts as a pause, and would call it again.
+   */
+  public void onStall(Executor executor, Runnable listener) {
+    stallListeners.add(() -> {
+      runningListeners.incrementAndGet();
+      executor.execute(() -> {
+        try {
+          listener.run();
+        } finally {
+          runningListeners.decrementAndGet();
+        }
+      });
+    });
   }
 
   /** Registers a short callback that the heartbeat thread runs once per heartbeat interval. */
@@ -186,10 +201,11 @@ public final class PeerLivenessTracker {
 
   /**
    * Returns false if this process has just resumed from a pause, such as a long GC, and the pause
-   * listeners have not run yet. Requests can arrive before those listeners run.
+   * listeners have not finished yet. Requests can arrive before that.
    */
   public boolean isAwake(long nowNanos) {
-    return !beats || nowNanos - beatNanos <= STALL.toNanos();
+    // The beat is read first, because a tick counts its listeners before it publishes its time.
+    return !beats || (nowNanos - beatNanos <= STALL.toNanos() && runningListeners.get() == 0);
   }
 
   /** Returns true within 3 seconds after this process started or resumed from a pause. */

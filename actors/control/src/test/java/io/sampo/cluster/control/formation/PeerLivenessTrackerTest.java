@@ -247,10 +247,26 @@ class PeerLivenessTrackerTest {
     assertThat(liveness.isAwake(now)).isFalse();
 
     var awakeMeanwhile = new ArrayList<Boolean>();
-    liveness.onStall(() -> awakeMeanwhile.add(liveness.isAwake(now)));
+    liveness.onStall(Runnable::run, () -> awakeMeanwhile.add(liveness.isAwake(now)));
     liveness.tick(now);
 
     assertThat(awakeMeanwhile).containsExactly(false);
+    assertThat(liveness.isAwake(now)).isTrue();
+  }
+
+  @Test
+  void slowListenerDelaysWakingButCausesNoFurtherPause() {
+    var tasks = new ArrayList<Runnable>();
+    liveness.onStall(tasks::add, () -> {});
+    beat(1_000);
+    pass(501);
+    liveness.tick(now);
+
+    beat(2_000);
+    assertThat(liveness.stalls()).isOne();
+    assertThat(liveness.isAwake(now)).isFalse();
+
+    tasks.forEach(Runnable::run);
     assertThat(liveness.isAwake(now)).isTrue();
   }
 
