@@ -20,6 +20,8 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.runtime.SystemScheduler;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -50,6 +52,23 @@ class MechanismsTest {
         .filteredOn(MechanismsTest::isInCluster)
         .isEmpty();
     assertThat(users(SystemScheduler.class)).filteredOn(MechanismsTest::isInCluster).isEmpty();
+  }
+
+  /** Timers run on the common pool, which has a single thread on two cores. */
+  @Test
+  void onlyTasksThatNeverBlockUseTheCommonPool() {
+    var users =
+        ProductClasses.ALL.stream()
+            .flatMap(type -> type.getMethodCallsFromSelf().stream())
+            .filter(call -> call.getTargetOwner().isAssignableTo(CompletionStage.class))
+            .filter(call -> call.getName().endsWith("Async"))
+            .filter(call ->
+                call.getTarget().getRawParameterTypes().stream()
+                    .noneMatch(type -> type.isEquivalentTo(Executor.class)))
+            .map(call -> topLevel(call.getOriginOwner()).getSimpleName());
+
+    assertThat(users)
+        .containsOnly("HashingCopier", "MemoryBudget", "PendingRequests", "ResponseMemoryReleaser");
   }
 
   @Test

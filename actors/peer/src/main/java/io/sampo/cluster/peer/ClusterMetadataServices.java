@@ -6,6 +6,7 @@ import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.backup.BackupFoundation;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.formation.ControlPlane;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.membership.AdmissionService;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
@@ -424,7 +425,7 @@ final class ClusterMetadataServices implements MetadataServices {
     removed = true;
     membership.close();
     group.stop();
-    CompletableFuture.runAsync(control.controlPlane()::close);
+    stopControlPlane(ControlPlane::close);
   }
 
   private void requestRestart() {
@@ -445,7 +446,7 @@ final class ClusterMetadataServices implements MetadataServices {
             + " the one that the cluster uses; to add this one as a new peer, empty its storage",
         reason);
     group.stop();
-    CompletableFuture.runAsync(control.controlPlane()::close);
+    stopControlPlane(ControlPlane::close);
   }
 
   @Override
@@ -506,19 +507,26 @@ final class ClusterMetadataServices implements MetadataServices {
   public CompletionStage<Void> handOver() {
     return heartbeats
         .transferLeadership()
-        .handleAsync((_, _) -> { // if the transfer failed, an election replaces this leader
-          control.controlPlane().leave();
-          return null;
-        });
+        .exceptionally(_ -> null) // an election then replaces this leader
+        .thenCompose(_ -> stopControlPlane(ControlPlane::leave));
   }
 
   @Override
   public CompletionStage<Void> stop() {
     membership.close();
     heartbeats.close();
-    return CompletableFuture.runAsync(control.controlPlane()::close)
+    return stopControlPlane(ControlPlane::close)
         .thenCompose(_ -> group.stop())
         .thenRun(network::close);
+  }
+
+  /**
+   * Stopping blocks for seconds, so it must not use the common pool. On two cores that pool has one
+   * thread, on which all timers run, also the one that ends a hung termination.
+   */
+  private CompletionStage<Void> stopControlPlane(Consumer<ControlPlane<?>> stop) {
+    return CompletableFuture.runAsync(
+        () -> stop.accept(control.controlPlane()), ownThread("sampo-stop-control"));
   }
 
   private static Executor ownThread(String name) {
