@@ -43,6 +43,7 @@ class ManyStaleReplicasTest {
     cluster.pass(2 * SECOND);
     passUntil(() -> countStale() == 0);
 
+    cluster.network().steady(); // idle replicas would overtake one whose request is delayed
     holders.forEach(holder -> holder.pause(SECOND));
     passUntil(() -> countStale() > 0);
   }

@@ -34,6 +34,7 @@ final class SimulatedNetwork {
   private final List<Runnable> held = new ArrayList<>();
 
   private int lostInThousand;
+  private boolean isSteady;
   private long wholeSinceNanos;
 
   SimulatedNetwork(EventScheduler time, SplittableRandom random) {
@@ -44,6 +45,11 @@ final class SimulatedNetwork {
   void lose(int inThousand) {
     lostInThousand = inThousand;
     wholeSinceNanos = time.nowNanos();
+  }
+
+  /** Ends the long delays, which otherwise hit one message in twenty. */
+  void steady() {
+    isSteady = true;
   }
 
   void cut(PeerId from, PeerId to) {
@@ -69,7 +75,7 @@ final class SimulatedNetwork {
   }
 
   long travel() {
-    return random.nextInt(20) == 0
+    return !isSteady && random.nextInt(20) == 0
         ? random.nextLong(300 * MILLI)
         : random.nextLong(MILLI / 10, 4 * MILLI);
   }
