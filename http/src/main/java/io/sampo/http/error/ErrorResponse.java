@@ -8,6 +8,7 @@ import io.sampo.storage.model.Rejection;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.stream.IOOperationIncompleteException;
 import org.apache.pekko.stream.StreamIdleTimeoutException;
@@ -48,6 +49,9 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           of(new RequestError.Malformed(RequestError.Part.BODY, broken.info().summary()));
       case StreamTcpException _ ->
           of(new Rejection.BadRequest("the connection closed before the end of the body"));
+      case ServerTerminationDeadlineReached _ ->
+          new ErrorResponse(
+              503, "The node stopped before the end of the body", OptionalLong.empty());
       case IOOperationIncompleteException wrapper when wrapper.getCause() != null ->
           of(wrapper.getCause());
       case CompletionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());

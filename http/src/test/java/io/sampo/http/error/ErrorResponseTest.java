@@ -9,6 +9,7 @@ import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
+import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
 import org.junit.jupiter.api.Test;
 
 class ErrorResponseTest {
@@ -58,6 +59,12 @@ class ErrorResponseTest {
     assertThat(ErrorResponse.of(full).status()).isEqualTo(507);
     var corrupt = new StorageException(new StorageFailure.Corrupt(Path.of("f"), 3, "bits"));
     assertThat(ErrorResponse.of(corrupt).status()).isEqualTo(500);
+  }
+
+  @Test
+  void bodyCutOffByAShutdownIsNoFaultOfTheServer() {
+    var cutOff = new CompletionException(new ServerTerminationDeadlineReached());
+    assertThat(ErrorResponse.of(cutOff).status()).isEqualTo(503);
   }
 
   @Test
