@@ -56,7 +56,7 @@ record PowerCutRound(PowerCut.Layout layout, List<PowerCut> combinations) implem
   private List<Outcome> record(Site site, long seed) throws IOException {
     var outcomes = new ArrayList<Outcome>();
     try (site;
-        var recorder = new SyncRecorder(site.folder())) {
+        var recorder = site.recordSyncs()) {
       recorder.keepCuts(moments(PowerCut.Change.FIRST_START) > 0);
       site.start();
       var client = new Client(site, 0);

@@ -87,7 +87,7 @@ record RepairCut(Damage damage) implements Combination, Round {
 
   private Recording record(Site site, Model model, List<String> names) throws IOException {
     try (site;
-        var recorder = new SyncRecorder(site.folder())) {
+        var recorder = site.recordSyncs()) {
       site.start();
       var client = new Client(site, 0, names);
       if (site.isCluster()) {

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 final class Site implements AutoCloseable {
+  private static final Duration RECORDED_SILENCE_LIMIT = Duration.ofSeconds(10);
+
   private final Path folder;
 
   /** Empty for a standalone node. */
@@ -65,6 +68,15 @@ final class Site implements AutoCloseable {
   /** Sets a configuration variable for later starts. */
   void set(String variable, Object value) {
     variables.put("QDRANT__" + variable, value.toString());
+  }
+
+  /**
+   * Starts to record the syncs of all peers. They take turns in the recorder, so on a busy machine
+   * one sync can outlast an election at the default silence limit.
+   */
+  SyncRecorder recordSyncs() {
+    set("CLUSTER__CONSENSUS__SILENCE_LIMIT_MS", RECORDED_SILENCE_LIMIT.toMillis());
+    return new SyncRecorder(folder);
   }
 
   Path folder() {
