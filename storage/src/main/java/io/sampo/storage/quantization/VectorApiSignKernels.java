@@ -10,6 +10,7 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.ShortVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorShape;
+import jdk.incubator.vector.VectorShuffle;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
@@ -38,6 +39,13 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
       VectorSpecies.of(int.class, FLOATS.vectorShape());
   private static final VectorSpecies<Short> HALVES =
       VectorSpecies.of(short.class, VectorShape.forBitSize(FLOATS.vectorBitSize() / 2));
+  private static final VectorShuffle<Float> BY_4 = rotatedBy(4);
+  private static final VectorShuffle<Float> BY_2 = rotatedBy(2);
+  private static final VectorShuffle<Float> BY_1 = rotatedBy(1);
+
+  private static VectorShuffle<Float> rotatedBy(int lanes) {
+    return VectorShuffle.fromOp(FLOATS, lane -> (lane + lanes) % LANES);
+  }
 
   @Override
   public int estimate(
@@ -206,10 +214,17 @@ public final class VectorApiSignKernels implements BinaryQuantizedKernels {
         BinaryQuantizedBlockEncoder.set(block, at, shift, (int) ((signs >> four) & 15));
       }
     }
-    sums[0] = squares.reduceLanes(VectorOperators.ADD);
-    sums[1] = absolutes.reduceLanes(VectorOperators.ADD);
-    sums[2] = product.reduceLanes(VectorOperators.ADD);
-    sums[3] = signed.reduceLanes(VectorOperators.ADD);
+    sums[0] = total(squares);
+    sums[1] = total(absolutes);
+    sums[2] = total(product);
+    sums[3] = total(signed);
+  }
+
+  /** Adds the lanes in a fixed order. That of {@code reduceLanes} changes when it is compiled. */
+  private static float total(FloatVector lanes) {
+    var sum = LANES == 8 ? lanes.add(lanes.rearrange(BY_4)) : lanes;
+    sum = sum.add(sum.rearrange(BY_2));
+    return sum.add(sum.rearrange(BY_1)).lane(0);
   }
 
   @Override

@@ -153,8 +153,10 @@ public final class VectorApiKernels implements DistanceKernels {
   public void gatherScattered(
       Distance distance, float[] query, MemorySegment rows, int[] at, int count, float[] scores) {
     var stride = (long) query.length * Float.BYTES;
+    // Without masked loads, the remainders of four rows are too much code to inline, and allocate.
+    boolean isInlinable = LANES != NARROW_LANES || query.length % LANES == 0;
     int i = 0;
-    if (distance == Distance.COSINE || distance == Distance.DOT) {
+    if (isInlinable && (distance == Distance.COSINE || distance == Distance.DOT)) {
       for (; i + 4 <= count; i += 4) {
         dots(
             query,

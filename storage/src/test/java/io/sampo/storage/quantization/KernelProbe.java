@@ -71,7 +71,7 @@ final class KernelProbe {
     var best = VectorApiAvailability.isUsable() ? new VectorApiKernels() : scalar;
     var query = vector(DIMENSION);
     for (var distance : List.of(Distance.DOT, Distance.EUCLID)) {
-      probe(
+      probeStable(
           "score " + distance,
           scalar.score(distance, query, rows, 0),
           () -> best.score(distance, query, rows, 0));
@@ -80,6 +80,18 @@ final class KernelProbe {
         "between",
         scalar.between(Distance.DOT, rows, 0, 400, DIMENSION),
         () -> best.between(Distance.DOT, rows, 0, 400, DIMENSION));
+    var at = new int[] {0, 1, 2, 3};
+    var scores = new float[at.length];
+    for (var probed : List.of(query, vector(SIZE))) {
+      scalar.gather(Distance.DOT, probed, rows, at, at.length, scores);
+      probe(
+          "scattered " + probed.length,
+          sum(scores),
+          () -> {
+            best.gatherScattered(Distance.DOT, probed, rows, at, at.length, scores);
+            return sum(scores);
+          });
+    }
     var unit = CosineNormalizer.normalised(query);
     probe("normalised", unit[0], COSINE_SCRATCH_BYTES, () -> CosineNormalizer.normalised(unit)[0]);
   }
@@ -105,12 +117,12 @@ final class KernelProbe {
     var sums = new float[4];
     var codes = Arena.global().allocate(BinaryQuantizedBlockEncoder.bytes(SIZE));
     scalar.encode(middle, vector, codes, 0, 0, sums);
-    probe(
+    probeStable(
         "encode",
-        sums[3],
+        sum(sums),
         () -> {
           best.encode(middle, vector, codes, 0, 0, sums);
-          return sums[3];
+          return sum(sums);
         });
   }
 
@@ -138,6 +150,16 @@ final class KernelProbe {
         });
   }
 
+  /** Probes a kernel whose result must have the same bits before and after compilation. */
+  private static void probeStable(String name, double expected, DoubleSupplier kernel) {
+    double interpreted = kernel.getAsDouble();
+    probe(name, expected, kernel);
+    double compiled = kernel.getAsDouble();
+    if (compiled != interpreted) {
+      System.out.printf("fails %s: %s, but %s before compilation%n", name, compiled, interpreted);
+    }
+  }
+
   private static void probe(String name, double expected, DoubleSupplier kernel) {
     probe(name, expected, 0, kernel);
   }
@@ -161,6 +183,15 @@ final class KernelProbe {
       System.out.printf(
           "fails %s: %s, expected %s, %d bytes per call%n", name, result, expected, bytesPerCall);
     }
+  }
+
+  /** Adds in double precision, so that the last bit of each value shows in the result. */
+  private static double sum(float[] values) {
+    double sum = 0;
+    for (float value : values) {
+      sum += value;
+    }
+    return sum;
   }
 
   private static float[] vector(int dimension) {
