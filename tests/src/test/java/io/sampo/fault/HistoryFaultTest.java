@@ -64,8 +64,10 @@ class HistoryFaultTest {
     assertThat(reports).as("rerun with -Dseed=%d", seed).allMatch(RoundReport::isWell);
   }
 
+  /** Its two rounds restore about 60 times, which can take over 10 minutes on a busy machine. */
   @Test
   @Tag("long")
+  @Timeout(1800)
   void linearizableCollectionPassesPorcupineUnderAllFaults(@TempDir Path backups)
       throws InterruptedException {
     var cluster = clusters.cuttable(3);
