@@ -4,6 +4,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.system.Preallocation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -22,11 +23,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The native library maps its files, so an I/O error in it ends the process. It is therefore
  * given only files that were just verified, and a memtable that never fills. After the opening it
- * then starts no compaction for writes, and touches only the end of one log.
+ * then starts no compaction for writes, and touches only the end of one log. That end gets its disk
+ * blocks before each write, because another process can fill the disk at any moment.
  */
 final class Database implements AutoCloseable {
   /** The largest memtable that the native library accepts. It allocates only what it uses. */
   private static final int NATIVE_WRITE_BUFFER_BYTES = 1 << 30;
+
+  /** The native library extends its log with holes of up to this size, and maps them. */
+  private static final int MAPPING_BYTES = 1 << 20;
+
+  /** An upper bound for the type, the lengths and the headers that a change adds to the log. */
+  private static final int CHANGE_OVERHEAD_BYTES = 64;
 
   private static final int PROBE_BYTES = 64 << 10;
 
@@ -122,6 +130,7 @@ final class Database implements AutoCloseable {
           batch.put(change.key(), value);
         }
       }
+      reserveLog(changes);
       var options = new WriteOptions().sync(true);
       // Opening for writing fails once an error has made the file system read-only.
       disk.open(folder.resolve(LevelDb.CURRENT)).close();
@@ -132,6 +141,18 @@ final class Database implements AutoCloseable {
     writtenBytes += KeyValueBatch.sizeBytes(changes);
     if (mappedLog != null) {
       mappedBytes = Math.max(mappedBytes, ImmutableFileOperations.size(mappedLog));
+    }
+  }
+
+  /** Covers all that the library can have mapped after a batch. The factor is for block headers. */
+  private void reserveLog(List<KeyValueBatch.Change> changes) throws IOException {
+    if (mappedLog != null) {
+      long batchBytes =
+          2 * KeyValueBatch.sizeBytes(changes) + (long) CHANGE_OVERHEAD_BYTES * changes.size();
+      long endBytes = mappedBytes + batchBytes + MAPPING_BYTES;
+      if (!Preallocation.reserve(mappedLog, writtenBytes, endBytes - writtenBytes)) {
+        throw new IOException("No space left on device");
+      }
     }
   }
 

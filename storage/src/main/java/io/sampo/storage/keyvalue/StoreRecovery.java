@@ -46,7 +46,8 @@ record StoreRecovery(
       folder.witness().create(survey.database().orElse(complete).sequence());
     }
     recoverMirror(complete, survey.mirror().isPresent());
-    boolean allowsNative = nativeWorks && space.allowsNative(complete.checksums().sizeBytes());
+    boolean allowsNative =
+        nativeWorks && space.allowsNativeOpening(complete.checksums().sizeBytes());
     var database =
         survey
             .database()

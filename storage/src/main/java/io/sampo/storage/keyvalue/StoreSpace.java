@@ -3,6 +3,7 @@ package io.sampo.storage.keyvalue;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.system.Preallocation;
 import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 
@@ -15,7 +16,7 @@ import java.util.function.LongUnaryOperator;
 record StoreSpace(Path folder, LongUnaryOperator claim, long reserveBytes) {
   /**
    * The native library needs this many times the reserve, which makes 256 MiB on most disks. A full
-   * disk would crash it, and no check just before a write is enough, because others write too.
+   * disk would crash its opening, and others write between the check and the opening's end.
    */
   static final int NATIVE_RESERVE_FACTOR = 128;
 
@@ -41,6 +42,14 @@ record StoreSpace(Path folder, LongUnaryOperator claim, long reserveBytes) {
 
   boolean allowsNative(long bytes) {
     return claim.applyAsLong(0) - bytes >= NATIVE_RESERVE_FACTOR * reserveBytes;
+  }
+
+  /**
+   * An opening may rewrite all entries, from the log and from the tables. The space for that is
+   * also tried out, because the free space does not show the quota of a user.
+   */
+  boolean allowsNativeOpening(long entryBytes) {
+    return allowsNative(entryBytes) && Preallocation.fits(folder, 2 * entryBytes + TABLE_BYTES);
   }
 
   void requireForWrite(long bytes) {

@@ -11,6 +11,7 @@ import static org.assertj.core.api.InstanceOfAssertFactories.throwable;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.Tmpfs;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.UpdateOperation;
@@ -26,8 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -221,19 +220,14 @@ class DamageTest {
   }
 
   @Test
-  void aRealFullDiskIsReported() throws IOException, InterruptedException {
-    var mount = folder.resolve("small");
-    Files.createDirectories(mount);
-    if (!run("mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", mount.toString())) {
-      System.err.println("SKIPPED: the test of a real full disk needs the right to mount a tmpfs");
-      Assumptions.abort();
-    }
-    try (var rig =
-        new EngineHarness(
-            mount.resolve("shard"),
-            EngineHarness.plain(64, Distance.DOT),
-            LocalDisk.INSTANCE,
-            1 << 20)) {
+  void aRealFullDiskIsReported() throws IOException {
+    try (var disk = Tmpfs.mount(folder.resolve("small"), "2m");
+        var rig =
+            new EngineHarness(
+                disk.path().resolve("shard"),
+                EngineHarness.plain(64, Distance.DOT),
+                LocalDisk.INSTANCE,
+                1 << 20)) {
       rig.flush();
       var applied = new ArrayList<Point>();
       assertThat(
@@ -248,18 +242,6 @@ class DamageTest {
       assertThat(applied.size()).isGreaterThan(1000);
       assertThat(rig.all()).hasSameSizeAs(applied);
       assertThat(rig.search("", new float[64], 10)).hasSize(10);
-    } finally {
-      assertThat(run("umount", "-l", mount.toString())).isTrue();
-    }
-  }
-
-  private static boolean run(String... command) throws InterruptedException {
-    try {
-      var process = new ProcessBuilder(command).inheritIO().start();
-      return process.waitFor(10, TimeUnit.SECONDS) && process.exitValue() == 0;
-    } catch (IOException e) {
-      System.out.println(String.join(" ", command) + ": " + e.getMessage());
-      return false;
     }
   }
 }

@@ -9,10 +9,10 @@ import static io.sampo.storage.journal.JournalFixture.texts;
 import static io.sampo.storage.journal.JournalFixture.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.Tmpfs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -340,14 +340,16 @@ class DiskFaultTest {
   @ParameterizedTest
   @ValueSource(longs = {3 << 20, 0})
   void aRealDiskThatIsFullAndThenIsNot(long reserveBytes) throws Exception {
-    onSmallDisk(mount -> fillAndEmpty(mount, reserveBytes));
+    try (var disk = mountSmallDisk()) {
+      fillAndEmpty(disk.path(), reserveBytes);
+    }
   }
 
   /** Writes many times the disk's size; everything but the latest data is reclaimable history. */
   @Test
   void aRealDiskIsNeverFullBecauseOfHistory() throws Exception {
-    onSmallDisk(mount -> {
-      var settings = smallDiskSettings(mount, 3 << 20, NO_HISTORY_IS_GIVEN_UP);
+    try (var disk = mountSmallDisk()) {
+      var settings = smallDiskSettings(disk.path(), 3 << 20, NO_HISTORY_IS_GIVEN_UP);
       try (var journal = open(settings)) {
         for (long n = 1; n <= 6000; n++) {
           JournalFixture.writePadded(journal, "a", n, n, n % 7 == 0 ? 40_000 : 500);
@@ -360,25 +362,11 @@ class DiskFaultTest {
       try (var journal = open(settings)) {
         assertThat(assertKept(journal, "a")).isBetween(4000L, 5900L);
       }
-    });
+    }
   }
 
-  private interface OnDisk {
-    void run(Path mount) throws Exception;
-  }
-
-  private void onSmallDisk(OnDisk test) throws Exception {
-    var mount = folder.resolve("small");
-    Files.createDirectories(mount);
-    if (!ran("mount", "-t", "tmpfs", "-o", "size=12m", "tmpfs", mount.toString())) {
-      System.out.println("SKIPPED: a real full disk, because mounting a small tmpfs takes root");
-      abort("mounting a small tmpfs takes root");
-    }
-    try {
-      test.run(mount);
-    } finally {
-      assertThat(ran("umount", "-l", mount.toString())).isTrue();
-    }
+  private Tmpfs mountSmallDisk() throws IOException {
+    return Tmpfs.mount(folder.resolve("small"), "12m");
   }
 
   private static JournalSettings smallDiskSettings(
@@ -398,15 +386,6 @@ class DiskFaultTest {
         historyBytes,
         defaults.reclaimLag(),
         defaults.replayThreads());
-  }
-
-  private static boolean ran(String... command) throws IOException, InterruptedException {
-    try {
-      var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      return process.waitFor(10, TimeUnit.SECONDS) && process.exitValue() == 0;
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   private static void fillAndEmpty(Path mount, long reserveBytes) throws IOException {
