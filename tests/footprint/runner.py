@@ -46,7 +46,8 @@ class Entrant:
         try:
             return self._advance()
         except Exception as error:
-            self._fail("exceeded the time limit" if self._server.aborted else repr(error))
+            cause = f"{type(error).__name__}: {error}"  # repr omits the name of a missing file.
+            self._fail("exceeded the time limit" if self._server.aborted else cause)
             return False
         finally:
             watchdog.cancel()
