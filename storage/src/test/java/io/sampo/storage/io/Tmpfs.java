@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 /** A small file system that really runs out of space. */
 public record Tmpfs(Path path) implements AutoCloseable {
@@ -21,7 +22,8 @@ public record Tmpfs(Path path) implements AutoCloseable {
 
   private static boolean run(String... command) {
     try {
-      return new ProcessBuilder(command).start().onExit().join().exitValue() == 0;
+      var exit = new ProcessBuilder(command).start().onExit();
+      return exit.orTimeout(1, TimeUnit.MINUTES).join().exitValue() == 0;
     } catch (IOException _) {
       return false;
     }
