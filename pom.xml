@@ -3,7 +3,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.sampo</groupId>
   <artifactId>sampo</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Sampo</name>
   <description>A distributed vector database on Apache Pekko, wire-compatible with Qdrant 1.21.</description>

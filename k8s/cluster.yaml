@@ -156,7 +156,7 @@ spec:
                     app.kubernetes.io/name: sampo
       containers:
         - name: sampo
-          image: "sampo:0.6.0"
+          image: "sampo:0.7.0"
           imagePullPolicy: IfNotPresent
           workingDir: /data
           command: [/sampo/bin/pod, start]

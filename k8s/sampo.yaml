@@ -89,7 +89,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: sampo
-          image: "sampo:0.6.0"
+          image: "sampo:0.7.0"
           imagePullPolicy: IfNotPresent
           workingDir: /data
           command: [/sampo/bin/sampo]

@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.sampo</groupId><artifactId>sampo-actors</artifactId><version>0.6.0</version></parent>
+  <parent><groupId>io.sampo</groupId><artifactId>sampo-actors</artifactId><version>0.7.0</version></parent>
   <artifactId>sampo-listener</artifactId>
   <description>The sockets of REST and gRPC clients.</description>
   <dependencies>

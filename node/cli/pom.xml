@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.6.0</version><relativePath>../../pom.xml</relativePath></parent>
+  <parent><groupId>io.sampo</groupId><artifactId>sampo</artifactId><version>0.7.0</version><relativePath>../../pom.xml</relativePath></parent>
   <artifactId>sampo-cli</artifactId>
   <description>The commands: operating a cluster, and importing, loading and exporting data.</description>
   <properties>

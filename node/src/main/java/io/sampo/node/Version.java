@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 /** The versions that the server reports: its own, and the Qdrant version that clients check. */
 final class Version {
   /** Sampo's version. A test keeps it equal to that of the root POM. */
-  static final String SAMPO = "0.6.0";
+  static final String SAMPO = "0.7.0";
 
   /** The Qdrant API version that is served. Official clients compare it with their own. */
   static final String WIRE = "1.21.0";

@@ -6,7 +6,7 @@ package io.sampo.cluster.wire;
  */
 public final class PeerProtocolVersions {
   /** The oldest release that can run in one cluster with this build. */
-  static final String MIN_SUPPORTED_RELEASE = "0.5.0";
+  static final String MIN_SUPPORTED_RELEASE = "0.6.0";
 
   /**
    * Adds the identity of a connection's ends, the stages of a peer's removal, and bundles of reads.
@@ -16,14 +16,17 @@ public final class PeerProtocolVersions {
   /** Adds the reads of one query that share a view of a remote replica. */
   public static final int RELEASE_0_6 = 14;
 
+  /** The version of release 0.7.0. */
+  public static final int RELEASE_0_7 = 15;
+
   /**
    * The protocol version of the oldest supported release. Older peers are disconnected, so every
    * peer can be assumed to have it, even one that has not been reached.
    */
-  public static final int MIN_SUPPORTED = RELEASE_0_5;
+  public static final int MIN_SUPPORTED = RELEASE_0_6;
 
   /** The peer protocol version of this build. */
-  public static final int CURRENT = RELEASE_0_6;
+  public static final int CURRENT = RELEASE_0_7;
 
   private PeerProtocolVersions() {}
 }

@@ -183,7 +183,7 @@ class IdentityCheckTest {
       first.ask(at, PeerRpcService.JOIN, new byte[0], PATIENCE, 0);
       try (var old = port.accept()) {
         read(old);
-        write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 13, 0, 1, new byte[0]));
+        write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 14, 0, 1, new byte[0]));
         assertThat(read(old).kind()).isEqualTo(Frame.Kind.HELLO);
         write(old, Frame.hello(Hello.stranger(new UUID(5, 5), at), Verdict.ACCEPTED));
         var requests = List.of(read(old), read(old));
@@ -286,7 +286,7 @@ class IdentityCheckTest {
 
   /** Connects to the first member as a run of the second, up to the reply to its Hello. */
   private Socket connectAs(UUID run) throws IOException {
-    var socket = greet(PeerProtocolVersions.RELEASE_0_5);
+    var socket = greet(PeerProtocolVersions.MIN_SUPPORTED);
     write(socket, Frame.hello(new Hello(TestPeer.CLUSTER, 2, run, new PeerAddress("old", 1)), 1));
     return socket;
   }
@@ -307,9 +307,9 @@ class IdentityCheckTest {
       var request = ask(first, 2);
       try (var old = port.accept()) {
         assertThat(read(old).kind()).isEqualTo(Frame.Kind.GREETING);
-        write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 12, 0, 1, new byte[0]));
+        write(old, new Frame(Frame.Kind.ECHO, (byte) 0, 13, 0, 1, new byte[0]));
 
-        assertNotSent(request, "runs a release older than 0.5.0");
+        assertNotSent(request, "runs a release older than 0.6.0");
         assertThat(old.getInputStream().readAllBytes()).isEmpty();
         assertThat(first.announcedProtocol(2)).isEmpty();
       }

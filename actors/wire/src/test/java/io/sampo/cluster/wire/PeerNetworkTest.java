@@ -55,7 +55,7 @@ class PeerNetworkTest {
   private static final long ONE = 1;
   private static final long OTHER = 2;
 
-  /** A member of release 0.5.0, which a plain socket plays. */
+  /** A member of release 0.6.0, which a plain socket plays. */
   private static final long OLD = 3;
 
   private TestPeer other = TestPeer.start().as(OTHER);
@@ -410,7 +410,8 @@ class PeerNetworkTest {
   private static void echo(Socket socket) throws IOException {
     write(
         socket,
-        new Frame(Frame.Kind.ECHO, (byte) 0, PeerProtocolVersions.RELEASE_0_5, 0, 1, new byte[0]));
+        new Frame(
+            Frame.Kind.ECHO, (byte) 0, PeerProtocolVersions.MIN_SUPPORTED, 0, 1, new byte[0]));
   }
 
   private static void write(Socket socket, Frame frame) throws IOException {
@@ -463,7 +464,7 @@ class PeerNetworkTest {
     for (var buffer : Frame.hello(stranger, Hello.NOBODY).toBuffers()) {
       hello.append(HexFormat.of().formatHex(Frame.array(buffer)));
     }
-    try (var socket = connectAs(13, hello.toString())) {
+    try (var socket = connectAs(14, hello.toString())) {
       var in = new DataInputStream(socket.getInputStream());
       in.skipNBytes(in.readInt()); // the echo
       in.skipNBytes(in.readInt()); // the Hello
@@ -482,7 +483,7 @@ class PeerNetworkTest {
     log.start();
     logger.addAppender(log);
     try {
-      for (int protocol : new int[] {0, 9, 10, 11, 12}) {
+      for (int protocol : new int[] {0, 9, 10, 11, 12, 13}) {
         try (var socket = connectAs(protocol, "")) {
           assertThat(socket.getInputStream().read()).isNegative();
         }
@@ -494,7 +495,7 @@ class PeerNetworkTest {
     assertThat(log.list)
         .map(ILoggingEvent::getFormattedMessage)
         .anyMatch(line ->
-            line.matches("Peer old:6335 .* Upgrade all peers to 0.5.0 first, or stop all peers.*"));
+            line.matches("Peer old:6335 .* Upgrade all peers to 0.6.0 first, or stop all peers.*"));
   }
 
   /** The first release sends no echo, so its response is the first frame on the connection. */
