@@ -11,9 +11,9 @@ import javax.net.ssl.SSLEngine;
  * passes any bytes to the wrapped engine.
  *
  * <p>The client sends {@link #HELLO}, the server replies with a nonce, and the client sends proof
- * that it knows the key. A client that starts with anything else is assumed to run an older
- * release, and is accepted until the key is enforced. The server is not authenticated: it sends no
- * messages, and its address comes from an authenticated heartbeat.
+ * that it knows the key. A client that starts with anything else may not have the key yet, and is
+ * accepted until the key is enforced. The server is not authenticated: it sends no messages, and
+ * its address comes from an authenticated heartbeat.
  */
 public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
   /** First byte of the API key handshake. No Pekko frame or TLS record starts with it. */
@@ -42,7 +42,7 @@ public final class ApiKeyHandshakeSslEngine extends PreambleSslEngine {
     this.trusted = first == Stage.SEND_HELLO;
   }
 
-  /** Adds the API key handshake to an outgoing connection, once all peers support it. */
+  /** Adds the API key handshake to an outgoing connection, once all peers have the key. */
   public static SSLEngine connecting(PeerAuthenticationPolicy auth, SSLEngine inner) {
     return auth.clusterAuthenticates()
         ? new ApiKeyHandshakeSslEngine(auth, inner, Stage.SEND_HELLO)

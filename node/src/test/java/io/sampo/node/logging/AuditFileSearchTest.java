@@ -82,7 +82,7 @@ class AuditFileSearchTest {
         Map.of(
             "method",
             "cluster_status",
-            "api",
+            "operation",
             "GET /cluster",
             "auth_type",
             "Jwt",

@@ -27,7 +27,7 @@ public final class ReceiptCodec {
   /** The bit of that byte which shows that the tag's time follows. */
   private static final int HAS_TIME = 1 << 31;
 
-  /** The bit which shows that the version of the vectors follows. 0.3.0 cannot read it. */
+  /** The bit which shows that the version of the vectors follows. */
   private static final int HAS_VECTOR_VERSION = 1 << 30;
 
   private static final byte ABSENT = 0;

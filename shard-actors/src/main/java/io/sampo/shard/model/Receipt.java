@@ -10,10 +10,7 @@ import java.util.List;
  * @param millis the physical part of the operation's timestamp
  */
 public record Receipt(WriteId id, WriteEffect effect, long millis) {
-  /**
-   * Makes a replica that logs it forget all idempotency keys. A replica of 0.3.0 stores it as a
-   * receipt that matches no request.
-   */
+  /** Makes a replica that logs it forget all idempotency keys. */
   public static final Receipt FORGET_KEYS =
       new Receipt(new WriteId(new RequestId(0, 0, 0, 0L), List.of(), 0), WriteEffect.NONE, 0);
 

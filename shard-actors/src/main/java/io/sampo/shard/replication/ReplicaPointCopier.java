@@ -159,15 +159,9 @@ public final class ReplicaPointCopier {
                   .thenApply(_ -> remember(new Progress(transfer, holding, null))));
     }
 
-    /** Deletes all points. Beside a peer of 0.3.0, only this gives the replica missing vectors. */
+    /** Deletes all points. */
     private CompletionStage<?> empty() {
-      var done = replicas.prepareEmptying(id).thenCompose(_ -> apply(new UpdateOperation.Reset()));
-      return replicas
-          .schemas()
-          .of(id.collection())
-          .filter(schema -> schema.version() == 0)
-          .map(schema -> done.thenCompose(_ -> apply(new UpdateOperation.SetSchema(schema))))
-          .orElse(done);
+      return replicas.prepareEmptying(id).thenCompose(_ -> apply(new UpdateOperation.Reset()));
     }
 
     /** Applies an operation to the local replica only. Fails if the transfer has ended. */

@@ -47,7 +47,6 @@ public final class NestedPayloadEditResolver {
   /** Turns setting {@code payload} at the nested {@code key} into writes of top-level keys. */
   public static UpdateOperation set(
       LocalShardReader view, List<PointId> ids, Payload payload, JsonPath key, Reservation memory) {
-    PayloadEditor.checkDepth(payload, key); // older peers forward writes without checking this
     return resolved(view, ids, memory, (_, old) -> TopLevelPayloadDiff.set(old, payload, key));
   }
 

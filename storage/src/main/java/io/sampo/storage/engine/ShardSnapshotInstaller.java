@@ -89,8 +89,7 @@ public final class ShardSnapshotInstaller {
             other.schema(),
             other.indexes(),
             renumbered(other.segments(), renumber),
-            renumbered(other.tombstones(), renumber),
-            other.modifiers());
+            renumbered(other.tombstones(), renumber));
     for (var segment : other.allSegments()) {
       link(
           SegmentFiles.folder(frozen, segment.number()),

@@ -479,8 +479,7 @@ final class ShardWriter {
         schema,
         indexes.creations(),
         entries(points),
-        entries(tombstones),
-        indexing.modifiers());
+        entries(tombstones));
   }
 
   private List<Manifest.SegmentEntry> entries(WritableSegmentSet group) {

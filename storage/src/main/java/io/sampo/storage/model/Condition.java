@@ -24,7 +24,7 @@ public sealed interface Condition {
 
     /**
      * Returns a match that means the same with every index, because it is tested on the payload.
-     * Internal: grouping uses it. A peer of 0.5.0 takes it for an ordinary match.
+     * Internal: grouping uses it.
      */
     public static Field unindexed(JsonPath key, Match match) {
       return new Field(key, match, UNINDEXED, null, null, null, null, null, null, null);

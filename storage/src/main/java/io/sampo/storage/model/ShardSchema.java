@@ -11,7 +11,7 @@ import java.util.Map;
  * The vectors and payload indexes that a shard has, or must have.
  *
  * @param versions {@link VectorVersions#NONE} in a wanted schema leaves the shard's vectors alone,
- *     because a peer of 0.3.0 may change them by writes that overtake the catalog
+ *     because they may be newer than the catalog
  */
 public record ShardSchema(
     Map<String, VectorShape> vectors, VectorVersions versions, Map<JsonPath, FieldSchema> indexes) {

@@ -55,7 +55,7 @@ public sealed interface UpdateOperation {
 
   /**
    * Gives the shard these vectors and payload indexes, and drops all others. Each replica logs it
-   * for itself. The four operations above come only from clusters with a peer of 0.3.0.
+   * for itself. The four operations above occur only in the logs of 0.4.0 and earlier.
    */
   record SetSchema(ShardSchema schema) implements UpdateOperation {}
 

@@ -285,8 +285,7 @@ final class OperationWriter {
 
   private void schema(FieldSchema schema) {
     code(OperationWireCodes.FIELD_TYPE, schema.type());
-    // Only nested and BM25 indexes use the newer marker bytes, so older peers can still read the
-    // schemas of all other indexes.
+    // Only nested and BM25 indexes have these marker bytes.
     var nested = schema.params().nested();
     if (nested != null) {
       out.put((byte) OperationWireCodes.NESTED);

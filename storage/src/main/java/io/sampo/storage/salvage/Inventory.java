@@ -81,7 +81,7 @@ public record Inventory(Manifest manifest, boolean isListed, boolean knowsVector
                   segment.getKey(), false, false, fields, new SegmentFiles(Map.of())));
     }
     return new Inventory(
-        new Manifest(0, 0, new byte[0], 0, vectors, List.of(), points, tombstones, Map.of()),
+        new Manifest(0, 0, new byte[0], 0, vectors, List.of(), points, tombstones),
         false,
         knowsVectors);
   }

@@ -1,13 +1,11 @@
 package io.sampo.storage.segment;
 
 import io.sampo.storage.operation.LoggedOperation;
-import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.field.VectorSchema;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
@@ -21,8 +19,6 @@ import java.util.function.UnaryOperator;
  * @param indexes the operation that created each payload index
  * @param segments the point segments, oldest first; the last is appendable
  * @param tombstones the tombstone segments in the same order; empty if nothing was ever deleted
- * @param modifiers those of the sparse vectors, only for a server of 0.3.0 that receives the files
- *     in a snapshot: it corrupts a vector whose stored modifier differs from the collection's
  */
 public record Manifest(
     long operation,
@@ -32,15 +28,13 @@ public record Manifest(
     VectorSchema schema,
     List<LoggedOperation> indexes,
     List<SegmentEntry> segments,
-    List<SegmentEntry> tombstones,
-    Map<String, Modifier> modifiers) {
+    List<SegmentEntry> tombstones) {
   public static final String NAME = "manifest.json";
 
   public Manifest {
     indexes = List.copyOf(indexes);
     segments = List.copyOf(segments);
     tombstones = List.copyOf(tombstones);
-    modifiers = Map.copyOf(modifiers);
   }
 
   /** Returns the WAL position of the last operation that the flushed files contain. */
@@ -54,7 +48,7 @@ public record Manifest(
    */
   public Manifest frozen() {
     return new Manifest(
-        operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones, modifiers);
+        operation, 0, replicaState, nextSegment, schema, indexes, segments, tombstones);
   }
 
   /**
@@ -70,13 +64,12 @@ public record Manifest(
         schema.withVersions(versions),
         indexes,
         segments,
-        tombstones,
-        modifiers);
+        tombstones);
   }
 
   public Manifest withReplicaState(byte[] state) {
     return new Manifest(
-        operation, shift, state, nextSegment, schema, indexes, segments, tombstones, modifiers);
+        operation, shift, state, nextSegment, schema, indexes, segments, tombstones);
   }
 
   /** Returns a copy in which one segment lists other files. */
@@ -101,8 +94,7 @@ public record Manifest(
         schema,
         indexes,
         segments.stream().map(change).toList(),
-        tombstones.stream().map(change).toList(),
-        modifiers);
+        tombstones.stream().map(change).toList());
   }
 
   /** Returns a copy with another entry in place of a point segment. It may have a new number. */
@@ -115,8 +107,7 @@ public record Manifest(
         schema,
         indexes,
         segments.stream().map(entry -> entry.number == segment ? other : entry).toList(),
-        tombstones,
-        modifiers);
+        tombstones);
   }
 
   /** Returns true if {@linkplain SegmentEntry#isChecked all segments are checked}. */

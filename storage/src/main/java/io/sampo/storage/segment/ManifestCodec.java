@@ -10,7 +10,6 @@ import io.sampo.storage.operation.OperationCodec;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
-import io.sampo.storage.schema.Modifier;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
@@ -88,7 +87,7 @@ public final class ManifestCodec {
     json.writeStringField("replica_state", base64(manifest.replicaState()));
     json.writeNumberField("next_segment", manifest.nextSegment());
     json.writeNumberField("next_vector", manifest.schema().nextNumber());
-    writeVectors(manifest.schema().fields(), manifest, json);
+    writeVectors(manifest.schema().fields(), json);
     writeVersions(manifest.schema().versions(), json);
     json.writeArrayFieldStart("indexes");
     for (var index : manifest.indexes()) {
@@ -96,13 +95,12 @@ public final class ManifestCodec {
           base64(OperationCodec.toBytes(index.operation(), index.stamp(), index.number())));
     }
     json.writeEndArray();
-    writeSegments("segments", manifest.segments(), manifest, json);
-    writeSegments("graves", manifest.tombstones(), manifest, json);
+    writeSegments("segments", manifest.segments(), json);
+    writeSegments("graves", manifest.tombstones(), json);
     json.writeEndObject();
   }
 
-  private static void writeSegments(
-      String name, List<SegmentEntry> segments, Manifest manifest, JsonGenerator json)
+  private static void writeSegments(String name, List<SegmentEntry> segments, JsonGenerator json)
       throws IOException {
     json.writeArrayFieldStart(name);
     for (var segment : segments) {
@@ -110,7 +108,7 @@ public final class ManifestCodec {
       json.writeNumberField("number", segment.number());
       json.writeBooleanField("sealed", segment.sealed());
       json.writeBooleanField("sorted", segment.sorted());
-      writeVectors(segment.vectors(), manifest, json);
+      writeVectors(segment.vectors(), json);
       writeCounts(segment.counts(), json);
       if (segment.modifierChanged()) {
         json.writeBooleanField("modifier_changed", true);
@@ -164,33 +162,25 @@ public final class ManifestCodec {
     json.writeEndObject();
   }
 
-  private static void writeVectors(List<VectorField> fields, Manifest manifest, JsonGenerator json)
+  private static void writeVectors(List<VectorField> fields, JsonGenerator json)
       throws IOException {
     json.writeArrayFieldStart("vectors");
     for (var field : fields) {
       json.writeStartObject();
       json.writeNumberField("number", field.number());
       json.writeStringField("name", field.name());
-      switch (field.shape()) {
-        case VectorShape.Dense(var size, var distance, var multivector, var datatype) -> {
-          json.writeNumberField("size", size);
-          json.writeStringField("distance", distance.name());
-          json.writeBooleanField("multivector", multivector);
-          writeName(json, "datatype", datatype);
+      if (field.shape()
+          instanceof VectorShape.Dense(var size, var distance, var multivector, var datatype)) {
+        json.writeNumberField("size", size);
+        json.writeStringField("distance", distance.name());
+        json.writeBooleanField("multivector", multivector);
+        if (datatype != null) {
+          json.writeStringField("datatype", datatype.name());
         }
-        case VectorShape.Sparse _ ->
-            writeName(json, "modifier", manifest.modifiers().get(field.name()));
       }
       json.writeEndObject();
     }
     json.writeEndArray();
-  }
-
-  private static void writeName(JsonGenerator json, String field, @Nullable Enum<?> value)
-      throws IOException {
-    if (value != null) {
-      json.writeStringField(field, value.name());
-    }
   }
 
   private static String base64(byte[] bytes) {
@@ -281,8 +271,7 @@ public final class ManifestCodec {
             vectors(members), Math.toIntExact(members.number("next_vector")), versions(members)),
         indexes,
         segments(members.list("segments"), members),
-        format == OLDEST_FORMAT ? List.of() : segments(members.list("graves"), members),
-        modifiers(members));
+        format == OLDEST_FORMAT ? List.of() : segments(members.list("graves"), members));
   }
 
   private static VectorVersions versions(Members manifest) {
@@ -295,18 +284,6 @@ public final class ManifestCodec {
         .values
         .forEach((name, index) -> created.put((String) name, (Long) index));
     return new VectorVersions(members.number("version"), members.number("last_drop"), created);
-  }
-
-  private static Map<String, Modifier> modifiers(Members manifest) {
-    var modifiers = new HashMap<String, Modifier>();
-    for (var entry : manifest.list("vectors")) {
-      var field = Members.of(entry);
-      var modifier = field.optional(Modifier.class, "modifier");
-      if (modifier != null) {
-        modifiers.put(field.text("name"), modifier);
-      }
-    }
-    return modifiers;
   }
 
   private static List<SegmentEntry> segments(List<?> entries, Members shard) {
@@ -341,6 +318,7 @@ public final class ManifestCodec {
         members.values.containsKey("modifier_changed") || hasOtherModifier(members, shard));
   }
 
+  /** Only the manifests of 0.6.0 and earlier name the modifiers of sparse vectors. */
   private static boolean hasOtherModifier(Members segment, Members shard) {
     for (var entry : segment.list("vectors")) {
       var field = Members.of(entry).values;

@@ -14,9 +14,7 @@ import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.scoring.QuantizationPolicy;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -94,20 +92,6 @@ public record VectorIndexPolicy(CollectionConfig config, SegmentPayloadIndexes p
     return config.rescoring() == null || quantization(field) == null
         ? RescoringStrategy.AUTO
         : config.rescoring();
-  }
-
-  /** Returns the modifiers that are set, by vector name. */
-  public Map<String, Modifier> modifiers() {
-    var modifiers = new HashMap<String, Modifier>();
-    config
-        .params()
-        .sparseVectors()
-        .forEach((name, params) -> {
-          if (params.modifier() != null) {
-            modifiers.put(name, params.modifier());
-          }
-        });
-    return modifiers;
   }
 
   /** Returns true for a sparse field with the IDF modifier. */

@@ -15,9 +15,6 @@ import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import io.sampo.storage.segment.Manifest;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -93,17 +90,5 @@ class ModifierChangeTest {
 
       assertThat(score(rig)).isEqualTo(1);
     }
-  }
-
-  @Test
-  void manifestGivesRelease03TheCurrentModifierInEverySegment() throws IOException {
-    try (var rig = new EngineHarness(folder, config(Modifier.NONE))) {
-      rig.engine().configure(config(Modifier.IDF));
-      upsert(rig);
-      rig.flush();
-    }
-    assertThat(Files.readString(folder.resolve(Manifest.NAME)))
-        .contains("\"name\":\"t\",\"modifier\":\"IDF\"")
-        .doesNotContain("\"name\":\"t\"}", "NONE");
   }
 }

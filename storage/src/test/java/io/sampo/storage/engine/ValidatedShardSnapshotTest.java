@@ -255,8 +255,7 @@ class ValidatedShardSnapshotTest {
                 old.schema(),
                 old.indexes(),
                 Stream.concat(Stream.of(changed), old.segments().stream().skip(1)).toList(),
-                old.tombstones(),
-                old.modifiers())));
+                old.tombstones())));
   }
 
   private static int crc(byte[] bytes) {

@@ -206,8 +206,7 @@ class SparseSearchTest {
             now.schema(),
             now.indexes(),
             segments,
-            now.tombstones(),
-            now.modifiers());
+            now.tombstones());
     disk.replace(file, ManifestCodec.encode(before));
   }
 

@@ -22,8 +22,7 @@ class ManifestCodecTest {
         VectorSchema.of(List.of()),
         List.of(),
         List.of(new Manifest.SegmentEntry(1, false, false, List.of(), new SegmentFiles(Map.of()))),
-        tombstones,
-        Map.of());
+        tombstones);
   }
 
   @Test

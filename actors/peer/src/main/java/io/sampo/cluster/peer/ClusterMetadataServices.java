@@ -194,8 +194,7 @@ final class ClusterMetadataServices implements MetadataServices {
             others.controlCalls(),
             parts.lineage(),
             others::isHeard,
-            member -> network.liveRunOf(member.value()),
-            placement::replace),
+            member -> network.liveRunOf(member.value())),
         parts.executors().joins());
   }
 

@@ -57,8 +57,7 @@ final class ControlPlaneWiring {
     commands =
         new MetadataCommandClient(
             group,
-            ClaimGuard.start(
-                relay, group, others.controlCalls(), others.versions(), settings.scheduler()),
+            ClaimGuard.start(relay, group, others.controlCalls(), settings.scheduler()),
             others.versions(),
             parts.metadata().catalog(),
             parts.self(),

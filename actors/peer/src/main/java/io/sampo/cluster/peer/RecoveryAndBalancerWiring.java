@@ -25,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -122,14 +121,6 @@ final class RecoveryAndBalancerWiring {
         new CommandBatcher(propose)::submit,
         settings.nanoTime(),
         balancer::isSmall);
-  }
-
-  /** Requests replacements for the replicas of a peer that is about to be removed. */
-  CompletionStage<Boolean> replace(PeerId gone) {
-    return balancer
-        .replacement(gone)
-        .map(propose)
-        .orElseGet(() -> CompletableFuture.completedStage(true));
   }
 
   /** Returns true if the peer can take part in transfers, and so may keep its replicas. */

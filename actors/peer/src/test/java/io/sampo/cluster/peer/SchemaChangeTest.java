@@ -189,8 +189,7 @@ class SchemaChangeTest {
                 stray,
                 old.indexes(),
                 old.segments(),
-                old.tombstones(),
-                old.modifiers())));
+                old.tombstones())));
 
     var upgraded = peers.restart(peer);
 

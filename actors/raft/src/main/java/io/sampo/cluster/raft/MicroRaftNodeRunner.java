@@ -192,9 +192,7 @@ final class MicroRaftNodeRunner implements MicroRaftExecutor.TaskRunner {
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
       var to = MicroRaftMemberId.member(target);
-      var bytes =
-          codec.encode(
-              to, message, transport.readsHistory(to) ? history.attachedTo(message, to) : null);
+      var bytes = codec.encode(to, message, history.attachedTo(message, to));
       if (bytes.length <= RaftTransport.MAX_MESSAGE_BYTES) {
         transport.send(to, bytes);
       }

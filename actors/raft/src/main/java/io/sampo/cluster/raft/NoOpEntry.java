@@ -6,6 +6,6 @@ package io.sampo.cluster.raft;
  * @param tenure the id of the {@link LogHistory.Tenure} that it begins
  */
 record NoOpEntry(long tenure) {
-  /** The entry as releases before 0.6.0 know it. */
+  /** The entry as the logs of releases before 0.6.0 have it. */
   static final NoOpEntry ENTRY = new NoOpEntry(LogHistory.Tenure.NO_ID);
 }

@@ -64,7 +64,7 @@ final class RaftCodec {
     record Damaged(String reason) implements Incoming {}
   }
 
-  /** Encodes a message. Without a history, releases before 0.6.0 can read it. */
+  /** Encodes a message. A response has no history. */
   byte[] encode(MemberId to, RaftMessage message, @Nullable LogHistory history) {
     var out = new ByteWriter();
     out.int8(history == null ? VERSION : VERSION_WITH_HISTORY)
@@ -75,11 +75,7 @@ final class RaftCodec {
       case AppendEntriesRequest m -> {
         head(out, APPEND, m).int32(m.getPreviousLogTerm()).int64(m.getPreviousLogIndex());
         out.int64(m.getCommitIndex()).int32(m.getLogEntries().size());
-        m.getLogEntries()
-            .forEach(
-                history == null
-                    ? entry -> RaftEntryAndSnapshotCodec.writeWithoutTenure(out, entry)
-                    : entry -> RaftEntryAndSnapshotCodec.write(out, entry));
+        m.getLogEntries().forEach(entry -> RaftEntryAndSnapshotCodec.write(out, entry));
         out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
       }
       case AppendEntriesSuccessResponse m ->

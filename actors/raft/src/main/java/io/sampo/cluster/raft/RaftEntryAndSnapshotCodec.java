@@ -40,13 +40,6 @@ final class RaftEntryAndSnapshotCodec {
     operation(out, entry.getOperation());
   }
 
-  /** Writes an entry in the form that releases before 0.6.0 read. */
-  static void writeWithoutTenure(ByteWriter out, LogEntry entry) {
-    out.int64(entry.getIndex()).int32(entry.getTerm());
-    operation(
-        out, entry.getOperation() instanceof NoOpEntry ? NoOpEntry.ENTRY : entry.getOperation());
-  }
-
   static LogEntry entry(ByteReader in) {
     return MODELS
         .createLogEntryBuilder()

@@ -8,13 +8,6 @@ public interface RaftTransport {
   /** Returns true if a message from the member arrived recently. */
   boolean isReachable(MemberId member);
 
-  /**
-   * Returns false if the member is known to run a release that cannot read a {@link LogHistory}.
-   */
-  default boolean readsHistory(MemberId member) {
-    return true;
-  }
-
   /** Maximum size of an encoded message. */
   int MAX_MESSAGE_BYTES = 4 << 20;
 }

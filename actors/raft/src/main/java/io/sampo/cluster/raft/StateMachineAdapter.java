@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A snapshot's first chunk holds the state's applied index. It can exceed the snapshot's index,
  * because after a restart MicroRaft replays from its last snapshot while the persisted state does
- * not roll back. The {@link LogHistory} follows, which releases before 0.6.0 ignore and omit.
+ * not roll back. The {@link LogHistory} follows, except in a snapshot of 0.5.0 or earlier.
  */
 final class StateMachineAdapter implements StateMachine {
   private final RaftStateMachine state;

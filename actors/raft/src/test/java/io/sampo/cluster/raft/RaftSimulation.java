@@ -267,7 +267,6 @@ final class RaftSimulation {
     may(3, () -> any().ifPresent(member -> member.crashInWrite(random.nextInt(12))));
     may(12, this::restart);
     may(3, () -> any().ifPresent(this::failWrites));
-    may(2, () -> any().ifPresent(member -> member.sendHistory(random.nextBoolean())));
     may(5, this::split);
     may(5, network::heal);
     may(2, () -> any().ifPresent(this::slow));
@@ -444,7 +443,6 @@ final class RaftSimulation {
     network.faults(0, 0, 0);
     for (var member : members.values()) {
       member.failWritesUntil(0);
-      member.sendHistory(true);
       member.crashInWrite(-1);
       member.start();
     }

@@ -30,7 +30,6 @@ final class SimMember {
   private long failingUntilNanos;
   private int writesToPowerCut = -1;
   private int highestTerm;
-  private boolean sendsHistory = true;
 
   SimMember(
       RaftStartMode start,
@@ -184,11 +183,6 @@ final class SimMember {
     writesToPowerCut = number;
   }
 
-  /** Chooses between the messages of this release and those of 0.5.0. */
-  void sendHistory(boolean sends) {
-    sendsHistory = sends;
-  }
-
   void delayWrites(long nanos) {
     writeDelayNanos = nanos;
   }
@@ -220,11 +214,6 @@ final class SimMember {
       if (!of.ended()) {
         network.send(of.nanoTime(), id, to, message);
       }
-    }
-
-    @Override
-    public boolean readsHistory(MemberId member) {
-      return sendsHistory;
     }
 
     @Override

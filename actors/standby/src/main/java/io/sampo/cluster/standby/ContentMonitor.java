@@ -122,7 +122,7 @@ final class ContentMonitor {
 
   private Optional<Difference> find(UUID collection, Follower follower, Listing listing) {
     if (follower.error() == null) {
-      return follower.progress().comparison() == null && listing.countsPoints()
+      return follower.progress().comparison() == null
           ? PointCounts.ifUnequal(site, remote, collection).map(PointCounts::difference)
           : Optional.empty();
     }

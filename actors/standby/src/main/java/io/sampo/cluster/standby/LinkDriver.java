@@ -78,13 +78,7 @@ final class LinkDriver implements ClaimedJob.Worker {
     this.term = term;
     channel = new SourceChannel(remote, site.scheduler());
     contentMonitor = new ContentMonitor(site, remote, followers);
-    pointMonitor =
-        new PointMonitor(
-            site,
-            remote,
-            followers,
-            () -> Optional.ofNullable(listing).filter(Listing::countsPoints).isPresent(),
-            () -> stopped);
+    pointMonitor = new PointMonitor(site, remote, followers, () -> stopped);
   }
 
   /** Returns true if the link exists and has this driver's term. */

@@ -3,7 +3,6 @@ package io.sampo.cluster.standby;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +28,6 @@ public record LinkStatus(
     List<String> ownCollections) {
   public static final LinkStatus PRIMARY =
       new LinkStatus(null, List.of(), false, null, null, null, List.of(), List.of(), List.of());
-
-  /** Replaces the last two lists with empty ones if they are absent, as from a leader of 0.3.0. */
-  public LinkStatus {
-    differences = Objects.requireNonNullElse(differences, List.of());
-    ownCollections = Objects.requireNonNullElse(ownCollections, List.of());
-  }
 
   public enum State {
     /** Its points are being compared with the source's, and copied. */

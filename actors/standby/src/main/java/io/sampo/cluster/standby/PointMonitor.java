@@ -50,7 +50,6 @@ final class PointMonitor {
   private final Site site;
   private final Remote remote;
   private final Map<UUID, Follower> followers;
-  private final BooleanSupplier isSupported;
   private final BooleanSupplier stopped;
   private final Map<Follower, Map<Optional<ShardKey>, PointScan>> scans = new ConcurrentHashMap<>();
 
@@ -58,18 +57,11 @@ final class PointMonitor {
    * Creates a monitor.
    *
    * @param followers by local collection; the link's driver keeps changing this map
-   * @param isSupported false while the remote's release is unknown, or is 0.3.0
    */
-  PointMonitor(
-      Site site,
-      Remote remote,
-      Map<UUID, Follower> followers,
-      BooleanSupplier isSupported,
-      BooleanSupplier stopped) {
+  PointMonitor(Site site, Remote remote, Map<UUID, Follower> followers, BooleanSupplier stopped) {
     this.site = site;
     this.remote = remote;
     this.followers = followers;
-    this.isSupported = isSupported;
     this.stopped = stopped;
   }
 
@@ -89,7 +81,7 @@ final class PointMonitor {
   }
 
   private void takeTurn(Follower follower) {
-    if (isRunning() && isSupported.getAsBoolean()) {
+    if (isRunning()) {
       long startNanos = nanos();
       boolean _ =
           tryVisit(follower, (scan, version) -> scan.isDue(version, nanos()), newTimeLimit(TURN));
@@ -115,9 +107,6 @@ final class PointMonitor {
    * most {@link #CATCH_UP_TIMEOUT}. Blocks.
    */
   void catchUp() {
-    if (!isSupported.getAsBoolean()) {
-      return;
-    }
     var hasTime = newTimeLimit(CATCH_UP_TIMEOUT);
     long sinceNanos = nanos();
     var visits = CompletableFuture.runAsync(() -> catchUp(sinceNanos, hasTime), site.executor());

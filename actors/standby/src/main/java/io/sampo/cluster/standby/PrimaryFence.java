@@ -1,7 +1,6 @@
 package io.sampo.cluster.standby;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.StandbyRules;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -12,7 +11,6 @@ import io.sampo.cluster.standby.remote.SourceRequest;
 import io.sampo.storage.model.RejectedException;
 import java.util.ArrayList;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -46,8 +44,7 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     if (site.link().isEmpty()) {
       request.copies().keySet().forEach(id -> versions.checkSettled(site.entry(id)));
       var link = reverseLink(request);
-      var names = Objects.requireNonNullElse(request.names(), request.collections());
-      var fence = new ArrayList<>(new FollowedNames(link, names).store());
+      var fence = new ArrayList<>(new FollowedNames(link, request.names()).store());
       fence.addFirst(StandbyKey.FENCED_MILLIS.set(site.clock().millis()));
       site.commitAll(null, fence);
       LOG.info("Rejecting writes for a switchover to remote {}", link.remote());
@@ -91,7 +88,6 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
         continue;
       }
       if (request.switchover().equals(listing.takeover())) {
-        checkNames(site.state(), request, listing);
         return new StandbyLink(
             site.ids().get(),
             remote.getKey(),
@@ -104,37 +100,5 @@ record PrimaryFence(Site site, Map<String, Remote> remotes) {
     throw StandbyErrors.rejected(
         "the primary cannot follow the standby, because none of the `remotes` in its configuration reaches it"
             + errors);
-  }
-
-  /**
-   * Rejects a switchover after which a collection or alias on the standby would not mean what it
-   * does here. Later standbys check that themselves, but one of 0.3.0 does not.
-   */
-  static void checkNames(CatalogState catalog, SourceRequest.Fence request, Listing standby) {
-    for (var copy : standby.collections()) {
-      if (copy.follows() != null && !request.copies().containsKey(copy.follows())) {
-        throw StandbyErrors.rejected(
-            "the standby's collection `%s` follows nothing, and would become writable. Delete it there"
-                .formatted(copy.name()));
-      }
-    }
-    var copies = standby.byName();
-    catalog
-        .aliases()
-        .forEach((alias, target) -> {
-          var holder = copies.get(standby.aliases().getOrDefault(alias, alias));
-          boolean followed =
-              catalog
-                  .resolve(target)
-                  .filter(one -> request.copies().containsKey(one.uuid()))
-                  .isPresent();
-          if (followed
-              && holder != null
-              && (holder.follows() == null || holder.name().equals(alias))) {
-            throw StandbyErrors.rejected(
-                "alias `%s` points at `%s`, but the standby uses this name for `%s`. Delete the name there"
-                    .formatted(alias, target, holder.name()));
-          }
-        });
   }
 }

@@ -10,7 +10,6 @@ import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.standby.remote.Listing;
 import io.sampo.shard.model.ReplicaId;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -75,7 +74,7 @@ record ReplicaMirror(CollectionEntry entry, Listing.Item source, int peers) {
   }
 
   private Stream<Shortage> shortages() {
-    return Objects.requireNonNullElse(source.keys(), List.<ShardKeyProperties>of()).stream()
+    return source.keys().stream()
         .flatMap(key ->
             entry.key(key.key()).stream()
                 .map(own ->

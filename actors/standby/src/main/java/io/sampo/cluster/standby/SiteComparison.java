@@ -33,11 +33,7 @@ final class SiteComparison {
     this.catalog = catalog;
     this.peers = peers;
     followed = FollowedNames.of(catalog, link).resolve(listing);
-    maySwitch =
-        link.isSwitching()
-            || listing.takeover() != null
-            || listing.fence() != null
-            || !listing.countsPoints();
+    maySwitch = link.isSwitching() || listing.takeover() != null || listing.fence() != null;
     remote = link.remote();
     sources = listing.byName();
     aliases = new AliasMirror(catalog, followed.link(), listing);

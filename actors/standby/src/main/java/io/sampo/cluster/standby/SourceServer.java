@@ -162,11 +162,6 @@ record SourceServer(Site site, PrimaryFence fence, CatalogBarrier barrier) {
                 .count()
             == 1
         : "not exactly one of a definition, a gap and operations";
-    if (next.rollback() != null && next.rollback() != Gap.Rollback.NONE && !read.knowsRollbacks()) {
-      throw StandbyErrors.unavailable(
-          next.gap()
-              + ". The standby keeps its points: promote it, upgrade it, or overwrite the collection");
-    }
     return next;
   }
 

@@ -67,11 +67,8 @@ record Takeover(
       }
       new RoleAssigner(site, remote, link, listing).mirrorAliases();
       Difference.checkSwitchover(site.compare(link, listing).differences());
-      if (listing.countsPoints()) {
-        Difference.checkSwitchover(
-            callInTime(
-                this::comparePoints, "the points have not been compared in time", startNanos));
-      }
+      Difference.checkSwitchover(
+          callInTime(this::comparePoints, "the points have not been compared in time", startNanos));
       promote();
     } finally {
       channel.setSwitchover(false, null);
@@ -162,8 +159,7 @@ record Takeover(
     try {
       return PointCounts.ifUnequal(site, remote, collection);
     } catch (RejectedException _) {
-      // A peer of 0.3.0 cannot count. The counts are only a second check, because the feed has
-      // delivered every write.
+      // The counts are only a second check, because the feed has delivered every write.
       return Optional.empty();
     }
   }

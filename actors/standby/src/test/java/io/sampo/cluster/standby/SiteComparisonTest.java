@@ -17,11 +17,8 @@ import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.standby.remote.Definition;
 import io.sampo.cluster.standby.remote.Listing;
-import io.sampo.cluster.standby.remote.SourceCodec;
-import io.sampo.cluster.standby.remote.SourceRequest;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.schema.ShardingMethod;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -314,27 +311,5 @@ class SiteComparisonTest {
         .containsExactlyInAnyOrder("recreated", "late");
     assertThat(new Failback(new Cluster().create("own").state, west.listing()).leftovers(all))
         .isEmpty();
-  }
-
-  @Test
-  void thePrimaryChecksTheNamesOfAStandbyOfAnEarlierRelease() {
-    copy("c");
-    var json =
-        "{'kind':'fence','switchover':'%s','link':'%s','collections':[],'copies':{'%s':'%s'}}"
-            .formatted(ALL.id(), ALL.id(), east.entry("c").uuid(), west.entry("c").uuid());
-    var fence =
-        (SourceRequest.Fence)
-            SourceCodec.readRequest(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
-    east.alias("live", "c");
-    PrimaryFence.checkNames(east.state, fence, west.listing());
-
-    west.create("live");
-    assertThatThrownBy(() -> PrimaryFence.checkNames(east.state, fence, west.listing()))
-        .hasMessageContaining("alias `live`");
-    west.delete("live");
-    copy("deleted");
-    east.delete("deleted");
-    assertThatThrownBy(() -> PrimaryFence.checkNames(east.state, fence, west.listing()))
-        .hasMessageContaining("`deleted` follows nothing");
   }
 }

@@ -100,7 +100,7 @@ final class Handshake {
     if (otherEnforces) {
       warn(other, "demands an API key, and this peer has none");
     } else if (auth.isEnabled()) {
-      warn(other, "has no API key, or runs an earlier build");
+      warn(other, "has no API key");
     }
     return Optional.empty();
   }

@@ -168,14 +168,6 @@ public final class PeerNetwork implements AutoCloseable {
     return identity.whenSuperseded();
   }
 
-  /**
-   * Returns a member's {@link PeerProtocolVersions} version. If the member has not connected yet,
-   * returns the oldest supported version.
-   */
-  public int protocolOf(long member) {
-    return announcedProtocol(member).orElse(PeerProtocolVersions.MIN_SUPPORTED);
-  }
-
   /** Returns the version that a member announced when it last connected to this process. */
   public Optional<Integer> announcedProtocol(long member) {
     return isSelf(member)

@@ -2,18 +2,16 @@ package io.sampo.cluster.wire;
 
 /**
  * The versions of the peer protocol. A message type may be sent only to peers whose {@linkplain
- * PeerNetwork#protocolOf version} has it.
+ * PeerNetwork#announcedProtocol version} has it.
  */
 public final class PeerProtocolVersions {
   /** The oldest release that can run in one cluster with this build. */
   static final String MIN_SUPPORTED_RELEASE = "0.6.0";
 
-  /**
-   * Adds the identity of a connection's ends, the stages of a peer's removal, and bundles of reads.
-   */
+  /** The version of release 0.5.0, on which the replay of a stored Raft log depends. */
   public static final int RELEASE_0_5 = 13;
 
-  /** Adds the reads of one query that share a view of a remote replica. */
+  /** The version of release 0.6.0. */
   public static final int RELEASE_0_6 = 14;
 
   /** The version of release 0.7.0. */

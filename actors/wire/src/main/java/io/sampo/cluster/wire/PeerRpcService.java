@@ -45,13 +45,13 @@ public enum PeerRpcService {
   /** What peers know of each other's faults. */
   OBSERVATIONS(24, Lane.SMALL),
 
-  /** A one-way renewal of the views that a peer's reads hold. Releases before 0.6.0 lack it. */
+  /** A one-way renewal of the views that a peer's reads hold. */
   VIEW_LEASES(25, Lane.BULK),
 
-  /** A request for what is left of a damaged shard. Releases before 0.6.0 lack it. */
+  /** A request for what is left of a damaged shard. */
   SALVAGE(28, Lane.BULK),
 
-  /** A test of the link to a peer, which responds at once. Releases before 0.6.0 lack it. */
+  /** A test of the link to a peer, which responds at once. */
   PING(29, Lane.SMALL);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */

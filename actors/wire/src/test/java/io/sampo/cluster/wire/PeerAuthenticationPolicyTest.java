@@ -19,7 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** API keys on the peer port. A peer without keys behaves on the wire as earlier builds do. */
+/** API keys on the peer port. */
 class PeerAuthenticationPolicyTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final String HOST = "127.0.0.1";
@@ -91,7 +91,8 @@ class PeerAuthenticationPolicyTest {
 
     assertTalk(peer("old").enforcing(), both);
     assertTalk(both, rotated);
-    assertThat(both.network().protocolOf(rotated.id())).isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(both.network().announcedProtocol(rotated.id()))
+        .contains(PeerProtocolVersions.CURRENT);
   }
 
   @Test
@@ -101,8 +102,7 @@ class PeerAuthenticationPolicyTest {
     for (var other : List.of(peer("wrong"), peer())) {
       assertRejected(other, member);
       assertRejected(member, other);
-      assertThat(member.network().protocolOf(other.id()))
-          .isEqualTo(PeerProtocolVersions.MIN_SUPPORTED);
+      assertThat(member.network().announcedProtocol(other.id())).isEmpty();
     }
   }
 

@@ -434,14 +434,14 @@ class PeerNetworkTest {
   @Test
   void peersLearnWhatTheOtherUnderstandsWhicheverOfThemConnects() throws Exception {
     other.network().onRequest(PeerRpcService.JOIN, CompletableFuture::completedFuture);
-    assertThat(one.network().protocolOf(OTHER)).isEqualTo(PeerProtocolVersions.MIN_SUPPORTED);
+    assertThat(one.network().announcedProtocol(OTHER)).isEmpty();
 
     // The handshake response arrives before the response to this request.
     get(ask(PeerRpcService.JOIN, new byte[0], PATIENCE));
 
-    assertThat(one.network().protocolOf(OTHER)).isEqualTo(PeerProtocolVersions.CURRENT);
-    assertThat(other.network().protocolOf(ONE)).isEqualTo(PeerProtocolVersions.CURRENT);
-    assertThat(one.network().protocolOf(ONE)).isEqualTo(PeerProtocolVersions.CURRENT);
+    assertThat(one.network().announcedProtocol(OTHER)).contains(PeerProtocolVersions.CURRENT);
+    assertThat(other.network().announcedProtocol(ONE)).contains(PeerProtocolVersions.CURRENT);
+    assertThat(one.network().announcedProtocol(ONE)).contains(PeerProtocolVersions.CURRENT);
   }
 
   /** Sends a greeting with that version, {@code hello} and a request, as releases encode them. */

@@ -67,7 +67,7 @@ final class BackupCommands {
   private BackupCommands() {}
 
   @Command(name = "create", description = "Back up collections from all peers.")
-  static final class Create extends ClientCommand {
+  static final class Create extends AdminCommand {
     @Parameters(
         paramLabel = "COLLECTION",
         converter = NonEmptyNameConverter.class,
@@ -99,7 +99,7 @@ final class BackupCommands {
   }
 
   @Command(name = "list", description = "List backups, oldest first.")
-  static final class ListAll extends ClientCommand {
+  static final class ListAll extends AdminCommand {
     @Override
     CommandExitCode run(Session session) throws AdminException, InterruptedException {
       var warnings = new ArrayList<String>();
@@ -115,7 +115,8 @@ final class BackupCommands {
                 backup.schedule(), backup.archive() == null ? "-" : "(archive)"),
             TerminalTextFormatter.list(backup.collections()));
       }
-      if (PeerWarning.checkPeers(session, "backups", warnings) && backups.isEmpty()) {
+      warnings.forEach(session::warn);
+      if (warnings.isEmpty() && backups.isEmpty()) {
         session.terminal().note("No backups. " + WHERE_STORED);
       }
       session.result(backups.stream().map(Result::of).toList(), table.lines());
@@ -129,7 +130,7 @@ final class BackupCommands {
         "Check that a backup can be restored, by reading all of it.",
         "For the base of an archive, this includes the archived operations up to the next base."
       })
-  static final class Verify extends ClientCommand {
+  static final class Verify extends AdminCommand {
     @Parameters(
         paramLabel = "BACKUP",
         converter = NonEmptyNameConverter.class,
@@ -159,7 +160,7 @@ final class BackupCommands {
   }
 
   @Command(name = "delete", description = "Delete a backup. Other backups stay complete.")
-  static final class Delete extends ClientCommand {
+  static final class Delete extends AdminCommand {
     @Parameters(
         paramLabel = "BACKUP",
         converter = NonEmptyNameConverter.class,

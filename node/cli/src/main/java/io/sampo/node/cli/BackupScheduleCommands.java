@@ -33,7 +33,7 @@ final class BackupScheduleCommands {
   private BackupScheduleCommands() {}
 
   @Command(name = "set", description = "Create or replace a schedule. A new one runs at once.")
-  static final class Put extends ClientCommand {
+  static final class Put extends AdminCommand {
     @Parameters(
         index = "0",
         paramLabel = "SCHEDULE",
@@ -97,7 +97,7 @@ final class BackupScheduleCommands {
   }
 
   @Command(name = "list", description = "List schedules and their last backups.")
-  static final class ListAll extends ClientCommand {
+  static final class ListAll extends AdminCommand {
     @Override
     CommandExitCode run(Session session) throws AdminException, InterruptedException {
       var json = new BackupClient(session.client()).schedules();
@@ -136,7 +136,7 @@ final class BackupScheduleCommands {
   }
 
   @Command(name = "delete", description = "Delete a schedule. Its backups remain.")
-  static final class Delete extends ClientCommand {
+  static final class Delete extends AdminCommand {
     @Parameters(
         paramLabel = "SCHEDULE",
         converter = NonEmptyNameConverter.class,

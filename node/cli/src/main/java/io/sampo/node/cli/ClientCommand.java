@@ -1,6 +1,7 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.options.ConnectionOptions;
 import io.sampo.node.cli.session.CommandContext;
 import io.sampo.node.cli.session.CommandExitCode;
@@ -39,6 +40,9 @@ abstract class ClientCommand {
     }
   }
 
+  /** Rejects a server with which this command cannot work. */
+  void checkServer(RestClient client) throws CommandFailure, InterruptedException {}
+
   abstract CommandExitCode run(Session session)
       throws CommandFailure, AdminException, InterruptedException;
 
@@ -46,6 +50,7 @@ abstract class ClientCommand {
       throws CommandFailure, InterruptedException {
     var url = connection.url(context.environment());
     try (var client = connection.client(context.environment())) {
+      checkServer(client);
       return run(
           new Session(
               url, client, context.terminal(), context.environment(), context.ticker(), json));

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "drain",
     description = "Move all replicas off a peer and remove it from the cluster.")
-final class DrainCommand extends ClientCommand {
+final class DrainCommand extends AdminCommand {
   private static final String IF_UNFINISHED =
       "A started drain continues. Run the command again to wait for it, or add --cancel.";
   private static final String IF_STRANDED =

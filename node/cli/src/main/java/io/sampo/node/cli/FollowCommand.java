@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 
 /** The {@code sampo follow} command, which makes a cluster the standby of another. */
 @Command(name = "follow", description = "Make this cluster a read-only standby of another.")
-final class FollowCommand extends ClientCommand {
+final class FollowCommand extends AdminCommand {
   private static final String IF_UNFINISHED =
       "The cluster goes on following. See 'sampo status', or run the command again.";
 

@@ -1,7 +1,6 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.RestoreProgressClient;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
 import io.sampo.node.cli.session.CommandExitCode;
@@ -17,7 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "fork",
     description = "Create a writable copy of a collection that shares its files.")
-final class ForkCommand extends ClientCommand {
+final class ForkCommand extends AdminCommand {
   private static final String IF_UNFINISHED =
       "The fork may continue. Check with 'sampo restore --status'.";
 
@@ -40,7 +39,6 @@ final class ForkCommand extends ClientCommand {
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var restores = new RestoreProgressClient(session.client());
-    requireSupport(restores);
     operation.follow(
         session,
         "Forking '" + source + "'",
@@ -53,19 +51,5 @@ final class ForkCommand extends ClientCommand {
     return session.succeed(
         Map.of("source", source, "collection", name),
         "Created '%s' as a fork of '%s'.".formatted(name, source));
-  }
-
-  /** An earlier release would take the request for that of an empty collection. */
-  private static void requireSupport(RestoreProgressClient restores)
-      throws CommandFailure, AdminException, InterruptedException {
-    try {
-      restores.list();
-    } catch (AdminException e) {
-      if (e.kind() == Kind.BAD_RESPONSE || e.kind() == Kind.NOT_FOUND) {
-        throw CommandFailure.failed(
-            "This server cannot fork collections", "Upgrade all peers, and check the URL.");
-      }
-      throw e;
-    }
   }
 }

@@ -63,7 +63,8 @@ record MomentRestore(Session session, LongOperationRunner operation) {
         table.add(archive.collection(), "-", "-", "no base backup", archive.id());
       }
     }
-    if (PeerWarning.checkPeers(session, "archives", warnings) && archives.isEmpty()) {
+    warnings.forEach(session::warn);
+    if (warnings.isEmpty() && archives.isEmpty()) {
       session
           .terminal()
           .note(

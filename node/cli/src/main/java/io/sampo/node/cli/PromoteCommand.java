@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 
 /** The {@code sampo promote} command, which makes a standby writable without its source. */
 @Command(name = "promote", description = "Make this standby writable without its source.")
-final class PromoteCommand extends ClientCommand {
+final class PromoteCommand extends AdminCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
 
   private record Result(

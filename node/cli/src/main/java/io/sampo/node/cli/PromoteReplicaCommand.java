@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "promote-replica",
     description = "Serve a shard from a stale replica, losing its newer writes.")
-final class PromoteReplicaCommand extends ClientCommand {
+final class PromoteReplicaCommand extends AdminCommand {
   @Parameters(
       index = "0",
       paramLabel = "COLLECTION",

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "reshard",
     description = "Change the number of shards of a collection while it is in use.")
-final class ReshardCommand extends ClientCommand {
+final class ReshardCommand extends AdminCommand {
 
   private static final String IF_UNFINISHED =
       "The resharding continues. Run the command again to wait for it.";
@@ -86,14 +86,14 @@ final class ReshardCommand extends ClientCommand {
               "warning: the collection is %s. Resharding ends only when its replicas are back or replaced."
                   .formatted(before.health().label()));
     }
-    int steps =
+    boolean ran =
         operation.await(
             session,
             "Resharding '" + collection + "'",
             IF_UNFINISHED,
             poller -> new Resharder(session.client(), poller, collection).run(key, target));
     return session.succeed(
-        new Result(collection, key, target, steps),
+        new Result(collection, key, target, ran ? 1 : 0),
         "Collection '%s' has %s%s."
             .formatted(
                 collection,

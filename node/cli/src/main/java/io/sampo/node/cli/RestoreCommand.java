@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = "Restore a backup over its collections, or a past moment as a new collection.")
-final class RestoreCommand extends ClientCommand {
+final class RestoreCommand extends AdminCommand {
   private static final String HELP = "Run 'sampo restore --help'.";
   private static final String IF_UNFINISHED =
       "The restore may continue. Check with 'sampo restore --status' before clients write.";

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 
 /** The {@code sampo salvage} command, which rebuilds a damaged shard from its intact points. */
 @Command(name = "salvage", description = "Rebuild a damaged shard from its intact points.")
-final class SalvageCommand extends ClientCommand {
+final class SalvageCommand extends AdminCommand {
   private static final int MAX_SHOWN_IDS = 100;
 
   @Parameters(

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
       "Show peers, collections, running operations and problems.",
       "Exits with 0 if healthy, 7 if degraded and 8 if unavailable."
     })
-final class StatusCommand extends ClientCommand {
+final class StatusCommand extends AdminCommand {
   @Parameters(
       paramLabel = "COLLECTION",
       converter = NonEmptyNameConverter.class,

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "switchover",
     description = "Swap the roles of this standby and its source, losing nothing.")
-final class SwitchoverCommand extends ClientCommand {
+final class SwitchoverCommand extends AdminCommand {
   @Mixin private Confirmation confirmation = new Confirmation();
 
   private record Result(String standby) {}

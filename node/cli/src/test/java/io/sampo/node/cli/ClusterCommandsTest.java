@@ -34,6 +34,9 @@ class ClusterCommandsTest {
         "{'status': 'enabled', 'peer_id': 1, 'raft_info': {'leader': 1}, " + peers + "}");
     server.results("GET /cluster/telemetry", "{'cluster': {" + peers + "}}");
     server.results("GET /cluster/plan", "{}");
+    server.results("GET /cluster/overview", "{}");
+    server.results("GET /standby", "{}");
+    server.results("GET /archives/status", "[]");
     server.results("GET /issues", "{}");
     server.results("GET /collections", "{'collections': [{'name': 'c'}]}");
     server.results(
@@ -107,10 +110,30 @@ class ClusterCommandsTest {
     assertThat(run("status").assertExit(exit).out()).contains("cluster.enabled");
   }
 
+  @ParameterizedTest
+  @CsvSource({"status", "fork c d", "backup create", "reshard c --shards 2"})
+  void aServerOfAnUnsupportedReleaseIsRefusedBeforeAnyChange(String command) throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.results("GET /telemetry", "{'app': {'distribution': 'sampo 0.5.0'}}");
+
+    run(command).assertExit(1, "older than 0.6.0");
+
+    assertThat(server.writes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.6.0", "0.7.0", "0.10.0"})
+  void aServerOfASupportedReleaseIsAccepted(String release) throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.results("GET /telemetry", "{'app': {'distribution': 'sampo " + release + "'}}");
+
+    run("status").assertExit(0);
+  }
+
   @Test
   void statusExpectsNoReplicasOnListeners() throws Exception {
     cluster("123", "1:Active");
-    server.results(
+    server.replace(
         "GET /cluster/overview",
         "{'peers': [{'peer_id': 2, 'listener': true}, {'peer_id': 3, 'listener': true}]}");
 
@@ -121,7 +144,7 @@ class ClusterCommandsTest {
   @CsvSource({"12000, true", "9000, false"})
   void statusNamesWhatHoldsManyTombstones(int count, boolean isShown) throws Exception {
     cluster("123", "1:Active 2:Active");
-    server.results(
+    server.replace(
         "GET /cluster/overview",
         "{'peers': [], 'collections': [{'name': 'c', 'shards': [{'replicas': [{'tombstones_count': 50000},"
             + "{'tombstones_count': %d, 'tombstones_held_by': 'peer 3 is down or behind'}]}]}]}"
@@ -137,7 +160,7 @@ class ClusterCommandsTest {
   @Test
   void statusListsTheFilesThatPeersKeep() throws Exception {
     cluster("123", "");
-    server.results(
+    server.replace(
         "GET /cluster/overview",
         "{'peers': [{'peer_id': 2, 'unused_data': ["
             + "{'kind': 'dropped', 'path': '/s/collections/c/0', 'collection': 'c', 'shard_id': 0},"
@@ -157,7 +180,7 @@ class ClusterCommandsTest {
   @CsvSource({"1:Active 2:Active, 7", "1:Dead 2:Active, 8"})
   void statusNamesTheDamageOfOtherPeers(String replicas, int exit) throws Exception {
     cluster("123", replicas);
-    server.results(
+    server.replace(
         "GET /cluster/overview",
         "{'peers': [{'peer_id': 2, 'damage': [{'reason': 'torn', 'collection': 'c', 'shard_id': 0}]},"
             + "{'peer_id': 3, 'damage': [{'reason': '/s/raft/mirror is damaged'}]}]}");
@@ -180,7 +203,9 @@ class ClusterCommandsTest {
   void statusAdvisesASalvageOnlyForTheLastInSyncReplica(String replicas, String advice)
       throws Exception {
     cluster("12", replicas);
-    server.replace("GET /issues", "{'issues': [{'id': 'SHARD_SET_ASIDE/c/0'}]}");
+    server.replace(
+        "GET /cluster/overview",
+        "{'peers': [{'peer_id': 1, 'damage': [{'reason': 'torn', 'collection': 'c', 'shard_id': 0}]}]}");
 
     assertThat(run("status").assertExit(8).out()).contains("shards.\n  " + advice);
   }
@@ -191,7 +216,7 @@ class ClusterCommandsTest {
     server.replace(
         "GET /issues",
         "{'issues': [{'id': 'SHARD_SET_ASIDE/d/0', 'description': 'zeroed', 'related_collection': 'd'}]}");
-    server.results(
+    server.replace(
         "GET /cluster/overview",
         "{'peers': [{'peer_id': 2, 'damage': [{'reason': 'torn', 'collection': 'd', 'shard_id': 0}]}]}");
 
@@ -202,7 +227,7 @@ class ClusterCommandsTest {
   @Test
   void statusMarksClosedReplicas() throws Exception {
     cluster("123", "1:Active 3:Active");
-    server.results(
+    server.replace(
         "GET /cluster/overview",
         "{'collections': [{'name': 'c', 'shards': [{'shard_id': 0, 'replicas':"
             + " [{'peer_id': 1, 'closed': false}, {'peer_id': 3, 'closed': true}]}]}]}");
@@ -252,7 +277,7 @@ class ClusterCommandsTest {
   void statusNamesTheFaultOfAPeerThatStillServes() throws Exception {
     cluster("123", "3:Active");
     fault("DISK_STALLED", "error", 3, "");
-    server.results("GET /cluster/overview", "{'peers': [{'peer_id': 3, 'ready': false}]}");
+    server.replace("GET /cluster/overview", "{'peers': [{'peer_id': 3, 'ready': false}]}");
 
     run("status").assertExit(7);
     assertThat(run("status").out())
@@ -291,20 +316,8 @@ class ClusterCommandsTest {
     fault("CERTIFICATE_EXPIRING", "warning", 2, "");
     run("status").assertExit(0);
 
-    server.results("GET /cluster/overview", "{'peers': [{'peer_id': 2, 'ready': false}]}");
+    server.replace("GET /cluster/overview", "{'peers': [{'peer_id': 2, 'ready': false}]}");
     assertThat(run("status").out()).contains("degraded: 2 of 3 peers up", "is not ready");
-  }
-
-  @Test
-  void statusShowsTheRaftErrorThatAnEarlierReleaseReports() throws Exception {
-    cluster("123", "3:Active");
-    server.replace(
-        "GET /cluster/telemetry",
-        "{'cluster': {'peers': {'1': {'responsive': true}, '2': {'responsive': true}, '3': {'responsive': true, 'details': {'consensus_thread_status': {'err': 'No space left'}}}}}}");
-
-    assertThat(run("status").out())
-        .contains("degraded: 2 of 3 peers up", "No space left")
-        .doesNotContain("down", "no active replica");
   }
 
   @Test
@@ -382,7 +395,7 @@ class ClusterCommandsTest {
   @Test
   void learnersDoNotCountTowardsTheQuorum() throws Exception {
     cluster("1", "1:Active 2:Active");
-    server.results(
+    server.replace(
         "GET /cluster/overview",
         "{'peers': [{'peer_id': 2, 'voter': false}, {'peer_id': 3, 'voter': false}]}");
 

@@ -12,32 +12,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PeerWarningTest {
   @AutoClose private final ScriptedServer server = new ScriptedServer();
 
-  private CommandRun list(String command, boolean isSecondPeerUp) throws InterruptedException {
+  private CommandRun list(String command) throws InterruptedException {
     server.results("GET /aliases", "{'aliases': []}");
     server.results("GET /archives", "[]");
     server.results("GET /backups", "[]");
-    server.results(
-        "GET /cluster",
-        "{'status': 'enabled', 'peer_id': 1, 'peers': {'1': {'uri': 'http://a:6335/'}, '2': {'uri': 'http://b:6335/'}}}");
-    server.results(
-        "GET /cluster/telemetry",
-        "{'cluster': {'peers': {'1': {'responsive': true}, '2': {'responsive': %s}}}}"
-            .formatted(isSecondPeerUp));
     return CommandRun.of(Map.of("SAMPO_URL", server.url().toString()), command.split(" "));
   }
 
   @ParameterizedTest
   @CsvSource({"restore --ranges, No archives", "backup list, No backups"})
-  void aListNamesThePeersThatItLacks(String command, String none) throws Exception {
-    assertThat(list(command, false).assertExit(0).err())
-        .contains("do not respond: http://b:6335")
-        .doesNotContain("http://a", none);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"restore --ranges, No archives", "backup list, No backups"})
   void aCompleteListHasNoWarning(String command, String none) throws Exception {
-    assertThat(list(command, true).assertExit(0).err()).contains(none).doesNotContain("respond");
+    assertThat(list(command).assertExit(0).err()).contains(none).doesNotContain("respond");
   }
 
   @ParameterizedTest
@@ -46,13 +31,13 @@ class PeerWarningTest {
       throws Exception {
     server.raw("GET " + path, 200, "{'result': [], 'warnings': ['b.json is damaged']}");
 
-    assertThat(list(command, true).assertExit(0).err())
+    assertThat(list(command).assertExit(0).err())
         .contains("b.json is damaged")
         .doesNotContain(none);
   }
 
   @Test
   void aNameWithoutAnArchiveSaysNothingAboutOthers() throws Exception {
-    list("restore nosuch --ranges", true).assertExit(0, "No archives of 'nosuch'");
+    list("restore nosuch --ranges").assertExit(0, "No archives of 'nosuch'");
   }
 }

@@ -23,13 +23,7 @@ public record AuditQuery(Instant from, Instant to, Map<String, String> filters, 
     return !entry.timestamp().isBefore(from)
         && entry.timestamp().isBefore(to)
         && filters.entrySet().stream()
-            .allMatch(filter -> matches(entry, filter.getKey(), filter.getValue()));
-  }
-
-  /** A filter on {@code api} takes a path or, as clients of 0.2.0 send it, a route. */
-  private static boolean matches(AuditEntry entry, String field, String value) {
-    return value.equals(entry.fields().get(field))
-        || (field.equals("api") && value.equals(entry.fields().get("operation")));
+            .allMatch(filter -> filter.getValue().equals(entry.fields().get(filter.getKey())));
   }
 
   /**

@@ -21,8 +21,7 @@ public record ClusterOverview(
    * A member of the cluster.
    *
    * @param uri {@code null} on a standalone node, like {@code version}
-   * @param ready {@code null} if it did not respond, or runs a release before 0.5.0
-   * @param voter {@code null} only from a server of an earlier release, where all peers vote
+   * @param ready {@code null} if it did not respond
    * @param lagOperations how many operations a listener lacks; {@code null} for other peers, or if
    *     that is unknown
    * @param readLatencySec {@code null} if no other peer has read from it recently
@@ -37,7 +36,7 @@ public record ClusterOverview(
       @Nullable String zone,
       boolean up,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean ready,
-      @Nullable Boolean voter,
+      boolean voter,
       boolean draining,
       boolean listener,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long lagOperations,

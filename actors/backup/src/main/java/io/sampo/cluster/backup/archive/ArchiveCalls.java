@@ -2,10 +2,9 @@ package io.sampo.cluster.backup.archive;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.cluster.backup.task.WarningCall;
+import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.data.feed.ShardLog;
 import io.sampo.cluster.wire.PeerCall;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.util.List;
@@ -156,16 +155,12 @@ public final class ArchiveCalls {
   /** Restores a moment of a chain in the peer's store as a new collection. */
   record RestoreMoment(UUID collection, UUID chain, long atMillis, String target) {}
 
-  private static final PeerCall<RestoreMoment, Boolean> RESTORE_MOMENT_PLAIN =
+  static final PeerCall<RestoreMoment, Warnings> RESTORE_MOMENT =
+      PeerTasks.call("restore_moment_with_warnings", RestoreMoment.class, Warnings.class);
+
+  /** The form that a peer of 0.6.0 sends until it has learned the release of every peer. */
+  static final PeerCall<RestoreMoment, Boolean> RESTORE_MOMENT_PLAIN =
       PeerTasks.call("restore_moment", RestoreMoment.class, Boolean.class);
-
-  private static final PeerCall<RestoreMoment, WarningCall.Warnings> RESTORE_MOMENT_WITH_WARNINGS =
-      PeerTasks.call(
-              "restore_moment_with_warnings", RestoreMoment.class, WarningCall.Warnings.class)
-          .since(PeerProtocolVersions.RELEASE_0_6);
-
-  static final WarningCall<RestoreMoment> RESTORE_MOMENT =
-      new WarningCall<>(RESTORE_MOMENT_PLAIN, RESTORE_MOMENT_WITH_WARNINGS);
 
   /** Reads a shard's operations between two encoded version vectors, as one chunk. */
   record ReadOperations(

@@ -7,6 +7,7 @@ import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.RejectedException;
@@ -81,16 +82,19 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         ArchiveCalls.DELETE_CHAIN,
         tasks,
         delete -> deleteHere(delete.collection(), delete.chain()));
-    ArchiveCalls.RESTORE_MOMENT.serve(
-        peers,
-        tasks,
-        (moment, warnings) ->
-            restores.restore(ArchiveSource.plan(context, moment, verifier), warnings));
+    peers.serve(ArchiveCalls.RESTORE_MOMENT, tasks, moment -> restoreHere(moment, restores));
+    peers.serveAction(
+        ArchiveCalls.RESTORE_MOMENT_PLAIN, tasks, moment -> restoreHere(moment, restores));
     peers
         .client()
         .serve(
             ArchiveCalls.VACUUM,
             replica -> vacuum.apply(new ReplicaId(replica.collection(), replica.shard())));
+  }
+
+  private Warnings restoreHere(ArchiveCalls.RestoreMoment moment, RestoreService restores) {
+    return Warnings.of(
+        warnings -> restores.restore(ArchiveSource.plan(context, moment, verifier), warnings));
   }
 
   /** Starts archiving, once this peer has opened its shards. */

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A chain's descriptor: the stored description of a series of chunks without a gap, and of their
- * bases. Times are epoch milliseconds. Release 0.3.0 ignores and drops the last four components,
- * and 0.4.0 the last one.
+ * bases. Times are epoch milliseconds. A chain of 0.3.0 lacks the last four components, and one of
+ * 0.4.0 the last one.
  *
  * @param name the collection's name
  * @param peer the peer that wrote to it last

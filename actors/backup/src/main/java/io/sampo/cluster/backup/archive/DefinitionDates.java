@@ -6,22 +6,15 @@ import io.sampo.cluster.data.feed.FeedCursor;
 import io.sampo.cluster.data.feed.FeedOperation;
 import io.sampo.shard.core.UpdatedPointIdExtractor;
 import io.sampo.shard.model.Origin;
-import io.sampo.storage.model.UpdateOperation;
-import io.sampo.storage.schema.VectorShape;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,14 +38,6 @@ final class DefinitionDates {
 
   /** By vector version, the time of the first operation that was accepted under it. */
   private final NavigableMap<Long, Long> firstUses = new TreeMap<>();
-
-  /**
-   * By vector, the times at which shards have logged its creation, and in {@link #drops} its
-   * deletion. Shards log these only while a peer runs 0.3.0.
-   */
-  private final Map<String, NavigableSet<Long>> creations = new HashMap<>();
-
-  private final Map<String, NavigableSet<Long>> drops = new HashMap<>();
 
   /**
    * The times of one definition's changes of vectors, as the operations show them.
@@ -80,11 +65,7 @@ final class DefinitionDates {
         if (operation.vectorVersion() > 0) {
           firstUses.merge(operation.vectorVersion(), millis, Math::min);
         }
-        if (operation.update() instanceof UpdateOperation.CreateVectorName(var name, _)) {
-          creations.computeIfAbsent(name, _ -> new TreeSet<>()).add(millis);
-        } else if (operation.update() instanceof UpdateOperation.DeleteVectorName(var name)) {
-          drops.computeIfAbsent(name, _ -> new TreeSet<>()).add(millis);
-        } else if (section.log().key() != null
+        if (section.log().key() != null
             && millis < writes.getOrDefault(shard, NEVER)
             && isWrite(operation)) {
           writes.put(shard, millis);
@@ -106,10 +87,6 @@ final class DefinitionDates {
   void forget(long millis) {
     writes.values().removeIf(first -> first <= millis);
     firstUses.values().removeIf(first -> first <= millis);
-    for (var byName : List.of(creations, drops)) {
-      byName.values().forEach(times -> times.headSet(millis, true).clear());
-      byName.values().removeIf(Set::isEmpty);
-    }
   }
 
   /**
@@ -125,12 +102,11 @@ final class DefinitionDates {
   Optional<List<Chunk.Definition>> date(
       @Nullable Content before, List<Chunk.Definition> learned, long completeMillis) {
     var dated = new ArrayList<Chunk.Definition>();
-    var changedAt = new HashMap<String, Long>();
     long earliest = completeMillis + 1;
     var last = before;
     for (var version : learned) {
       var content = version.content();
-      var times = findTimes(last, version, changedAt);
+      var times = findTimes(last, version);
       long needed = Math.max(earliest, Math.min(times.created(), firstWrite(last, content)));
       if (needed < Math.min(version.sinceMillis(), times.dropped())) {
         return Optional.empty();
@@ -155,69 +131,17 @@ final class DefinitionDates {
         .orElse(NEVER);
   }
 
-  private Times findTimes(
-      @Nullable Content before, Chunk.Definition learned, Map<String, Long> changedAt) {
+  private Times findTimes(@Nullable Content before, Chunk.Definition learned) {
     var versions = learned.content().config().versions();
     long known = before == null ? startIndex : before.config().versions().version();
     if (versions.version() > known) {
       long dropped = Math.min(learned.sinceMillis(), firstUseAfter(versions.lastDrop() - 1));
       return new Times(firstUseAfter(known), versions.lastDrop() > known ? dropped : 0);
     }
-    return before == null
-        ? findAllUpTo(learned.sinceMillis(), changedAt)
-        : findNext(before, learned.content(), changedAt);
+    return new Times(NEVER, 0);
   }
 
   private long firstUseAfter(long version) {
     return firstUses.tailMap(version, false).values().stream().reduce(NEVER, Math::min);
-  }
-
-  /**
-   * Returns the times of a definition whose predecessor is unknown. All logged changes of vectors
-   * up to a time count as its own.
-   */
-  private Times findAllUpTo(long millis, Map<String, Long> changedAt) {
-    creations.keySet().forEach(name -> changedAt.put(name, millis));
-    drops.keySet().forEach(name -> changedAt.put(name, millis));
-    return new Times(
-        upTo(creations, millis).min().orElse(NEVER), upTo(drops, millis).max().orElse(0));
-  }
-
-  private static LongStream upTo(Map<String, NavigableSet<Long>> byName, long millis) {
-    return byName.values().stream()
-        .flatMap(times -> times.headSet(millis, true).stream())
-        .mapToLong(Long::longValue);
-  }
-
-  /**
-   * Returns the times of the changes of vectors between two definitions. A name can be created and
-   * deleted repeatedly, so each change is looked for from the time of that name's previous one.
-   */
-  private Times findNext(Content before, Content after, Map<String, Long> changedAt) {
-    var old = VectorShape.of(before.config().params());
-    var now = VectorShape.of(after.config().params());
-    long created = NEVER;
-    long dropped = 0;
-    for (var vector : old.entrySet()) {
-      if (!vector.getValue().equals(now.get(vector.getKey()))) {
-        long millis = advance(drops, vector.getKey(), changedAt);
-        dropped = millis == NEVER ? dropped : Math.max(dropped, millis);
-      }
-    }
-    for (var vector : now.entrySet()) {
-      if (!vector.getValue().equals(old.get(vector.getKey()))) {
-        created = Math.min(created, advance(creations, vector.getKey(), changedAt));
-      }
-    }
-    return new Times(created, dropped);
-  }
-
-  private static long advance(
-      Map<String, NavigableSet<Long>> byName, String name, Map<String, Long> changedAt) {
-    var times = byName.getOrDefault(name, Collections.emptyNavigableSet());
-    long millis =
-        Objects.requireNonNullElse(times.ceiling(changedAt.getOrDefault(name, 0L)), NEVER);
-    changedAt.put(name, millis);
-    return millis;
   }
 }

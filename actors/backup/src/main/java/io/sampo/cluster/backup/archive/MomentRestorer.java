@@ -32,18 +32,16 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
     return context
         .async(() -> select(source, moment, name))
         .thenCompose(selected ->
-            ArchiveCalls.RESTORE_MOMENT
-                .ask(
-                    context.peers(),
-                    context.commands(),
-                    selected.range().peer(),
-                    selected.request(),
-                    warnings)
-                .thenApply(_ ->
-                    new Restored(
-                        selected.range().name(),
-                        Instant.ofEpochMilli(selected.request().atMillis()),
-                        name)));
+            context
+                .peers()
+                .ask(selected.range().peer(), ArchiveCalls.RESTORE_MOMENT, selected.request())
+                .thenApply(response -> {
+                  response.texts().forEach(warnings);
+                  return new Restored(
+                      selected.range().name(),
+                      Instant.ofEpochMilli(selected.request().atMillis()),
+                      name);
+                }));
   }
 
   /** Parses a request's moment. Returns empty if it asks for the latest one. */

@@ -1,9 +1,8 @@
 package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.backup.task.PeerTasks;
-import io.sampo.cluster.backup.task.WarningCall;
+import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.wire.PeerCall;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.model.PeerId;
@@ -67,15 +66,12 @@ final class BackupCalls {
   /** Restores a backup from the peer's store. */
   record Restore(String backup, List<String> collections) {}
 
-  private static final PeerCall<Restore, Boolean> RESTORE_PLAIN =
+  static final PeerCall<Restore, Warnings> RESTORE =
+      PeerTasks.call("restore_with_warnings", Restore.class, Warnings.class);
+
+  /** The form that a peer of 0.6.0 sends until it has learned the release of every peer. */
+  static final PeerCall<Restore, Boolean> RESTORE_PLAIN =
       PeerTasks.call("restore", Restore.class, Boolean.class);
-
-  private static final PeerCall<Restore, WarningCall.Warnings> RESTORE_WITH_WARNINGS =
-      PeerTasks.call("restore_with_warnings", Restore.class, WarningCall.Warnings.class)
-          .since(PeerProtocolVersions.RELEASE_0_6);
-
-  static final WarningCall<Restore> RESTORE =
-      new WarningCall<>(RESTORE_PLAIN, RESTORE_WITH_WARNINGS);
 
   /** Verifies a backup in the peer's store. */
   record Verify(String backup) {}
@@ -105,8 +101,7 @@ final class BackupCalls {
   record DamagedBackups(List<String> names) {}
 
   static final PeerCall<FindDamaged, DamagedBackups> FIND_DAMAGED =
-      PeerTasks.call("find_damaged", FindDamaged.class, DamagedBackups.class)
-          .since(PeerProtocolVersions.RELEASE_0_6);
+      PeerTasks.call("find_damaged", FindDamaged.class, DamagedBackups.class);
 
   /** Requests the index of the peer's catalog. */
   record CatalogIndex() {}

@@ -8,6 +8,7 @@ import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.backup.task.PeerTasks;
+import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.runtime.ClusterClock;
@@ -73,7 +74,9 @@ public final class BackupService implements BackupsApi {
 
   /** Starts serving the operations that are routed to this peer. */
   public void serve() {
-    BackupCalls.RESTORE.serve(peers, dependencies.shortTasks(), this::restoreHere);
+    var tasks = dependencies.shortTasks();
+    peers.serve(BackupCalls.RESTORE, tasks, this::restoreHere);
+    peers.serveAction(BackupCalls.RESTORE_PLAIN, tasks, this::restoreHere);
     peers
         .client()
         .serve(BackupCalls.VERIFY, verify -> local.exclusively(() -> verifyHere(verify.backup())));
@@ -157,14 +160,11 @@ public final class BackupService implements BackupsApi {
       String backup, List<String> collections, Consumer<String> warnings) {
     return FailureLog.watch(
         "restore backup " + backup,
-        shortTask(() -> local.locate(backup))
-            .thenCompose(peer ->
-                BackupCalls.RESTORE.ask(
-                    peers,
-                    dependencies.commands(),
-                    peer,
-                    new BackupCalls.Restore(backup, collections),
-                    warnings)));
+        route(backup, BackupCalls.RESTORE, new BackupCalls.Restore(backup, collections))
+            .thenApply(response -> {
+              response.texts().forEach(warnings);
+              return true;
+            }));
   }
 
   @Override
@@ -174,11 +174,11 @@ public final class BackupService implements BackupsApi {
         route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup)));
   }
 
-  private void restoreHere(BackupCalls.Restore request, Consumer<String> warnings) {
+  private Warnings restoreHere(BackupCalls.Restore request) {
     var backup = new RestoreEntry.Source.Backup(request.backup(), request.collections());
     var source = local.open(dependencies.ids().get(), backup, null, archives::inspectBases);
     source.check();
-    restores.restore(source, warnings);
+    return Warnings.of(warnings -> restores.restore(source, warnings));
   }
 
   private VerifiedContent verifyHere(String backup) {
@@ -217,16 +217,12 @@ public final class BackupService implements BackupsApi {
     local.delete(backup);
   }
 
-  /**
-   * Returns those of the backups that cannot be restored. During an upgrade from 0.5.0, those in
-   * the stores of other peers are not checked.
-   */
+  /** Returns those of the backups that cannot be restored. */
   CompletionStage<Set<String>> findDamaged(List<String> backups, String fresh) {
     return shortTask(() -> backups.stream().collect(Collectors.groupingBy(local::locate)))
         .thenCompose(byPeer ->
             Futures.results(
                 byPeer.entrySet().stream()
-                    .filter(store -> store.getKey().equals(peers.self()) || local.allPeersVerify())
                     .map(store ->
                         peers.ask(
                             store.getKey(),

@@ -5,7 +5,6 @@ import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -18,9 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Puts a verified copy of each file of a pending backup into the store, unless it is there intact.
@@ -28,16 +25,13 @@ import java.util.stream.Stream;
  * backup is always complete in one place. Methods block.
  *
  * @param frozen the folder of this peer's pinned files
- * @param peersVerify false while a peer may run 0.5.0, whose uploads are unverified, and may be
- *     links
  */
 record BackupUploader(
     BackupRepository repository,
     PoolVerifier verifier,
     LinkReplacer links,
     PeerTasks peers,
-    Path frozen,
-    BooleanSupplier peersVerify) {
+    Path frozen) {
   private static final long POOL = BackupDescriptor.SHARED_POOL;
 
   /** Files of one pinned replica. */
@@ -101,7 +95,6 @@ record BackupUploader(
     return shard.from() instanceof PinnedReplicaFiles.Remote owner
             && !keys.isEmpty()
             && peers.canAsk(owner.peer())
-            && peersVerify.getAsBoolean()
         ? peers.ask(
             owner.peer(), BackupCalls.UPLOAD, new BackupCalls.Upload(pending, owner.hold(), keys))
         : CompletableFuture.completedFuture(false);
@@ -114,11 +107,9 @@ record BackupUploader(
    */
   boolean upload(BackupCalls.Upload request) {
     var folder = ReplicaFileSnapshotStore.place(frozen, request.hold());
-    var left = new HashSet<>(request.keys());
     var manifest = LocalDisk.INSTANCE.read(folder.resolve(ShardSnapshotFileEntry.MANIFEST));
-    // The request does not say which kind of keys it has.
-    return Stream.of(Keys.values())
-        .flatMap(keys -> ShardSnapshotFileEntry.of(manifest, keys).stream())
+    var left = new HashSet<>(request.keys());
+    return ShardSnapshotFileEntry.of(manifest).stream()
         .filter(file -> left.remove(file.key()))
         .allMatch(file -> upload(file, folder.resolve(file.path())));
   }

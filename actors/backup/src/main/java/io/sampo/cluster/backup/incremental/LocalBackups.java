@@ -9,7 +9,6 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
@@ -95,9 +94,7 @@ public final class LocalBackups {
     bases = new BaseIndex(repository);
     verifier = new PoolVerifier(repository, bases);
     links = new LinkReplacer(repository);
-    uploader =
-        new BackupUploader(
-            repository, verifier, links, peers, pinner.frozen(), this::allPeersVerify);
+    uploader = new BackupUploader(repository, verifier, links, peers, pinner.frozen());
     creator =
         new BackupCreator(
             dependencies.catalog(),
@@ -107,11 +104,6 @@ public final class LocalBackups {
             uploader,
             peers,
             dependencies.clock());
-  }
-
-  /** Returns false while a peer may run 0.5.0, which verifies files only for a restore. */
-  boolean allPeersVerify() {
-    return dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_6);
   }
 
   /** Starts replacing the hard links of earlier releases, and repeats that while any remain. */

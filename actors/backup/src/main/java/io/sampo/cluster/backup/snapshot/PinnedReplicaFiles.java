@@ -5,8 +5,6 @@ import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.nio.file.Path;
@@ -64,13 +62,7 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
       try {
         files.fetch(peer, hold, file, to);
       } catch (RuntimeException e) {
-        var damage =
-            e instanceof StorageException received
-                    && received.failure() instanceof StorageFailure.Corrupt
-                // A peer of 0.5.0 sends its files unverified.
-                ? "%s of shard %s does not match its checksums"
-                    .formatted(file.path(), replica.shard())
-                : DamagedReplicaException.descriptionIn(e).orElseThrow(() -> e);
+        var damage = DamagedReplicaException.descriptionIn(e).orElseThrow(() -> e);
         throw new DamagedReplicaException(replica, "on peer " + peer + ", " + damage, false);
       }
     }

@@ -12,7 +12,6 @@ import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.ShardId;
@@ -21,7 +20,6 @@ import io.sampo.storage.snapshot.UnpackedSnapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,18 +106,15 @@ public record SnapshotCreator(
   private static Optional<SnapshotWriter.WrittenSnapshot> writePartial(
       Capture capture, ShardManifest known, Path file) {
     var shard = capture.shards().getFirst();
-    var manifest = shard.replica().manifest();
-    var left = new HashSet<String>();
-    // A server of 0.3.0 knows its files by their checksums.
-    for (var keys : Keys.values()) {
-      var files = ShardSnapshotFileEntry.of(manifest, keys);
-      if (known.isUpToDateWith(manifest(files, capture.parts().getFirst().entry()))) {
-        return Optional.empty();
-      }
-      files.stream()
-          .filter(one -> known.files().contains(one.key()))
-          .forEach(one -> left.add(one.path()));
+    var files = shard.replica().files();
+    if (known.isUpToDateWith(manifest(files, capture.parts().getFirst().entry()))) {
+      return Optional.empty();
     }
+    var left =
+        files.stream()
+            .filter(one -> known.files().contains(one.key()))
+            .map(ShardSnapshotFileEntry::path)
+            .collect(Collectors.toSet());
     var header = header(SnapshotHeader.Kind.PARTIAL, capture.header().collections());
     return Optional.of(write(header, List.of(shard), left, file));
   }

@@ -51,7 +51,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -401,24 +400,6 @@ class ChainWriterTest {
   }
 
   @Test
-  void aVectorThatIsLearnedLateDatesFromEachOfItsCreations() {
-    var peer = new Peer(1, PLAIN);
-    peer.round(2000, true);
-    peer.log(LOG, 3000, new UpdateOperation.CreateVectorName("v", VECTOR));
-    peer.log(LOG, 4000, new UpdateOperation.DeleteVectorName("v"));
-    peer.log(LOG, 5000, new UpdateOperation.CreateVectorName("v", VECTOR));
-    peer.definitions.add(3500, withVector("v"));
-    peer.definitions.add(4000, PLAIN);
-    peer.definitions.add(9000, withVector("v"));
-    peer.round(9100, true);
-
-    assertThat(
-            LongStream.of(2999, 3000, 4999, 5000)
-                .mapToObj(millis -> vectorsAt(millis).contains("v")))
-        .containsExactly(false, true, false, true);
-  }
-
-  @Test
   void aLateWriteDoesNotChangeTheDefinitionOfMomentsThatWereComplete() {
     var former = new Peer(1, withVector("v"));
     former.round(5000, true);
@@ -429,17 +410,6 @@ class ChainWriterTest {
 
     assertThat(vectorsAt(5000)).contains("v");
     assertThat(definitionAt(5001).keys()).hasSize(1);
-  }
-
-  @Test
-  void reportsAGapIfOneDefinitionHidesANewVectorAndALaterDeletion() {
-    new Peer(1, withVector("old")).round(2000, true);
-    nowMillis = 9000;
-    var next = new Peer(2, withVector("new"));
-    next.log(LOG, 3000, new UpdateOperation.CreateVectorName("new", VECTOR));
-    next.log(LOG, 4000, new UpdateOperation.DeleteVectorName("old"));
-
-    assertThat(next.round(9100, true)).get().asString().startsWith("gap");
   }
 
   private static CollectionEntry withVersions(CollectionEntry entry, VectorVersions versions) {

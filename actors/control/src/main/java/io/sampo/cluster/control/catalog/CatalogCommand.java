@@ -342,14 +342,11 @@ public sealed interface CatalogCommand {
   record DropReplica(UUID collection, ShardId shard, PeerId peer) implements Batchable {}
 
   /**
-   * Gives a shard a new start, through {@code peer}. Without a renewal, it recreates a shard that
-   * has lost all its in-sync replicas: the replica on {@code peer} becomes Partial, and all others
-   * become Dead. That is rejected if another peer has an in-sync replica.
+   * Gives a shard a new incarnation, through {@code peer}.
    *
    * @param collection the collection's id
-   * @param renewal a change of the shard's incarnation; every supported release sends one
    */
-  record ReviveShard(UUID collection, ShardId shard, PeerId peer, @Nullable Renewal renewal)
+  record ReviveShard(UUID collection, ShardId shard, PeerId peer, Renewal renewal)
       implements CatalogCommand {
     /** A change of a shard's incarnation. */
     public sealed interface Renewal {
@@ -393,7 +390,7 @@ public sealed interface CatalogCommand {
     }
   }
 
-  /** Removes a lost peer, and registers a successor that inherits from it. Needs release 0.6.0. */
+  /** Removes a lost peer, and registers a successor that inherits from it. */
   record ReplacePeer(PeerId peer, Successor successor) implements CatalogCommand {}
 
   /**

@@ -118,8 +118,7 @@ final class ReplicaCommandRules {
 
   /**
    * Drops a replica and aborts its transfers. The drop is logged as two events: a shard move to
-   * this replica starts, and that move is aborted. Older peers understand this encoding, because
-   * they already remove the target of an aborted move.
+   * this replica starts, and that move is aborted, which removes its target.
    */
   static CatalogCommandDecision drop(CatalogState state, DropReplica drop) {
     var entry = TransferRules.entry(state, drop.collection()).orElse(null);
@@ -158,7 +157,6 @@ final class ReplicaCommandRules {
       return TransferRules.gone();
     }
     return switch (revive.renewal()) {
-      case null -> recreate(state, entry, revive, List.of());
       case Renewal.Recreate(var lost) -> recreate(state, entry, revive, lost);
       case Renewal.Restore(var replacedIn) ->
           IncarnationRules.restore(state, entry, shard, revive.peer(), replacedIn);
@@ -177,9 +175,7 @@ final class ReplicaCommandRules {
       return TransferRules.reject("Shard %s is not lost: another peer has it".formatted(shard));
     }
     var events = leaveOnly(state, entry, shard, revive.peer());
-    if (revive.renewal() != null) {
-      events.add(IncarnationRules.raise(TransferRules.next(state, events), entry, shard, Map.of()));
-    }
+    events.add(IncarnationRules.raise(TransferRules.next(state, events), entry, shard, Map.of()));
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 

@@ -6,7 +6,6 @@ import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerCodec;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Scheduler;
 import java.time.Duration;
@@ -29,36 +28,26 @@ public final class ClaimGuard implements CoordinatorClient {
 
   private static final PeerCodec<byte[]> BYTES = PeerCodec.of(bytes -> bytes, bytes -> bytes);
   private static final PeerCall<byte[], byte[]> PING =
-      PeerCall.of(PeerRpcService.PING, BYTES, BYTES).since(PeerProtocolVersions.RELEASE_0_6);
+      PeerCall.of(PeerRpcService.PING, BYTES, BYTES);
 
   private final CoordinatorClient coordinator;
   private final RaftGroup group;
   private final PeerClient peers;
-  private final ProtocolVersionCheck versions;
   private final Scheduler scheduler;
 
   private ClaimGuard(
-      CoordinatorClient coordinator,
-      RaftGroup group,
-      PeerClient peers,
-      ProtocolVersionCheck versions,
-      Scheduler scheduler) {
+      CoordinatorClient coordinator, RaftGroup group, PeerClient peers, Scheduler scheduler) {
     this.coordinator = coordinator;
     this.group = group;
     this.peers = peers;
-    this.versions = versions;
     this.scheduler = scheduler;
   }
 
   /** Creates the guard, and starts responding to the guards of other peers. */
   public static ClaimGuard start(
-      CoordinatorClient coordinator,
-      RaftGroup group,
-      PeerClient peers,
-      ProtocolVersionCheck versions,
-      Scheduler scheduler) {
+      CoordinatorClient coordinator, RaftGroup group, PeerClient peers, Scheduler scheduler) {
     peers.serve(PING, CompletableFuture::completedStage);
-    return new ClaimGuard(coordinator, group, peers, versions, scheduler);
+    return new ClaimGuard(coordinator, group, peers, scheduler);
   }
 
   /**
@@ -67,7 +56,7 @@ public final class ClaimGuard implements CoordinatorClient {
    */
   @Override
   public CompletionStage<Response> ask(CoordinatorRequest request, Duration limit) {
-    if (!isClaim(request.command()) || !versions.allPeersSupport(PING.sinceProtocol())) {
+    if (!isClaim(request.command())) {
       return coordinator.ask(request, limit);
     }
     var ping = pingLeader().toCompletableFuture();

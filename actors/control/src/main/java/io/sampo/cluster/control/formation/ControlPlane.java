@@ -409,7 +409,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private void join(Incarnation<T> now, long number, @Nullable MemberId member, Address address) {
     now.formation = number;
     now.joinedAt = member;
-    // Unlike joinSeedNodes, join skips Pekko's config check, which older releases would fail.
+    // Unlike joinSeedNodes, join skips Pekko's config check, which another release may fail.
     now.cluster.join(address);
   }
 

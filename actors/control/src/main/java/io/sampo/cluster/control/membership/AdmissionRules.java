@@ -107,7 +107,8 @@ public final class AdmissionRules {
     if (request.cluster() != null && !request.cluster().equals(view.cluster())) {
       return new Refuse("another cluster has answered. Check --bootstrap, and start again");
     }
-    // An unsupported release cannot connect, but a peer of 0.5.0 may forward its request.
+    // An unsupported release cannot connect, but a peer of the previous one may forward its
+    // request.
     int needed = Math.max(PeerProtocolVersions.MIN_SUPPORTED, state.journal().protocol());
     if (request.protocol() < needed) {
       return new Refuse(

@@ -13,7 +13,6 @@ import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerClient;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -67,7 +66,6 @@ public final class AdmissionService {
    *
    * @param alive tests whether a peer is reachable
    * @param liveRun returns the id of the process that runs as a member, this one included
-   * @param replace requests replacements for the replicas of a lost peer
    */
   public record Dependencies(
       RaftGroup group,
@@ -77,8 +75,7 @@ public final class AdmissionService {
       PeerClient client,
       Lineage lineage,
       Predicate<PeerId> alive,
-      Function<MemberId, Optional<UUID>> liveRun,
-      Function<PeerId, CompletionStage<Boolean>> replace) {}
+      Function<MemberId, Optional<UUID>> liveRun) {}
 
   /**
    * Starts serving.
@@ -134,18 +131,18 @@ public final class AdmissionService {
         }
         throw new IllegalStateException(reason);
       }
-      case JoinDecision.Admit admit -> commit(admit, request.protocol());
+      case JoinDecision.Admit admit -> commit(admit);
     };
   }
 
-  private JoinReply commit(JoinDecision.Admit admit, int protocol) {
+  private JoinReply commit(JoinDecision.Admit admit) {
     var member = admit.peer().memberId();
     if (!admit.evicted().isEmpty() || !admit.commands().isEmpty()) {
       // Without a majority, these entries would be committed when the displaced peer returns.
       await(dependencies.group().confirmLeadership(STEP_TIMEOUT));
     }
     admit.commands().forEach(this::execute);
-    admit.evicted().forEach(lost -> evict(lost, admit.peer(), protocol));
+    admit.evicted().forEach(lost -> evict(lost, admit.peer()));
     var announce = new RaftLogOperation.Announce(admit.peer());
     var logged = await(dependencies.log().submit(announce, STEP_TIMEOUT));
     if (!(logged.response() instanceof RaftApplyResult.Done)) {
@@ -165,26 +162,11 @@ public final class AdmissionService {
         admit.altered());
   }
 
-  /**
-   * Replaces the peer that had the applicant's URI. While a peer could not read that change, the
-   * lost one is only removed, and the balancer rebuilds its replicas on any peer.
-   */
-  private void evict(PeerId lost, PeerRegistry.Peer applicant, int protocol) {
-    var state = dependencies.metadata().state();
-    int needed = PeerProtocolVersions.RELEASE_0_6;
+  /** Replaces the peer that had the applicant's URI. */
+  private void evict(PeerId lost, PeerRegistry.Peer applicant) {
     LOG.info(
         "Peer {} replaces peer {}, which had the same address", applicant.memberId().peer(), lost);
-    if (protocol >= needed
-        && (state.journal().protocol() >= needed
-            || dependencies.commands().allPeersSupport(needed))) {
-      execute(new CatalogCommand.ReplacePeer(lost, applicant.asSuccessor()));
-      return;
-    }
-    boolean holds = state.catalog().hostingPeers().contains(lost.value());
-    if (holds) {
-      await(dependencies.replace().apply(lost));
-    }
-    execute(new CatalogCommand.RemovePeer(lost, holds));
+    execute(new CatalogCommand.ReplacePeer(lost, applicant.asSuccessor()));
   }
 
   private void execute(CatalogCommand command) {

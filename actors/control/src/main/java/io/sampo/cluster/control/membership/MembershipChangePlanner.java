@@ -28,9 +28,7 @@ import java.util.function.LongSupplier;
  *       peer stop ({@link LocalPeerRemovalDetector}).
  * </ol>
  *
- * <p>So every Raft member is registered, unless its peer has rejoined as a new member. The
- * exception is a removal by a coordinator of 0.5.0 that does not know every peer's release: its
- * step 1 also deregisters.
+ * <p>So every Raft member is registered, unless its peer has rejoined as a new member.
  */
 public final class MembershipChangePlanner {
   /** Failure timeouts until a voter loses its vote: 30 s by default, which outlasts a restart. */

@@ -62,7 +62,7 @@ public final class MembershipMessages {
    * @param hasReplicas true if a replica on the peer's disk is assigned to it.
    * @param ancestors those of the cluster's {@link Lineage}
    * @param lost see {@link JoinDecision.Admit}
-   * @param altered likewise; null before release 0.6.0
+   * @param altered likewise
    */
   record JoinReply(
       @Nullable String refusal,
@@ -97,7 +97,7 @@ public final class MembershipMessages {
    * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
    * @param askerMayVote true if the requester is removed, but Raft may still count its vote
    * @param activity grows with the reads and writes of its replicas
-   * @param starting true until the process has first been ready; false from releases before 0.6.0
+   * @param starting true until the process has first been ready
    */
   public record StatusReport(
       boolean knowsAsker,
@@ -114,7 +114,7 @@ public final class MembershipMessages {
       String lastUpdate,
       Map<String, List<ReplicaReport>> replicas,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean askerMayVote,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Long activity,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) long activity,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable DiskSpaceReport disk,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean starting) {
     /** Returns true if the responder knows that the requester has been removed. */

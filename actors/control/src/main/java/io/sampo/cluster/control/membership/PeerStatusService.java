@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -43,7 +42,6 @@ import java.util.function.Predicate;
 /** Serves this peer's status to other peers and fetches theirs. Thread-safe. */
 public final class PeerStatusService {
   private static final int LEVEL_OF_REPLICAS = 3;
-  private static final long UNKNOWN_ACTIVITY = -1;
 
   private final Dependencies dependencies;
   private volatile Loads loads = new Loads(-1, Map.of(), List.of());
@@ -148,15 +146,11 @@ public final class PeerStatusService {
     return all(0, limit)
         .thenCompose(statuses -> {
           var activity = new HashMap<Long, Long>();
-          statuses.forEach((peer, status) ->
-              status.ifPresent(report ->
-                  activity.put(
-                      peer, Objects.requireNonNullElse(report.activity(), UNKNOWN_ACTIVITY))));
+          statuses.forEach(
+              (peer, status) -> status.ifPresent(report -> activity.put(peer, report.activity())));
           disks = disksOf(statuses);
           var last = loads;
-          return last.index() == index
-                  && last.activity().equals(activity)
-                  && !activity.containsValue(UNKNOWN_ACTIVITY)
+          return last.index() == index && last.activity().equals(activity)
               ? CompletableFuture.completedStage(last.reports())
               : fetchLoads(index, activity, limit);
         });

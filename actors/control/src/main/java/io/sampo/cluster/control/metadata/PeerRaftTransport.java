@@ -6,7 +6,6 @@ import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftTransport;
 import io.sampo.cluster.wire.ConnectFailure;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRpcService;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -56,13 +55,6 @@ public final class PeerRaftTransport implements RaftTransport {
       failures.remove(to);
     }
     network.tell(to.value(), PeerRpcService.RAFT, message);
-  }
-
-  /** An older member drops the requests from before its first connection, and Raft repeats them. */
-  @Override
-  public boolean readsHistory(MemberId member) {
-    return network.announcedProtocol(member.value()).orElse(PeerProtocolVersions.CURRENT)
-        >= PeerProtocolVersions.RELEASE_0_6;
   }
 
   @Override

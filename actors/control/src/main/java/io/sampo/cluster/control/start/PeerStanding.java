@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param askerRemoved true if the asker's member has left both its registry and its Raft group
  * @param moves lets peers that have all moved find each other through one of them, which may lack
  *     the log entries to be elected itself; empty unless the asker is a member
- * @param history that of its applied Raft entries; null before release 0.6.0
+ * @param history that of its applied Raft entries
  */
 public record PeerStanding(
     UUID run,

@@ -20,7 +20,11 @@ import org.junit.jupiter.api.Test;
 
 class ReviveShardTest {
   private static CatalogCommand revive(long peer) {
-    return new CatalogCommand.ReviveShard(COLLECTION_ID, new ShardId(0), new PeerId(peer), null);
+    return new CatalogCommand.ReviveShard(
+        COLLECTION_ID,
+        new ShardId(0),
+        new PeerId(peer),
+        new CatalogCommand.ReviveShard.Renewal.Recreate(List.of()));
   }
 
   @Test

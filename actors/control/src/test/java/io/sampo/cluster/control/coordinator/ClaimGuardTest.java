@@ -53,7 +53,6 @@ class ClaimGuardTest {
   private final FakeGroup group =
       new FakeGroup(following(self, Optional.of(new MemberId(leader.member()))));
   private final BlockingQueue<CatalogCommand> sent = new LinkedBlockingQueue<>();
-  private boolean isUpgraded = true;
   private final ClaimGuard guard = start(follower);
 
   @AfterEach
@@ -112,13 +111,6 @@ class ClaimGuardTest {
     assertThat(ask(CLAIMS.getFirst(), LIMIT)).isEqualTo(DONE);
   }
 
-  @Test
-  void claimsNeedNoResponseBesideAnOlderRelease() throws Exception {
-    isUpgraded = false;
-
-    assertThat(ask(CLAIMS.getFirst(), LIMIT)).isEqualTo(DONE);
-  }
-
   private ClaimGuard start(TestPeer peer) {
     return ClaimGuard.start(
         (request, _) -> {
@@ -127,7 +119,6 @@ class ClaimGuardTest {
         },
         group,
         peer.client(),
-        _ -> isUpgraded,
         SystemScheduler.INSTANCE);
   }
 

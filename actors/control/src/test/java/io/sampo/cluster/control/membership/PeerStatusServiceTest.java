@@ -32,9 +32,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -152,7 +151,7 @@ class PeerStatusServiceTest {
 
   @Test
   void fetchesLoadsAgainOnlyAfterActivityOrACatalogChange() {
-    var activity = new AtomicReference<@Nullable Long>(5L);
+    var activity = new AtomicLong(5);
     var fetches = new AtomicInteger();
     try (var other = TestPeer.start().as(ASKED.value())) {
       other
@@ -201,8 +200,6 @@ class PeerStatusServiceTest {
       assertThat(fetchesAfterTwoCalls.getAsInt()).as("after activity").isOne();
       asker.executes(new CatalogCommand.SetKey("k", "1"));
       assertThat(fetchesAfterTwoCalls.getAsInt()).as("after a change").isOne();
-      activity.set(null);
-      assertThat(fetchesAfterTwoCalls.getAsInt()).as("from an older release").isEqualTo(2);
     }
   }
 }

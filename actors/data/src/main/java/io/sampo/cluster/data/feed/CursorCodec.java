@@ -46,10 +46,7 @@ final class CursorCodec {
 
   private static final int HAS_KEYS = 1;
 
-  /**
-   * The flag of a cursor with a vector version. Release 0.3.0 cannot read such a cursor, but never
-   * gets one, because the version is 0 while a peer runs that release.
-   */
+  /** The flag of a cursor with a vector version. */
   private static final int HAS_VECTOR_VERSION = 2;
 
   interface Writer {

@@ -32,10 +32,7 @@ final class HitPayloadAndVectorLoader {
 
   private static final int MAX_WINDOW = 4096;
 
-  /**
-   * The number of hits whose payloads and vectors are requested for the first page. Peers on older
-   * releases ignore the byte limit, so only this number bounds their response.
-   */
+  /** The number of hits whose payloads and vectors are requested for the first page. */
   private static final int FIRST_WINDOW = 1024;
 
   /**

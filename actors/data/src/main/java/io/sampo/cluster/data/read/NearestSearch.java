@@ -140,8 +140,7 @@ final class NearestSearch {
   private ShardReadRequest.Search request(
       Source source, PayloadAndVectorSelector selection, boolean isEager) {
     var part = part(source);
-    boolean loads = (isEager && mayLoad(source)) || !source.keepsViews();
-    var content = loads ? selection : PayloadAndVectorSelector.NONE;
+    var content = isEager && mayLoad(source) ? selection : PayloadAndVectorSelector.NONE;
     return new ShardReadRequest.Search(
         query.forShard(filters.apply(source), part.limit, part.share),
         content.payload(),

@@ -28,7 +28,7 @@ public record ReadRetrier(RoutingTable routes, ClusterMembershipView peers, Sche
   /** Bounds retries, so that consecutive reshardings cannot keep a slow read running forever. */
   private static final int MAX_ATTEMPTS = 4;
 
-  /** A view on a peer of 0.5.0 is lost whenever a hit changes, so a read may need many attempts. */
+  /** Bounds the attempts of a read that keeps losing views to some seconds. */
   private static final int MAX_LOST_VIEWS = 500;
 
   private static final Backoff BACKOFF = Backoff.ofMillis(1, 16);

@@ -3,7 +3,6 @@ package io.sampo.cluster.data.read;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.data.routing.ShardReadTarget;
 import io.sampo.cluster.data.routing.ShardRouter;
-import io.sampo.cluster.data.routing.read.PinnedShardReader;
 import io.sampo.cluster.data.routing.read.ReadScope;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.ProfileDetail;
@@ -47,11 +46,6 @@ public record ScatterGather(List<Source> sources) {
         step.set(ProfileDetail.LIMIT, search.limit());
       }
       return step.endThen(view.read(request, deadline.within(step)), next);
-    }
-
-    /** Returns false if the shard may be on a peer of 0.5.0, where later steps may have to fail. */
-    boolean keepsViews() {
-      return PinnedShardReader.within(view).map(PinnedShardReader::keepsViews).orElse(true);
     }
   }
 

@@ -235,18 +235,12 @@ public final class ShardRouter {
    */
   public ShardReader pinnedView(ReadOptions options, ReadScope scope) {
     return clientView(
-        options,
-        () -> PinnedShardReader.open(pin -> requiredView(options, pin), scope, this::keepsViews));
+        options, () -> PinnedShardReader.open(pin -> requiredView(options, pin), scope));
   }
 
   /** Restarts the idle time of the local replica, if there is one. */
   public void touch() {
     dependencies.here().apply(id).ifPresent(replica -> replica.reads().touch());
-  }
-
-  private boolean keepsViews() {
-    return dependencies.sets().of(id).states().keySet().stream()
-        .allMatch(dependencies.others()::keepsViews);
   }
 
   private ShardReader clientView(ReadOptions options, Supplier<ShardReader> required) {

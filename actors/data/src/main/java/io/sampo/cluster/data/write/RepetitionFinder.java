@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.write;
 
-import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.data.routing.RoutingTable;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.runtime.Futures;
@@ -36,27 +35,7 @@ public record RepetitionFinder(
     if (batch.isEmpty()) {
       return CompletableFuture.completedStage(false);
     }
-    return find(collection, batch.getFirst(), RequestIds.ofBatch(key, batch))
-        .thenCompose(found ->
-            found
-                ? CompletableFuture.completedStage(true)
-                : findOperations(collection, key, batch));
-  }
-
-  /** A batch that a peer of 0.3.0 has routed has only the receipts of its operations. */
-  private CompletionStage<Boolean> findOperations(
-      String collection, String key, List<UpdateRequest> batch) {
-    CompletionStage<Boolean> all = CompletableFuture.completedStage(true);
-    for (int i = 0; i < batch.size(); i++) {
-      var own = UpdateOptions.keyOfOperation(key, i);
-      var operation = batch.get(i);
-      all =
-          all.thenCompose(found ->
-              found
-                  ? isRepeated(collection, own, operation)
-                  : CompletableFuture.completedStage(false));
-    }
-    return all;
+    return find(collection, batch.getFirst(), RequestIds.ofBatch(key, batch));
   }
 
   private CompletionStage<Boolean> find(String collection, UpdateRequest update, RequestId id) {

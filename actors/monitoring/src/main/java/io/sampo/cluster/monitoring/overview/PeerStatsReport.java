@@ -33,7 +33,7 @@ record PeerStatsReport(
   PeerStatsReport {
     unused = unused == null ? List.of() : unused;
     listenerLags = listenerLags == null ? List.of() : listenerLags;
-    damage = damage == null ? List.of() : damage; // a peer of 0.5.0 reports none
+    damage = damage == null ? List.of() : damage;
   }
 
   /** The operations of a shard that a listener lacks. */
@@ -81,7 +81,6 @@ record PeerStatsReport(
    * @param stayingPoints its points that the running resharding does not move; {@code null} if the
    *     shard is not in both hash rings, or counting failed
    * @param closed true if its files are closed because it is idle
-   * @param tombstones 0 from a peer of 0.5.0
    * @param tombstoneHold why it keeps tombstones beyond their retention, if it does
    */
   record Replica(

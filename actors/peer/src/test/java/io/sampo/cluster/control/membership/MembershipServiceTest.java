@@ -50,7 +50,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -81,8 +80,6 @@ class MembershipServiceTest {
           .onPropose(operation -> CompletableFuture.completedFuture(apply(operation)));
   private final List<MembershipService> started = new ArrayList<>();
   private final Set<PeerId> alive = ConcurrentHashMap.newKeySet();
-  private final List<PeerId> replaced = new CopyOnWriteArrayList<>();
-  private volatile int oldestProtocol = PeerProtocolVersions.CURRENT;
   private long index;
   private long tokens;
 
@@ -136,11 +133,7 @@ class MembershipServiceTest {
         network.client(),
         Lineage.of(CLUSTER),
         alive::contains,
-        _ -> Optional.empty(),
-        gone -> {
-          replaced.add(gone);
-          return CompletableFuture.completedStage(true);
-        });
+        _ -> Optional.empty());
   }
 
   private MetadataCommandClient commands() {
@@ -158,7 +151,7 @@ class MembershipServiceTest {
           return CompletableFuture.completedFuture(
               new Response(change.outcome(), metadata.catalog().state().index()));
         },
-        protocol -> protocol <= oldestProtocol,
+        _ -> true,
         metadata.catalog(),
         new PeerId(1),
         InstantSource.system(),
@@ -247,14 +240,6 @@ class MembershipServiceTest {
         .endsWith("upgrade it before it joins");
     assertThat(metadata.state().peers().of(COMER)).isEmpty();
     assertThat(join(COMER, there.uri(), null, 1).member()).isEqualTo(member(5));
-  }
-
-  @Test
-  void anEarlierReleaseCannotJoinOnceTheLogHasHeldWhatItCannotRead() throws Exception {
-    replaceDisk();
-
-    assertThat(joinWithProtocol(PeerProtocolVersions.RELEASE_0_5, 4, "http://127.0.0.1:4"))
-        .endsWith("upgrade it before it joins");
   }
 
   @Test
@@ -405,24 +390,11 @@ class MembershipServiceTest {
   void aPeerThatLostItsDiskInheritsItsReplicasEvenIfItLosesItAgain() throws Exception {
     replaceDisk();
     assertThat(join(new PeerId(6), there.uri(), null, 2).member()).isEqualTo(member(6));
-    oldestProtocol = PeerProtocolVersions.MIN_SUPPORTED; // peer 6 has never connected
 
     join(new PeerId(7), there.uri(), null, 3);
 
     assertThat(metadata.catalog().state().require("c").replicas(new ShardId(0)))
         .isEqualTo(Map.of(1L, ReplicaState.ACTIVE, 7L, ReplicaState.DEAD));
-    assertThat(replaced).isEmpty();
-  }
-
-  @Test
-  void besideAnOlderReleaseTheBalancerRebuildsTheReplicasOfALostDisk() throws Exception {
-    oldestProtocol = PeerProtocolVersions.RELEASE_0_5;
-
-    replaceDisk();
-
-    assertThat(metadata.state().journal().protocol()).isLessThanOrEqualTo(oldestProtocol);
-    assertThat(replaced).containsExactly(COMER);
-    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 6L);
   }
 
   @Test

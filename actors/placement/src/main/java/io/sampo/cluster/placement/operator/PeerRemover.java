@@ -79,7 +79,7 @@ public record PeerRemover(
     if (!hasBegun || isSelf(peer)) {
       return CompletableFuture.completedStage(true);
     }
-    // This entry changes nothing, and every release can read it.
+    // This entry changes nothing.
     return log.submit(new RaftLogOperation.Lost(group.view().self().value()), limit)
         .thenCompose(logged -> log.awaitApplied(logged.index(), limit))
         .handleAsync((_, failure) -> failure == null, scheduler);
@@ -129,17 +129,9 @@ public record PeerRemover(
     }
   }
 
-  /**
-   * Looks at Raft too, because a coordinator of 0.5.0 may delete the registry entry first. A peer
-   * that is registered and not leaving has rejoined as another member.
-   */
+  /** A peer that is registered and not leaving has rejoined as another member. */
   private boolean isComplete(PeerId peer) {
-    if (isSelf(peer)) {
-      return hasLeft.getAsBoolean();
-    }
-    var peers = metadata.state().peers();
-    return !peers.isLeaving(peer)
-        && !group.view().mayVote(voter -> voter.peer().equals(peer) && peers.wasRemoved(voter));
+    return isSelf(peer) ? hasLeft.getAsBoolean() : !metadata.state().peers().isLeaving(peer);
   }
 
   private boolean isSelf(PeerId peer) {

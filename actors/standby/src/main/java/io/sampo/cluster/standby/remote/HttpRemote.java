@@ -94,7 +94,8 @@ public final class HttpRemote implements Remote {
     try {
       return SourceCodec.readResponse(body, request.responseType());
     } catch (IOException _) {
-      throw unavailable("sent an invalid response; check that its URL is the REST port");
+      throw unavailable(
+          "sent an invalid response; check that its URL is the REST port of Sampo 0.6.0 or later");
     }
   }
 
@@ -161,7 +162,7 @@ public final class HttpRemote implements Remote {
             .orElse(
                 "responded with status "
                     + status
-                    + "; check that its URL is the REST port of Sampo 0.3.0 or later");
+                    + "; check that its URL is the REST port of Sampo 0.6.0 or later");
     return status / 100 == 4
             && status != TOO_MANY_REQUESTS
             && status != HttpURLConnection.HTTP_CLIENT_TIMEOUT

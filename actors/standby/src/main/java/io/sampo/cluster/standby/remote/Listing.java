@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param link its link, if it is a standby
  * @param takeover the switchover that is making it the primary
  * @param promotedBy the switchover that has ended its last link
- * @param fence the switchover that is making it a standby; {@code null} from 0.3.0
+ * @param fence the switchover that is making it a standby
  */
 public record Listing(
     long index,
@@ -39,8 +39,7 @@ public record Listing(
    * @param follows the id of the collection of which it is a read-only copy
    * @param promotedFrom the id of the collection of which it was a copy until the last promotion or
    *     switchover
-   * @param keys the shard keys with more replicas than the replication factor; {@code null} from
-   *     0.3.0
+   * @param keys the shard keys with more replicas than the replication factor
    */
   public record Item(
       String name,
@@ -48,7 +47,11 @@ public record Listing(
       boolean retains,
       @Nullable UUID follows,
       @Nullable UUID promotedFrom,
-      @Nullable List<ShardKeyProperties> keys) {}
+      List<ShardKeyProperties> keys) {
+    public Item {
+      keys = List.copyOf(keys);
+    }
+  }
 
   /**
    * Lists a catalog. If the reader already knows its index, the collections and aliases are left
@@ -101,11 +104,6 @@ public record Listing(
         .map(key -> ShardKeyProperties.of(entry, key))
         .filter(key -> key.replicas() != null && key.replicas() > factor)
         .toList();
-  }
-
-  /** Returns false for a cluster of 0.3.0, which rejects {@link SourceRequest.Count}. */
-  public boolean countsPoints() {
-    return collections.stream().anyMatch(item -> item.keys() != null);
   }
 
   public Map<String, Item> byName() {

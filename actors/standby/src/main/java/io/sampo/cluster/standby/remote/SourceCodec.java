@@ -42,7 +42,8 @@ public final class SourceCodec {
       // The error below omits Jackson's message, which would name classes and quote the body.
     }
     throw new RejectedException(
-        new Rejection.BadRequest("The body is not a request of a standby cluster of this release"));
+        new Rejection.BadRequest(
+            "The body is not a request of a standby cluster of Sampo 0.6.0 or later"));
   }
 
   /** Decodes the {@code result} of a REST response. */

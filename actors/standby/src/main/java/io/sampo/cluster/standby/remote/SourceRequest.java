@@ -90,13 +90,16 @@ public sealed interface SourceRequest<R> {
   /**
    * Reads the next operations, and waits up to {@code waitMillis} while there are none.
    *
-   * @param knowsRollbacks false from a standby of 0.3.0. It would treat a rollback as any gap, and
-   *     discard the writes that the source has lost, so it gets an error instead.
+   * @param knowsRollbacks always true. A standby that omits it is too old, and would discard the
+   *     writes that the source has lost.
    */
   record Read(Known known, long waitMillis, boolean knowsRollbacks)
       implements SourceRequest<SourceResponse.Next> {
     public Read {
       Objects.requireNonNull(known);
+      if (!knowsRollbacks) {
+        throw new IllegalArgumentException("the standby is too old");
+      }
     }
 
     @Override
@@ -213,21 +216,21 @@ public sealed interface SourceRequest<R> {
    *
    * @param link the standby's link
    * @param copies the ids of the standby's collections, by those of the source's
-   * @param names what the standby was told to follow; {@code null} from 0.3.0
+   * @param names what the standby was told to follow
    */
   record Fence(
       UUID switchover,
       UUID link,
       List<String> collections,
       Map<UUID, UUID> copies,
-      @Nullable List<String> names)
+      List<String> names)
       implements Control<Listing> {
     public Fence {
       Objects.requireNonNull(switchover);
       Objects.requireNonNull(link);
       collections = List.copyOf(collections);
       copies = Map.copyOf(copies);
-      names = names == null ? null : List.copyOf(names);
+      names = List.copyOf(names);
     }
 
     @Override

@@ -33,7 +33,7 @@ public final class SourceResponse {
    * @param fingerprint that definition's fingerprint. The standby sends it back instead of
    *     computing it, because another release may compute another.
    * @param gap why the operations after the cursor are not available
-   * @param rollback what the source has lost, if there is a gap; absent in release 0.3.0
+   * @param rollback what the source has lost, if there is a gap
    */
   public record Next(
       @Nullable Definition definition,

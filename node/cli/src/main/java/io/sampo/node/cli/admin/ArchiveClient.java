@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A client for the archives of operations, and for restores to a moment. */
@@ -17,11 +16,8 @@ public record ArchiveClient(RestClient client) {
     return List.of(client.get("/archives", Archive[].class));
   }
 
-  /** Returns an empty list for a server of an earlier release. */
   public List<Status> status() throws AdminException, InterruptedException {
-    return client.getIfSupported("/archives/status", Status[].class).stream()
-        .flatMap(Stream::of)
-        .toList();
+    return List.of(client.get("/archives/status", Status[].class));
   }
 
   /** Waits until the new collection is complete. */

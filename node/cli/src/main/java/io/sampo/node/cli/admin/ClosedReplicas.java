@@ -15,8 +15,7 @@ public final class ClosedReplicas {
   /** Reads them from the cluster overview. */
   public static ClosedReplicas read(RestClient client) throws AdminException, InterruptedException {
     var closed = new ClosedReplicas();
-    ClusterInspector.overview(client)
-        .ifPresent(overview -> overview.collections().forEach(closed::add));
+    ClusterInspector.overview(client).collections().forEach(closed::add);
     return closed;
   }
 

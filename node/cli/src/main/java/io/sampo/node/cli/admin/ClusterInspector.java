@@ -14,7 +14,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -39,7 +38,6 @@ public final class ClusterInspector {
   private final Set<Long> hosts;
   private final JsonNode plan;
   private final JsonNode issues;
-  private final Set<String> issueIds;
   private final PeerFaults faults;
   private final List<Problem> problems = new ArrayList<>();
 
@@ -47,11 +45,14 @@ public final class ClusterInspector {
       throws AdminException, InterruptedException {
     this.client = client;
     this.cluster = cluster;
-    peerTelemetry = peerTelemetry(client, cluster);
+    peerTelemetry =
+        cluster.enabled()
+            ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
+            : MissingNode.getInstance();
     var whole = overview(client);
-    overview = whole.map(ClusterOverview::peers).orElse(List.of());
-    collectionOverviews = whole.map(ClusterOverview::collections).orElse(List.of());
-    learners = peersWith(peer -> Boolean.FALSE.equals(peer.voter()));
+    overview = whole.peers();
+    collectionOverviews = whole.collections();
+    learners = peersWith(peer -> !peer.voter());
     plan = cluster.enabled() ? client.get("/cluster/plan") : MissingNode.getInstance();
     draining =
         plan.path("draining")
@@ -62,26 +63,7 @@ public final class ClusterInspector {
     hosts.removeAll(draining);
     hosts.removeAll(peersWith(ClusterOverview.Peer::listener));
     issues = client.get("/issues").path("issues");
-    issueIds = Set.copyOf(issues.findValuesAsText("id"));
     faults = new PeerFaults(cluster, peerTelemetry, overview, issues);
-  }
-
-  private static JsonNode peerTelemetry(RestClient client, Membership cluster)
-      throws AdminException, InterruptedException {
-    return cluster.enabled()
-        ? client.get("/cluster/telemetry?timeout=" + PEER_TIMEOUT_SECONDS).at("/cluster/peers")
-        : MissingNode.getInstance();
-  }
-
-  /** Returns the URIs of the peers that do not respond to the queried one. */
-  public static List<String> silentPeers(RestClient client)
-      throws AdminException, InterruptedException {
-    var cluster = Membership.read(client);
-    var telemetry = peerTelemetry(client, cluster);
-    return cluster.peers().entrySet().stream()
-        .filter(peer -> !telemetry.path(peer.getKey().toString()).path("responsive").asBoolean())
-        .map(peer -> peer.getValue())
-        .toList();
   }
 
   /** Returns the peers that the overview lists with a property, even if they are down. */
@@ -92,9 +74,8 @@ public final class ClusterInspector {
         .collect(Collectors.toSet());
   }
 
-  static Optional<ClusterOverview> overview(RestClient client)
-      throws AdminException, InterruptedException {
-    return client.getIfSupported("/cluster/overview", ClusterOverview.class);
+  static ClusterOverview overview(RestClient client) throws AdminException, InterruptedException {
+    return client.get("/cluster/overview", ClusterOverview.class);
   }
 
   /** Reports on the peers and the named collections, or all collections if the list is empty. */
@@ -203,19 +184,16 @@ public final class ClusterInspector {
 
   private boolean isReachable(String collection, long self, Replica replica) {
     return (replica.peerId() == self || faults.isUp(replica.peerId()))
-        && !isSetAside(collection, self, replica);
+        && !isSetAside(collection, replica);
   }
 
-  /** The asked peer's own issues also tell if it runs a release before 0.6.0. */
-  private boolean isSetAside(String collection, long self, Replica replica) {
-    return replica.peerId() == self
-        ? issueIds.contains("SHARD_SET_ASIDE/" + collection + "/" + replica.shardId())
-        : overview.stream()
-            .filter(peer -> peer.peerId() == replica.peerId())
-            .flatMap(peer -> peer.damage().stream())
-            .anyMatch(damage ->
-                collection.equals(damage.collection())
-                    && Objects.equals(damage.shardId(), replica.shardId()));
+  private boolean isSetAside(String collection, Replica replica) {
+    return overview.stream()
+        .filter(peer -> peer.peerId() == replica.peerId())
+        .flatMap(peer -> peer.damage().stream())
+        .anyMatch(damage ->
+            collection.equals(damage.collection())
+                && Objects.equals(damage.shardId(), replica.shardId()));
   }
 
   private CollectionReport collection(String name) throws AdminException, InterruptedException {
@@ -224,7 +202,7 @@ public final class ClusterInspector {
     Predicate<Replica> reachable = replica -> isReachable(name, self, replica);
     var found = new ArrayList<Problem>();
     ClusterHealthRules.unavailableShards(
-            name, layout, reachable, replica -> isSetAside(name, self, replica), keptShards(name))
+            name, layout, reachable, replica -> isSetAside(name, replica), keptShards(name))
         .ifPresent(found::add);
     Long points = null;
     // Collection info is available only if every shard responds.

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * The state of the peers, according to the one that was asked. The server names the faults. This
  * class adds only those that it lacks: it needs some seconds to tell a stopped peer from a blocked
- * link, and a release before 0.5.0 names none. Has no side effects.
+ * link. Has no side effects.
  *
  * @param telemetry the peers of {@code GET /cluster/telemetry}
  * @param issues those of {@code GET /issues}
@@ -33,17 +33,11 @@ record PeerFaults(
   }
 
   boolean isReady(long peer) {
-    return isUp(peer)
-        && listed(peer).map(ClusterOverview.Peer::ready).orElse(raftError(peer).isEmpty());
+    return isUp(peer) && listed(peer).map(ClusterOverview.Peer::ready).orElse(true);
   }
 
   private Optional<ClusterOverview.Peer> listed(long peer) {
     return overview.stream().filter(one -> one.peerId() == peer).findFirst();
-  }
-
-  private Optional<String> raftError(long peer) {
-    return Optional.ofNullable(
-        telemetry.at("/" + peer + "/details/consensus_thread_status/err").textValue());
   }
 
   /** Returns true if connections fail for a fault of the peer that was asked. */
@@ -139,16 +133,6 @@ record PeerFaults(
               : ClusterHealthRules.REGAIN_QUORUM;
       return Optional.of(
           new Problem(Health.DEGRADED, name + " is down", advice, Cause.PEER_DOWN.name(), peer));
-    }
-    var error = raftError(peer);
-    if (error.isPresent()) {
-      return Optional.of(
-          new Problem(
-              Health.DEGRADED,
-              name + " cannot apply metadata changes: " + error.get(),
-              "Remove that cause, and check its disk. It then recovers by itself",
-              Cause.RAFT_FAILED.name(),
-              peer));
     }
     return isReady(peer)
         ? Optional.empty()

@@ -5,10 +5,7 @@ import io.sampo.node.cli.admin.AdminException.Kind;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Changes the number of a collection's shards to a target. That takes one operation, except on
- * older servers: they ignore the target and add or remove one shard per request.
- */
+/** Changes the number of a collection's shards to a target, in one operation. */
 public final class Resharder {
   private final RestClient client;
   private final Poller poller;
@@ -25,28 +22,26 @@ public final class Resharder {
    * resharding. Idempotent.
    *
    * @param key the shard key, or a JSON {@code MissingNode} with automatic sharding
-   * @return the number of operations that this call ran
+   * @return false if the collection already had that number
    */
-  public int run(JsonNode key, int target) throws AdminException, InterruptedException {
-    int shards =
-        awaitIdle(Progress.indeterminate("Waiting for a running resharding")).shardsOf(key);
-    int steps = 0;
-    for (; shards != target; steps++) {
-      int from = shards;
-      var progress =
-          Progress.indeterminate("Resharding from %s to %s shards".formatted(from, target));
-      poller.report(progress);
-      poller.retry(() -> startUnlessStarted(key, from, target));
-      poller.pause();
-      shards = awaitIdle(progress).shardsOf(key);
-      if (shards != target && shards != from + Integer.signum(target - from)) {
-        throw new AdminException(
-            Kind.ABORTED,
-            "Resharding was aborted or overtaken by another one: the shard count is %s, not %s"
-                .formatted(shards, target));
-      }
+  public boolean run(JsonNode key, int target) throws AdminException, InterruptedException {
+    int from = awaitIdle(Progress.indeterminate("Waiting for a running resharding")).shardsOf(key);
+    if (from == target) {
+      return false;
     }
-    return steps;
+    var progress =
+        Progress.indeterminate("Resharding from %s to %s shards".formatted(from, target));
+    poller.report(progress);
+    poller.retry(() -> startUnlessStarted(key, from, target));
+    poller.pause();
+    int shards = awaitIdle(progress).shardsOf(key);
+    if (shards != target) {
+      throw new AdminException(
+          Kind.ABORTED,
+          "Resharding was aborted or overtaken by another one: the shard count is %s, not %s"
+              .formatted(shards, target));
+    }
+    return true;
   }
 
   /** Aborts the running resharding, and waits until it is rolled back. */

@@ -129,27 +129,16 @@ public final class RestClient implements AutoCloseable {
   }
 
   public JsonNode get(String path) throws AdminException, InterruptedException {
-    return send(request(path).GET(), requestTimeout);
+    return get(path, requestTimeout);
+  }
+
+  public JsonNode get(String path, Duration timeout) throws AdminException, InterruptedException {
+    return send(request(path).GET(), timeout);
   }
 
   /** Requests one of Sampo's own responses, as its record or an array of them. */
   public <T> T get(String path, Class<T> type) throws AdminException, InterruptedException {
     return bind(get(path), type);
-  }
-
-  /** As {@link #get(String, Class)}, but empty if the server is Qdrant or predates the route. */
-  public <T> Optional<T> getIfSupported(String path, Class<T> type)
-      throws AdminException, InterruptedException {
-    JsonNode result;
-    try {
-      result = get(path);
-    } catch (AdminException e) {
-      if (e.kind() == Kind.BAD_RESPONSE || e.kind() == Kind.NOT_FOUND) {
-        return Optional.empty();
-      }
-      throw e;
-    }
-    return Optional.of(bind(result, type));
   }
 
   public JsonNode delete(String path) throws AdminException, InterruptedException {

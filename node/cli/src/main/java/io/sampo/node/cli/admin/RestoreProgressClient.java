@@ -73,7 +73,7 @@ public record RestoreProgressClient(RestClient client) {
           .findFirst()
           .ifPresent(restore -> poller.report(progress(restore)));
     } catch (AdminException _) {
-      // Earlier releases show no progress, and the request itself reports any outage.
+      // The request itself reports any outage.
     }
   }
 

@@ -27,11 +27,11 @@ public record StandbyReport(
   /** The threshold of the SampoStandbyLagging alert. */
   private static final double MAX_LAG_SECONDS = 60;
 
-  /** Reads the report; empty for a primary, or a server without standbys. */
+  /** Reads the report; empty for a primary. */
   public static Optional<StandbyReport> read(RestClient client)
       throws AdminException, InterruptedException {
-    var status = client.getIfSupported("/standby", StandbyStatus.class).orElse(null);
-    return status == null || status.remote() == null
+    var status = client.get("/standby", StandbyStatus.class);
+    return status.remote() == null
         ? Optional.empty()
         : Optional.of(
             new StandbyReport(
@@ -93,7 +93,7 @@ public record StandbyReport(
     return problems;
   }
 
-  /** There are no differences before the remote has responded, and in a server of 0.3.0. */
+  /** There are no differences before the remote has responded. */
   private Optional<ClusterReport.Problem> problem(Copy copy) {
     if (copy.is("diverged")) {
       return degraded(

@@ -35,7 +35,7 @@ public record LoadOptions(
 
   /**
    * Returns the options as the text that a checkpoint hashes. Its format must not change, so that a
-   * load which 0.3.0 began can be resumed.
+   * load which an earlier release began can be resumed.
    */
   String identity() {
     return ("LoadOptions[collection=%s, id=%s, firstId=%s, vectors=%s, distance=%s, shardKey=%s, text=%s, "

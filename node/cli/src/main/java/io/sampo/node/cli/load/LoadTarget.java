@@ -85,12 +85,19 @@ final class LoadTarget {
 
   /** Returns the models that the server lists. Qdrant lists none. */
   List<String> embeddingModels() throws AdminException, InterruptedException {
-    return offline
-        ? List.of()
-        : poller
-            .retry(() -> client.getIfSupported("/inference/models", InferenceApi.Models.class))
-            .map(InferenceApi.Models::embedding)
-            .orElse(List.of());
+    if (offline) {
+      return List.of();
+    }
+    try {
+      return poller
+          .retry(() -> client.get("/inference/models", InferenceApi.Models.class))
+          .embedding();
+    } catch (AdminException e) {
+      if (isUnknownRoute(e)) {
+        return List.of();
+      }
+      throw e;
+    }
   }
 
   /**

@@ -30,20 +30,8 @@ class ResharderTest {
     server.results(READ, idle(2), idle(2), RUNNING, idle(8));
     server.results(WRITE, "true");
 
-    assertThat(resharder.run(MissingNode.getInstance(), 8)).isOne();
+    assertThat(resharder.run(MissingNode.getInstance(), 8)).isTrue();
     assertThat(server.writes()).singleElement().asString().contains("\"shard_number\":8");
-  }
-
-  @Test
-  void waitsForARunningStepAndThenTakesOneStepPerShardOnAnOlderServer() throws Exception {
-    server.results(READ, RUNNING, idle(4), idle(4), RUNNING, idle(3), idle(3), idle(2));
-    server.results(WRITE, "true");
-
-    assertThat(resharder.run(MissingNode.getInstance(), 2)).isEqualTo(2);
-    assertThat(server.writes())
-        .hasSize(2)
-        .containsOnly(
-            WRITE + " {\"start_resharding\":{\"direction\":\"down\",\"shard_number\":2}}");
   }
 
   @Test
@@ -81,6 +69,6 @@ class ResharderTest {
     server.results(READ, ROLLBACK, ROLLBACK, idle(3), idle(3), idle(4));
     server.results(WRITE, "true");
 
-    assertThat(resharder.run(MissingNode.getInstance(), 4)).isOne();
+    assertThat(resharder.run(MissingNode.getInstance(), 4)).isTrue();
   }
 }

@@ -68,7 +68,7 @@ class PrintedJsonTest {
 
   @Test
   void printsTheStandbyAndTheArchivesInTheStatus() throws Exception {
-    Stream.of("/cluster", "/issues", "/collections")
+    Stream.of("/cluster", "/cluster/overview", "/issues", "/collections")
         .forEach(path -> server.results("GET " + path, "{}"));
     server.results(
         "GET /standby",
@@ -82,7 +82,9 @@ class PrintedJsonTest {
 
   @Test
   void printsAnIncompleteListenerAsDegraded() throws Exception {
-    Stream.of("/cluster", "/collections").forEach(path -> server.results("GET " + path, "{}"));
+    Stream.of("/cluster", "/cluster/overview", "/standby", "/collections")
+        .forEach(path -> server.results("GET " + path, "{}"));
+    server.results("GET /archives/status", "[]");
     server.results(
         "GET /issues",
         "{'issues': [{'id': 'INCOMPLETE_LISTENER/c/8', 'description': 'Listener 8 lacks shards'}]}");

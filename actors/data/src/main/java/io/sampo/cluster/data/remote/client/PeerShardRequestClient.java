@@ -20,7 +20,6 @@ import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.cluster.data.routing.replica.SilentPeerException;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.cluster.wire.PeerRequestException;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
@@ -132,18 +131,11 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
   @Override
   public ShardReader snapshot(PeerId peer, ReplicaId replica, BooleanSupplier hasEnded) {
     var at = metadata.state().peers().of(peer);
-    if (at.isEmpty() || !keepsViews(peer)) {
-      return new VersionCheckingReader(
-          view(peer, replica),
-          () -> visibility(peer, replica).thenApply(WriteVisibilityWatermark::applied));
+    if (at.isEmpty()) {
+      return new RemoteShardReader((_, _, _, _) -> unknown(peer));
     }
     return new RemoteShardReader(
         new LeasedSender(sender(peer, replica), () -> leases.acquire(at.get().member(), hasEnded)));
-  }
-
-  @Override
-  public boolean keepsViews(PeerId peer) {
-    return protocolOf(peer) >= PeerProtocolVersions.RELEASE_0_6;
   }
 
   private RemoteShardReader.Sender sender(PeerId peer, ReplicaId replica) {
@@ -170,7 +162,6 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
             options.await(),
             options.ordering(),
             timeout == null ? null : timeout.toMillis(),
-            0,
             handover);
     var running = calls.update(peer, replica);
     var body = encode(replica, request, "Update", limit, RemoteReadLimits.NONE);
@@ -239,22 +230,12 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     return ShardCodec.write(envelope, RequestEnvelope.class);
   }
 
-  /** Returns a peer's protocol version, or this node's own version if the peer is unknown. */
-  private int protocolOf(PeerId peer) {
-    return metadata
-        .state()
-        .peers()
-        .of(peer)
-        .map(at -> network.protocolOf(at.member()))
-        .orElse(PeerProtocolVersions.CURRENT);
-  }
-
   private CompletionStage<ShardResponse> send(
       PeerId peer,
       byte[] request,
       RemoteReadLimits limits,
       BiFunction<Long, byte[], CompletionStage<byte[]>> transmit) {
-    var body = TenantCodec.write(request, limits.tenant(), protocolOf(peer));
+    var body = TenantCodec.write(request, limits.tenant());
     var memory = limits.memory();
     memory.grow(body.length);
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());
@@ -300,10 +281,14 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
         at -> network.askInto(place, at, PeerRpcService.FILE, body, limit.plus(NETWORK_MARGIN)));
   }
 
+  private static <T> CompletionStage<T> unknown(PeerId peer) {
+    return RejectedException.failed(new Rejection.Internal("no address found for peer " + peer));
+  }
+
   private <T> CompletionStage<T> reach(PeerId peer, LongFunction<CompletionStage<T>> request) {
     var at = metadata.state().peers().of(peer);
     if (at.isEmpty()) {
-      return RejectedException.failed(new Rejection.Internal("no address found for peer " + peer));
+      return unknown(peer);
     }
     return request
         .apply(at.get().member())

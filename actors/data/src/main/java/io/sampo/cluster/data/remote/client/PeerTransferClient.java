@@ -116,7 +116,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
           var moved = receipts.stream().map(one -> one.movedTo(target.shard())).toList();
           var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(moved));
           var request =
-              new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, 1, null);
+              new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, null);
           return peers.ask(transfer.to(), target, request, "Transfer", STEP_TIMEOUT);
         })
         .thenApply(_ -> null);

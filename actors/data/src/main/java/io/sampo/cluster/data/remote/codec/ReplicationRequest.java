@@ -17,7 +17,6 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
    * A forwarded write. The receiving peer acts as its leader, which applies and replicates it.
    *
    * @param timeoutMillis the client's timeout; {@code null} if it set none
-   * @param hops part of the wire format, but ignored: a write without a handover is forwarded once
    * @param handover the terms on which the receiver leads it; {@code null} if the receiver must
    *     choose the leader
    */
@@ -26,7 +25,6 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
       boolean await,
       WriteOptions.Ordering ordering,
       @Nullable Long timeoutMillis,
-      int hops,
       @Nullable Handover handover)
       implements ReplicationRequest<UpdateResult> {
     @Override

@@ -32,7 +32,7 @@ public final class SearchCodec {
   private static final byte REQUEST = 1;
   private static final byte HITS = 2;
 
-  /** A request that begins with a {@link ViewLease}. Releases before 0.6.0 cannot read it. */
+  /** A request that begins with a {@link ViewLease}. */
   private static final byte LEASED_REQUEST = 13;
 
   private static final byte NONE = 0;
@@ -148,7 +148,7 @@ public final class SearchCodec {
         case VectorSelector.Named _ -> part(out.put(OTHER), vectors, VectorSelector.class);
       }
     }
-    // The optional fields come last, so that older peers, which do not know them, never read them.
+    // The optional fields come last, so that the end of the message shows their absence.
     var share = search.share();
     if (share != null || (finds && request.maxContentBytes() != null)) {
       out.putLong(Objects.requireNonNullElse(request.maxContentBytes(), Deadline.ALL_CONTENT));

@@ -2,8 +2,6 @@ package io.sampo.cluster.data.remote.codec;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
-import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -14,22 +12,14 @@ import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
-import io.sampo.cluster.data.routing.replica.Handover;
-import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.runtime.JsonMappers;
-import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
-import io.sampo.storage.model.SearchParams;
-import io.sampo.storage.model.UpdateResult;
-import io.sampo.storage.shard.ShardShare;
-import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes shard requests and responses. It uses CBOR, except for searches ({@link
@@ -42,16 +32,6 @@ public final class ShardCodec {
   @JsonIgnoreProperties("prefetch")
   private interface HitMixin {}
 
-  interface SearchParamsMixin {
-    @JsonInclude(Include.NON_NULL)
-    @Nullable Long maxSparseDims();
-  }
-
-  interface SearchMixin {
-    @JsonInclude(Include.NON_NULL)
-    @Nullable ShardShare share();
-  }
-
   private ShardCodec() {}
 
   private static ObjectMapper mapper() {
@@ -61,20 +41,10 @@ public final class ShardCodec {
             .addModule(CatalogCodec.values())
             .addModule(new CompactCborModule())
             .addMixIn(ScoredPoint.class, HitMixin.class)
-            .addMixIn(SearchParams.class, SearchParamsMixin.class)
-            .addMixIn(ShardVectorSearchRequest.class, SearchMixin.class)
             .build();
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));
     }
-    // Omit the later fields when they are null, so that the message is as in older releases.
-    for (var type : List.of(ShardWriteRequest.Points.class, ReplicationRequest.GetReceipts.class)) {
-      mapper
-          .configOverride(type)
-          .setInclude(JsonInclude.Value.construct(Include.NON_NULL, Include.USE_DEFAULTS));
-    }
-    mapper.addMixIn(Handover.class, OptionalFields.class);
-    mapper.addMixIn(UpdateResult.class, OptionalFields.class);
     mapper.setAnnotationIntrospector(
         AnnotationIntrospector.pair(
             new SealedTypeIntrospector(), new JacksonAnnotationIntrospector()));
@@ -134,17 +104,5 @@ public final class ShardCodec {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot decode a shard message", e);
     }
-  }
-
-  /** Fields that 0.2.0 lacks, in records whose other fields are written even if they are null. */
-  interface OptionalFields {
-    @JsonInclude(Include.NON_NULL)
-    Long epoch();
-
-    @JsonInclude(Include.NON_NULL)
-    PeerId previous();
-
-    @JsonInclude(Include.NON_NULL)
-    Long changed();
   }
 }

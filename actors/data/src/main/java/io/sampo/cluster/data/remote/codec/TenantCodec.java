@@ -1,6 +1,5 @@
 package io.sampo.cluster.data.remote.codec;
 
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.scheduling.Tenant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -10,10 +9,10 @@ import java.util.Arrays;
  * first byte differs from those of all other shard messages.
  */
 public final class TenantCodec {
-  /** Followed by {@link Tenant#keys}. */
+  /** Followed by {@link Tenant#keys}. Only a peer of 0.6.0 sends it. */
   private static final byte KEYS = 20;
 
-  /** Followed by {@link Tenant#keys} and {@link Tenant#values}. Since 0.6.0. */
+  /** Followed by {@link Tenant#keys} and {@link Tenant#values}. */
   private static final byte KEYS_AND_VALUES = 21;
 
   private static final int KEYS_BYTES = 1 + Long.BYTES;
@@ -21,24 +20,17 @@ public final class TenantCodec {
 
   private TenantCodec() {}
 
-  /** Adds as much of the tenant as a peer with this protocol version can read. */
-  public static byte[] write(byte[] request, Tenant tenant, int protocol) {
-    if (tenant.values() != 0 && protocol >= PeerProtocolVersions.RELEASE_0_6) {
-      return ByteBuffer.allocate(KEYS_AND_VALUES_BYTES + request.length)
-          .put(KEYS_AND_VALUES)
-          .putLong(tenant.keys())
-          .putLong(tenant.values())
-          .put(request)
-          .array();
+  /** Adds the prefix, unless the request has no tenant. */
+  public static byte[] write(byte[] request, Tenant tenant) {
+    if (tenant.equals(Tenant.NONE)) {
+      return request;
     }
-    if (tenant.keys() != 0) {
-      return ByteBuffer.allocate(KEYS_BYTES + request.length)
-          .put(KEYS)
-          .putLong(tenant.keys())
-          .put(request)
-          .array();
-    }
-    return request;
+    return ByteBuffer.allocate(KEYS_AND_VALUES_BYTES + request.length)
+        .put(KEYS_AND_VALUES)
+        .putLong(tenant.keys())
+        .putLong(tenant.values())
+        .put(request)
+        .array();
   }
 
   public static Tenant readTenant(byte[] message) {

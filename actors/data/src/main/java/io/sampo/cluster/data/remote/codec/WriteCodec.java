@@ -42,7 +42,7 @@ public final class WriteCodec {
   /** The first byte of a message with points migrated by resharding. The resharding id follows. */
   private static final byte MOVED = 6;
 
-  /** The first byte of a prefix to a request, with the fields that 0.2.0 lacks. */
+  /** The first byte of a prefix to a request, with its {@link Fencing}. */
   private static final byte FENCED = 7;
 
   /** The same prefix before migrated points. */
@@ -191,13 +191,13 @@ public final class WriteCodec {
               .put(ask.await() ? SOME : NONE)
               .put((byte) ORDERINGS.indexOf(ask.ordering()));
           number(out, ask.timeoutMillis());
-          out.putInt(ask.hops());
+          out.putInt(0); // unused
           handover(out, ask.handover());
           OperationCodec.write(operation, Stamp.BEGINNING, 0, out);
         });
   }
 
-  /** The fields of a request that 0.2.0 lacks. */
+  /** The epoch and the previous leader of a request's handover, and the id of its write. */
   private record Fencing(@Nullable Long epoch, @Nullable PeerId previous, @Nullable WriteId id) {
     static final Fencing NONE = new Fencing(null, null, null);
 
@@ -242,7 +242,7 @@ public final class WriteCodec {
     boolean await = in.get() == SOME;
     var ordering = ORDERINGS.get(in.get());
     var timeoutMillis = number(in);
-    int hops = in.getInt();
+    in.getInt(); // unused
     var handover = handover(in, fencing);
     var write = shardWrite(OperationCodec.read(in).operation(), ring, fencing.id(), target);
     return new RequestEnvelope(
@@ -250,7 +250,7 @@ public final class WriteCodec {
         shard,
         name,
         limitMillis,
-        new ReplicationRequest.Write(write, await, ordering, timeoutMillis, hops, handover));
+        new ReplicationRequest.Write(write, await, ordering, timeoutMillis, handover));
   }
 
   private static ShardWriteRequest shardWrite(

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -41,7 +40,6 @@ public final class PinnedShardReader implements ShardReader {
 
   private final Function<ReplicaPin, ShardReader> open;
   private final ReadScope scope;
-  private final boolean keepsViews;
   private volatile View view;
 
   /** The hashes of the write timestamps of the hits that may be loaded from another view. */
@@ -55,17 +53,12 @@ public final class PinnedShardReader implements ShardReader {
   private record View(ReplicaPin pin, ShardReader reader, boolean isSubstitute) {}
 
   /** Opens the reader, which is the local view itself if the shard has no other replica. */
-  public static ShardReader open(
-      Function<ReplicaPin, ShardReader> open, ReadScope scope, BooleanSupplier keepsViews) {
+  public static ShardReader open(Function<ReplicaPin, ShardReader> open, ReadScope scope) {
     var pin = new ReplicaPin(scope);
     var reader = open.apply(pin);
     return reader instanceof LocalShardReader
         ? reader
-        : new PinnedShardReader(
-            open,
-            scope,
-            !reader.isRemote() || keepsViews.getAsBoolean(),
-            new View(pin, reader, false));
+        : new PinnedShardReader(open, scope, new View(pin, reader, false));
   }
 
   /** Returns the pinned reader within a shard's reader, or empty if that is the only replica. */
@@ -74,17 +67,10 @@ public final class PinnedShardReader implements ShardReader {
     return inner instanceof PinnedShardReader pinned ? Optional.of(pinned) : Optional.empty();
   }
 
-  private PinnedShardReader(
-      Function<ReplicaPin, ShardReader> open, ReadScope scope, boolean keepsViews, View view) {
+  private PinnedShardReader(Function<ReplicaPin, ShardReader> open, ReadScope scope, View view) {
     this.open = open;
     this.scope = scope;
-    this.keepsViews = keepsViews;
     this.view = view;
-  }
-
-  /** Returns false if a concurrent write can fail a later step, so that fewer steps are safer. */
-  public boolean keepsViews() {
-    return keepsViews;
   }
 
   @Override
@@ -124,7 +110,7 @@ public final class PinnedShardReader implements ShardReader {
         });
   }
 
-  /** A substitute is checked before and after the load, because a peer of 0.5.0 keeps no view. */
+  /** Loads from a substitute only if it has the expected version of each hit. */
   private CompletionStage<List<ScoredPoint>> load(
       View from,
       ShardReadRequest.LoadContent load,
@@ -134,21 +120,14 @@ public final class PinnedShardReader implements ShardReader {
       return from.reader().read(load, deadline);
     }
     var ids = load.hits().stream().map(ScoredPoint::id).toList();
-    return requireSameVersions(from, ids, expected, deadline)
-        .thenCompose(_ -> from.reader().read(load, deadline))
-        .thenCompose(
-            hits -> requireSameVersions(from, ids, expected, deadline).thenApply(_ -> hits));
-  }
-
-  private CompletionStage<Void> requireSameVersions(
-      View from, List<PointId> ids, Map<PointId, Integer> expected, Deadline deadline) {
     return readStamps(from, ids, deadline)
-        .thenAccept(found -> {
+        .thenCompose(found -> {
           for (var id : ids) {
             if (!found.containsKey(id) || !Objects.equals(found.get(id), expected.get(id))) {
               throw new ViewLostException();
             }
           }
+          return from.reader().read(load, deadline);
         });
   }
 

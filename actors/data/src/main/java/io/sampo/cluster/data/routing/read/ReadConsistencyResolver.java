@@ -8,7 +8,6 @@ import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.write.PointConflictResolver;
-import io.sampo.storage.shard.ViewLostException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -102,9 +101,6 @@ final class ReadConsistencyResolver {
     var chosen =
         choice.choose(
             id, found.stream().reduce(ReadConsistencyResolver::later).orElseThrow().stamps());
-    if (newest.stream().noneMatch(version -> version.stamps().equals(chosen))) {
-      throw new ViewLostException(); // a peer of 0.5.0 has applied a write since the earlier step
-    }
     return found.stream()
         .filter(version -> version.stamps().equals(chosen))
         .findFirst()

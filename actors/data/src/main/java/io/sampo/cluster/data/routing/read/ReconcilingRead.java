@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * only the caller knows whether larger scores are better.
  */
 record ReconcilingRead(QuorumShardReader quorum, VersionChoice choice, Deadline deadline) {
-  /** Points per request for timestamps, for which a peer of 0.5.0 loads their content too. */
+  /** The most points in one request for timestamps. */
   private static final int STAMP_BATCH = 256;
 
   /**

@@ -57,11 +57,6 @@ public interface RemoteShardClient {
     return view(peer, replica);
   }
 
-  /** Returns false if a {@link #snapshot} on this peer is lost whenever its points change. */
-  default boolean keepsViews(PeerId peer) {
-    return true;
-  }
-
   /**
    * Forwards a write to {@code peer}, which acts as the leader: it applies the write and replicates
    * it.

@@ -107,7 +107,6 @@ class ShardCodecTest {
             true,
             WriteOptions.Ordering.STRONG,
             1500L,
-            2,
             new Handover(new PeerId(5), 1_700_000_000_000L, null, null)),
         new ReplicationRequest.Write(
             new ShardWriteRequest.Points(
@@ -115,7 +114,6 @@ class ShardCodecTest {
             false,
             WriteOptions.Ordering.WEAK,
             null,
-            0,
             null));
   }
 
@@ -167,7 +165,6 @@ class ShardCodecTest {
             true,
             WriteOptions.Ordering.WEAK,
             null,
-            1,
             null),
         upsert(true, WriteOptions.Ordering.MEDIUM, null, null),
         upsert(
@@ -183,8 +180,7 @@ class ShardCodecTest {
         List.of(
             new ShardWriteRequest.Points(upsert, null, null, new ShardKey.Name("größe")),
             new ShardWriteRequest.Points(upsert, 4L, id, new ShardKey.Num(-1)))) {
-      var ask =
-          new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, 1, null);
+      var ask = new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, null);
       var request = new RequestEnvelope(new UUID(1, 2), 3, "Update", 4_000, ask);
 
       assertThat(WriteCodec.isRequest(ShardCodec.write(request, RequestEnvelope.class))).isTrue();
@@ -223,7 +219,6 @@ class ShardCodecTest {
         await,
         ordering,
         timeoutMillis,
-        3,
         handover);
   }
 
