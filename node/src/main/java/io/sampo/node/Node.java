@@ -40,8 +40,8 @@ import io.sampo.node.warmup.Warmup;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.keyvalue.LostStoreException;
-import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -69,6 +69,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+  private static final String RESTORE_ADVICE =
+      "Restore %s from a copy, or move it away to start empty";
 
   /** Grace period for in-flight requests at shutdown, after which their connections are closed. */
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(5);
@@ -143,6 +145,7 @@ final class Node {
               : Optional.empty();
     } catch (StartFailure | RuntimeException e) {
       var _ = system.thenAccept(ActorSystem::terminate);
+      storageLock.close();
       throw e;
     }
     var node = new Node(storageLock, system.join(), scaleDown);
@@ -160,8 +163,15 @@ final class Node {
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop(null); // a peer that failed to start is never drained
+      if (e instanceof StorageException failure) {
+        throw unreadable(settings, failure);
+      }
       throw e;
     }
+  }
+
+  LocalNode local() {
+    return Objects.requireNonNull(local);
   }
 
   /** Starts a {@link ScratchNode}, which leaves the process and the disk to the real node. */
@@ -382,9 +392,14 @@ final class Node {
             ? failure.failure().describe()
             : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
     var advice =
-        failure != null && failure.isDiskFull()
-            ? "Free a few megabytes on the volume of %s, and start again"
-            : "Restore %s from a copy, or move it away to start empty";
+        switch (failure == null ? null : failure.failure()) {
+          case StorageFailure.DiskFull _ ->
+              "Free a few megabytes on the volume of %s, and start again";
+          case StorageFailure.Unavailable _ ->
+              "This does not mean that %s is damaged. Remove the cause, and start again";
+          case StorageFailure.Corrupt _, StorageFailure.Lost _ -> RESTORE_ADVICE;
+          case null -> RESTORE_ADVICE;
+        };
     return new StartFailure(
         "%s. Nothing was changed. %s"
             .formatted(reason.replaceAll("\\R\\s*", " "), advice.formatted(settings.storagePath())),
@@ -478,11 +493,7 @@ final class Node {
     }
     system.terminate();
     await(system.getWhenTerminated(), "the actor system");
-    try {
-      storageLock.close();
-    } catch (IOException e) {
-      LOG.warn("Cannot release the storage folder's lock", e);
-    }
+    storageLock.close();
     LOG.info("Stopped");
   }
 

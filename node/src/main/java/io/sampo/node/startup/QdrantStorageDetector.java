@@ -57,7 +57,9 @@ final class QdrantStorageDetector {
     }
     var ofNode = Stream.of("collections_meta_wal", "aliases/data.json").map(storage::resolve);
     var ofCollections =
-        children(storage.resolve("collections")).stream().flatMap(QdrantStorageDetector::markers);
+        children(storage.resolve("collections")).stream()
+            .filter(collection -> !collection.endsWith("lost+found")) // only root may read it
+            .flatMap(QdrantStorageDetector::markers);
     return Stream.concat(ofNode, ofCollections)
         .limit(maxChecked)
         .filter(LocalDisk.INSTANCE::exists)
@@ -79,9 +81,9 @@ final class QdrantStorageDetector {
       return ImmutableFileOperations.isFolder(folder)
           ? PortableFileNames.children(folder)
           : List.of();
-    } catch (StorageException _) {
-      // an unreadable directory such as lost+found; real problems are reported on opening
-      return List.of();
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
+      return List.of(); // the opening reports the damage
     }
   }
 
@@ -89,7 +91,8 @@ final class QdrantStorageDetector {
     try {
       return new String(
           LocalDisk.INSTANCE.read(storage.resolve(RAFT_STATE)), StandardCharsets.UTF_8);
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return "";
     }
   }

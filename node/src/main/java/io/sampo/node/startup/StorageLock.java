@@ -9,12 +9,15 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An exclusive file lock on the storage directory. The operating system releases it when the
  * process ends, even after a crash.
  */
 public final class StorageLock implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StorageLock.class);
   private static final String NAME = ".lock";
   private static final int PID_BYTES = 20; // room for a long in decimal
 
@@ -29,8 +32,8 @@ public final class StorageLock implements AutoCloseable {
    * fails without modifying it.
    */
   public static StorageLock take(Path folder) throws StartFailure {
-    QdrantStorageDetector.reject(folder);
     try {
+      QdrantStorageDetector.reject(folder);
       LocalDisk.INSTANCE.createFolder(folder);
       var budget = DiskBudget.open(folder);
       var _ = budget.room(DiskBudget.Use.DELETION); // frees ballast for a start on a full disk
@@ -40,26 +43,32 @@ public final class StorageLock implements AutoCloseable {
               StandardOpenOption.CREATE,
               StandardOpenOption.READ,
               StandardOpenOption.WRITE);
-      if (channel.tryLock() == null) {
-        var owner = read(channel);
+      try {
+        lock(folder, channel);
+        FileSystemCheck.warnIfUnfit(folder);
+        budget.maintain();
+        return new StorageLock(channel);
+      } catch (StartFailure | IOException | StorageException e) {
         channel.close();
-        throw new StartFailure(
-            "storage folder %s is in use by another process%s: stop it, or give this one its own storage.storage_path"
-                .formatted(folder, owner.isEmpty() ? "" : " (" + owner + ")"));
+        throw e;
       }
-      channel.truncate(0);
-      channel.write(
-          ByteBuffer.wrap(
-              Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)),
-          0);
-      FileSystemCheck.warnIfUnfit(folder);
-      budget.maintain();
-      return new StorageLock(channel);
     } catch (StorageException e) {
       throw unusable(folder, e.getCause() == null ? e : e.getCause());
     } catch (IOException e) {
       throw unusable(folder, e);
     }
+  }
+
+  private static void lock(Path folder, FileChannel channel) throws StartFailure, IOException {
+    if (channel.tryLock() == null) {
+      var owner = read(channel);
+      throw new StartFailure(
+          "storage folder %s is in use by another process%s: stop it, or give this one its own storage.storage_path"
+              .formatted(folder, owner.isEmpty() ? "" : " (" + owner + ")"));
+    }
+    channel.truncate(0);
+    channel.write(
+        StandardCharsets.US_ASCII.encode(Long.toString(ProcessHandle.current().pid())), 0);
   }
 
   private static StartFailure unusable(Path folder, Throwable cause) {
@@ -73,7 +82,11 @@ public final class StorageLock implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException {
-    channel.close();
+  public void close() {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      LOG.warn("Cannot release the storage folder's lock", e);
+    }
   }
 }

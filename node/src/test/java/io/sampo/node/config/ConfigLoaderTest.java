@@ -603,6 +603,14 @@ class ConfigLoaderTest {
         .isEqualTo(usable(Map.of()).settings());
   }
 
+  @Test
+  void aFileThatCannotBeAccessedIsNotTakenForMissing() throws IOException {
+    var file = Files.createDirectories(folder.resolve("config")).resolve("config.yaml");
+    Files.createSymbolicLink(file, file.getFileName());
+
+    assertThat(faults(Map.of())).singleElement().asString().contains("config.yaml cannot be read");
+  }
+
   private ConfigLoadResult.Valid usable(Map<String, String> environment) {
     return usable(environment, Optional.empty());
   }

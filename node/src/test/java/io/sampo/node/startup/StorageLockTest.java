@@ -59,6 +59,16 @@ class StorageLockTest {
   }
 
   @Test
+  void aFolderThatMayBeQdrantsIsRejected() throws IOException {
+    Files.createSymbolicLink(storage.resolve("raft_state.json"), Path.of("raft_state.json"));
+    var before = files();
+
+    assertThatThrownBy(() -> StorageLock.take(storage)).isInstanceOf(StartFailure.class);
+
+    assertThat(files()).isEqualTo(before);
+  }
+
+  @Test
   void networkAndUserSpaceFileSystemsAreUnfit() {
     assertThat(List.of("nfs4", "cifs", "fuse.s3fs", "fuseblk", "9p", "exfat", "tmpfs"))
         .allMatch(type -> FileSystemCheck.risk(type).isPresent());

@@ -258,7 +258,8 @@ public final class ShardReplica
 
   /**
    * Reports to the parent actor that the initial WAL replay failed, or that a later one met damage.
-   * A timeout is not reported, because the actor's supervisor retries the replay.
+   * A timeout is not reported, because the actor's supervisor retries the replay. Updates do not
+   * wait for a WAL that keeps failing.
    */
   private void onRecoveryFailed(Throwable cause) {
     boolean isDamage =
@@ -266,6 +267,8 @@ public final class ShardReplica
     boolean isTimeout = cause instanceof RecoveryTimedOut || cause instanceof TimeoutException;
     if (isDamage || !(logic.isLive() || isTimeout)) {
       onReplayFailed.accept(Futures.cause(cause));
+    } else if (Futures.cause(cause) instanceof StorageException failure) {
+      logic.failWaiting(failure.failure().rejection());
     }
   }
 

@@ -15,6 +15,15 @@ public interface ReplicaStatus {
    */
   Optional<String> damage();
 
+  /**
+   * Returns true if the cause of {@link #damage} says nothing about the replica's files, such as a
+   * full disk or a lack of descriptors. The replica opens by itself once it has passed, and must be
+   * neither replaced nor salvaged.
+   */
+  default boolean isBlocked() {
+    return false;
+  }
+
   /** Returns true if the replica is set aside, or has found damage and is about to be. */
   default boolean isDamaged() {
     return damage().isPresent();

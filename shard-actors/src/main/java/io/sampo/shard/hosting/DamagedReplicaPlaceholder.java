@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * Stands in for a replica whose data cannot be opened, and rejects every request with the reason.
  * Reads go to other replicas if there are any.
  */
-record DamagedReplicaPlaceholder(ReplicaState state, String reason)
+record DamagedReplicaPlaceholder(ReplicaState state, String reason, boolean isBlocked)
     implements ReplicaHandle,
         ReplicaReads,
         ReplicaWrites,

@@ -90,7 +90,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     /**
      * Keeps a replica that is set aside from being opened or removed, until {@link Release}.
      *
-     * @param held fails if the replica is not set aside
+     * @param held fails if the replica is not set aside, or is only blocked
      */
     record Hold(ReplicaId id, CompletableFuture<Void> held) implements Command {}
 
@@ -254,6 +254,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
   private void onHold(Command.Hold hold) {
     var replica = hosted.get(hold.id());
     if (replica == null
+        || replica.isBlocked()
         || setup.registry().find(hold.id()).flatMap(ReplicaStatus::damage).isEmpty()) {
       hold.held()
           .completeExceptionally(

@@ -70,8 +70,8 @@ final class ReplicaActorRegistry {
     replica
         .active()
         .exceptionally(failure -> {
-          var reason = new StorageFailure.Lost(folder, String.valueOf(failure.getMessage()));
-          hosted.fail(new StorageException(reason, failure));
+          var reason = new StorageFailure.Unavailable(folder, String.valueOf(failure.getMessage()));
+          hosted.fail(hosted.failure().orElseGet(() -> new StorageException(reason, failure)));
           return null;
         });
     var actor =

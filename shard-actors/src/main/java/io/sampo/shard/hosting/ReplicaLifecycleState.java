@@ -137,8 +137,13 @@ final class ReplicaLifecycleState {
    */
   boolean mayClear() {
     return !cleared
-        && failure().filter(cause -> new ReplicaOpenFailure(cause).isDiskFull()).isEmpty()
+        && !isBlocked()
         && (desired.state() == ReplicaState.RECOVERY || desired.state() == ReplicaState.PARTIAL);
+  }
+
+  /** Returns true if the last attempt to open it has failed, but not because of its files. */
+  boolean isBlocked() {
+    return failure != null && new ReplicaOpenFailure(failure).isBlocked();
   }
 
   /** Records that the damaged data is being deleted. */

@@ -10,17 +10,19 @@ record ReplicaOpenFailure(Throwable cause) {
   static final String SUPERSEDED =
       "its data predates a restore, a promotion or a re-creation of the shard, and will be replaced from another replica";
 
-  /** Returns true if the disk is full, which does not mean that the files are damaged. */
   boolean isDiskFull() {
-    return cause instanceof StorageException e && e.failure() instanceof StorageFailure.DiskFull;
+    return cause instanceof StorageException e && e.isDiskFull();
   }
 
-  /**
-   * Returns true if the failure may be transient, such as a full disk, too many open files or an
-   * unavailable volume.
-   */
+  /** Returns true if the failure says nothing about the replica's files. */
+  boolean isBlocked() {
+    return cause instanceof StorageException e ? !e.isDamage() : cause instanceof OutOfMemoryError;
+  }
+
+  /** Returns true if the failure may pass, as a lost file does when its volume comes back. */
   boolean mayBeTransient() {
-    return cause instanceof StorageException e && !(e.failure() instanceof StorageFailure.Corrupt);
+    return isBlocked()
+        || (cause instanceof StorageException e && e.failure() instanceof StorageFailure.Lost);
   }
 
   /** Returns the cause as one line. */
@@ -31,13 +33,17 @@ record ReplicaOpenFailure(Throwable cause) {
 
   /** Returns the message for clients, the log and {@code /issues}. */
   String message(ReplicaId id) {
+    if (isBlocked()) {
+      return "shard %s cannot be opened now: %s. It opens by itself once the cause has passed"
+          .formatted(id.shard(), reason());
+    }
     var text =
         "shard %s is set aside because it cannot be opened: %s".formatted(id.shard(), reason());
     if (reason().equals(ReplicaRegistry.ROLLED_BACK) || reason().equals(ReplicaRegistry.DIVERGED)) {
       return text
           + ". Without a healthy replica, restore it, or serve what it has with 'sampo salvage --keep-uncertain' and import any orphans";
     }
-    return isDiskFull() || reason().equals(SUPERSEDED)
+    return reason().equals(SUPERSEDED)
         ? text
         : text + ". Without a healthy replica, 'sampo salvage' saves its intact points";
   }

@@ -158,7 +158,7 @@ public final class ReplicaRegistry {
     }
     var open = replicas.get(id);
     return open != null && isSuperseded(id)
-        ? Optional.of(new DamagedReplicaPlaceholder(open.state(), supersededReason(id)))
+        ? Optional.of(new DamagedReplicaPlaceholder(open.state(), supersededReason(id), false))
         : Optional.ofNullable(open);
   }
 

@@ -71,7 +71,11 @@ record ReplicaRemover(
       var level = setup.registry().isSuperseded(desired.id()) ? Level.INFO : Level.WARN;
       context.getLog().atLevel(level).log("Not opening replica {}: {}", desired.folder(), reason);
     }
-    setup.registry().setAside(desired.id(), new DamagedReplicaPlaceholder(desired.state(), reason));
+    setup
+        .registry()
+        .setAside(
+            desired.id(),
+            new DamagedReplicaPlaceholder(desired.state(), reason, replica.isBlocked()));
   }
 
   /** Recreates a replica that is set aside if its files are replaceable, or else checks again. */

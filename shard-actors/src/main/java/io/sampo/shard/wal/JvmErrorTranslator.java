@@ -16,7 +16,7 @@ record JvmErrorTranslator(Path folder) {
       return work.get();
     } catch (InternalError fault) { // the OS could not read a page of a mapped file
       throw new StorageException(
-          new StorageFailure.Lost(folder, String.valueOf(fault.getMessage())), fault);
+          new StorageFailure.Unavailable(folder, String.valueOf(fault.getMessage())), fault);
     } catch (StackOverflowError | AssertionError bug) {
       throw new IllegalStateException(bug.toString(), bug);
     }

@@ -47,6 +47,8 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardReadRequest;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -72,7 +74,10 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.persistence.JournalProtocol;
 import org.apache.pekko.persistence.Persistence;
+import org.apache.pekko.persistence.testkit.JournalOperation;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
+import org.apache.pekko.persistence.testkit.ProcessingPolicy;
+import org.apache.pekko.persistence.testkit.ProcessingResult;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -485,7 +490,39 @@ class LocalReplicaManagerTest {
   }
 
   @Test
-  void aWriteAboveTheLimitOfTheRealLogFailsAloneAndTheReplicaGoesOn(@TempDir Path folder) {
+  void updatesDoNotWaitForAWalThatStaysFull() {
+    want(true);
+    var journal = PersistenceTestKit.create(kit.system());
+    var full = new StorageException(new StorageFailure.DiskFull(Path.of("index"), 0));
+    journal.withPolicy(
+        new ProcessingPolicy<>() {
+          @Override
+          public ProcessingResult tryProcess(String id, JournalOperation operation) {
+            return org.apache.pekko.persistence.testkit.StorageFailure.create(full);
+          }
+        });
+    assertThatThrownBy(() -> await(submit(upsert(1)).here().logged().toCompletableFuture()))
+        .hasRootCauseInstanceOf(RejectedException.class);
+
+    assertThatThrownBy(() -> await(submit(upsert(2)).here().logged().toCompletableFuture()))
+        .rootCause()
+        .isInstanceOfSatisfying(
+            RejectedException.class,
+            e -> assertThat(e.rejection()).isInstanceOf(Rejection.InsufficientStorage.class));
+  }
+
+  @Test
+  void aReplicaOpensOnceItsWalDoes(@TempDir Path folder) throws IOException {
+    var lock = Files.createSymbolicLink(folder.resolve("lock"), Path.of("lock"));
+    startHostOnRealLog(folder);
+    await(wantIn(ReplicaState.ACTIVE));
+    assertThat(handle().isBlocked()).isTrue();
+
+    Files.delete(lock);
+    eventually(() -> handle().isOpen());
+  }
+
+  private void startHostOnRealLog(Path folder) {
     kit.shutdownTestKit();
     kit =
         ActorTestKit.create(
@@ -502,6 +539,11 @@ class LocalReplicaManagerTest {
                 .withFallback(ConfigFactory.load()));
     JournalExtension.install(kit.system(), _ -> Long.MAX_VALUE, new Unobserved(), Set::of);
     startHost();
+  }
+
+  @Test
+  void aWriteAboveTheLimitOfTheRealLogFailsAloneAndTheReplicaGoesOn(@TempDir Path folder) {
+    startHostOnRealLog(folder);
     want(true);
     await(submit(upsert(1)).here().applied().toCompletableFuture());
     var large =
@@ -748,6 +790,25 @@ class LocalReplicaManagerTest {
     openFails = null;
     eventually(() -> handle().reads().view().isPresent());
     assertThat(handle().damage()).isEmpty();
+    assertThat(removed).isEmpty();
+  }
+
+  @Test
+  void aReplicaThatLacksDescriptorsIsNeitherReplacedNorSalvagedAndOpensByItself() {
+    openFails = new StorageFailure.Unavailable(Path.of("rows"), "Too many open files");
+    await(wantIn(ReplicaState.RECOVERY));
+
+    assertThat(removed).isEmpty();
+    assertThat(handle().isBlocked()).isTrue();
+    assertThat(handle().damage().orElseThrow())
+        .contains("Too many open files")
+        .doesNotContain("salvage");
+    var held = new CompletableFuture<Void>();
+    host.tell(new LocalReplicaManager.Command.Hold(ID, held));
+    assertThatThrownBy(() -> await(held)).hasMessageContaining("set aside");
+
+    openFails = null;
+    eventually(() -> handle().isOpen());
     assertThat(removed).isEmpty();
   }
 

@@ -22,7 +22,7 @@ record DamagedIndexFiles(Disk disk, Path folder) {
         switch (failure) {
           case StorageFailure.Corrupt corrupt -> Optional.of(corrupt.file());
           case StorageFailure.Lost lost -> Optional.of(lost.file()).filter(this::isMissing);
-          case StorageFailure.DiskFull _ -> Optional.empty();
+          case StorageFailure.DiskFull _, StorageFailure.Unavailable _ -> Optional.empty();
         };
     return cause.filter(file -> SegmentFiles.isDerived(name(file)));
   }

@@ -287,7 +287,7 @@ public final class SegmentedShard implements ShardEngine {
           optimizer.wake();
         }
       } catch (RuntimeException | InternalError e) {
-        throwIfStorageFailed(e);
+        damageHandler.failOperation(e).ifPresent(damageHandler::fail);
         throw e;
       }
     });
@@ -402,6 +402,7 @@ public final class SegmentedShard implements ShardEngine {
     try {
       new ManifestFile(settings.disk(), folder()).readUncached();
     } catch (StorageException damage) {
+      damage.throwUnlessDamage();
       state.runLocked(() -> {
         if (state.isServing()) {
           flusher.rewriteManifest(damage);

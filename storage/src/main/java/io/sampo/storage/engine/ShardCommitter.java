@@ -160,7 +160,7 @@ final class ShardCommitter implements ShardFlusher.Owner {
 
   @Override
   public void lost(StorageException failure) {
-    state.fail(failure);
+    damageHandler.fail(failure);
   }
 
   @Override

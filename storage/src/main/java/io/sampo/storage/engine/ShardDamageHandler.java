@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -38,8 +38,7 @@ final class ShardDamageHandler implements ReadRecovery {
   private volatile boolean isDamaged;
   private volatile Instant lastExpiry = Instant.EPOCH;
 
-  /** Guarded by the shard's lock. */
-  private final List<Consumer<StorageFailure>> listeners = new ArrayList<>();
+  private final List<Consumer<StorageFailure>> listeners = new CopyOnWriteArrayList<>();
 
   ShardDamageHandler(
       ShardState state,
@@ -163,7 +162,7 @@ final class ShardDamageHandler implements ReadRecovery {
             .map(found ->
                 isOfIndex(found)
                     ? new StorageException(
-                        new StorageFailure.Lost(
+                        new StorageFailure.Unavailable(
                             state.writer().folder(), found.failure().describe()),
                         found)
                     : found);
@@ -171,6 +170,12 @@ final class ShardDamageHandler implements ReadRecovery {
       cause.ifPresent(state::fail);
     }
     return cause;
+  }
+
+  /** Makes the shard fail outside an operation, and has its owner reopen it. Needs no lock. */
+  void fail(StorageException failure) {
+    state.fail(failure);
+    listeners.forEach(listener -> listener.accept(failure.failure()));
   }
 
   private boolean isOfIndex(StorageException failure) {

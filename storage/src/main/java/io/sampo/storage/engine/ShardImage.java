@@ -88,8 +88,8 @@ public final class ShardImage implements AutoCloseable {
     try {
       ShardSnapshotFileEntry.of(DISK.read(listing.get()))
           .forEach(file -> earlier.put(file.path(), file.extent()));
-    } catch (StorageException _) {
-      // A crash has torn it, so no file is known.
+    } catch (StorageException e) {
+      e.throwUnlessDamage(); // a crash has torn it, so no file is known
     }
     for (var file : files) {
       var extent = earlier.get(file.path());
@@ -126,7 +126,8 @@ public final class ShardImage implements AutoCloseable {
       for (var keys : ShardSnapshotFileEntry.Keys.values()) {
         ShardSnapshotFileEntry.of(content, keys).forEach(file -> byKey.put(file.key(), file));
       }
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return; // without an intact manifest, none of its files is known
     }
     for (var file : missing()) {

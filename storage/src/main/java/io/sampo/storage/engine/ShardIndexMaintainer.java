@@ -127,7 +127,7 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
       } catch (StorageException e) {
         // A full disk is harmless here: no new segment was created, and the current one is intact.
         if (!(e.failure() instanceof StorageFailure.DiskFull)) {
-          state.fail(e);
+          damageHandler.fail(e);
         }
       }
     });

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///    *scheduled* on the background executor.
 /// 2. The task plans again, since the segments may have changed, and *runs* what fits on the disk.
 /// 3. Its end wakes the optimizer again. A failure *pauses* merging until {@link #resume}, which is
-///    due after a delay if memory or disk space was lacking.
+///    due after a delay unless damage or a bug has caused the failure.
 ///
 /// At most one task is scheduled, and a merge runs only within that task.
 final class ShardOptimizer {
@@ -220,7 +220,7 @@ final class ShardOptimizer {
   }
 
   /**
-   * Returns true if a merge that was denied memory or disk space should be tried again.
+   * Returns true if a merge that was denied memory, disk space or a file should be tried again.
    * Thread-safe.
    */
   boolean isRetryDue() {
@@ -361,7 +361,7 @@ final class ShardOptimizer {
     } catch (StorageException e) {
       if (now.hasSources()) {
         outcome = fail(e.failure().describe());
-        retryIfDiskFull(e);
+        retryUnlessDamage(e);
         owner.mergeFailed(e);
       }
     } catch (RejectedException e) {
@@ -384,9 +384,9 @@ final class ShardOptimizer {
     }
   }
 
-  /** No event signals that the disk has room again. */
-  private void retryIfDiskFull(StorageException failure) {
-    if (failure.isDiskFull()) {
+  /** No event signals that the disk has room, or the process has descriptors again. */
+  private void retryUnlessDamage(StorageException failure) {
+    if (!failure.isDamage()) {
       retryDelay.recordAttempt(false);
       lacksRoom = true;
     }
@@ -421,7 +421,7 @@ final class ShardOptimizer {
     } catch (StorageException e) {
       error = e.failure().describe();
       paused = true;
-      retryIfDiskFull(e);
+      retryUnlessDamage(e);
       scheduled = false;
       settleVacuum();
       return null;

@@ -43,13 +43,12 @@ final class Checksums {
     return checksums;
   }
 
-  /** Fills a buffer. A read error counts as damage, unless an interrupt has caused it. */
+  /** Fills a buffer. Bytes that the device cannot read make the file corrupt. */
   static void read(DiskFile file, ByteBuffer into, long offsetBytes) {
     try {
       file.read(into, offsetBytes);
     } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Lost lost
-          && !Thread.currentThread().isInterrupted()) {
+      if (e.failure() instanceof StorageFailure.Lost lost) {
         throw new StorageException(
             new StorageFailure.Corrupt(file.path(), offsetBytes, lost.detail()), e);
       }

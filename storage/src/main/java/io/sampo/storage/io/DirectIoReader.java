@@ -3,10 +3,8 @@ package io.sampo.storage.io;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -37,15 +35,12 @@ final class DirectIoReader {
         fill(channel, file, buffer.clear(), at, wanted);
         chunks.accept(buffer.position(0).limit(wanted));
       }
-    } catch (NoSuchFileException e) {
-      throw new StorageException(new StorageFailure.Corrupt(file, 0, "the file is missing"), e);
     } catch (IOException e) {
-      throw StorageException.of(file, e);
+      throw StorageException.ofRead(file, 0, e);
     }
   }
 
-  private static void fill(FileChannel channel, Path file, ByteBuffer buffer, long at, int wanted)
-      throws IOException {
+  private static void fill(FileChannel channel, Path file, ByteBuffer buffer, long at, int wanted) {
     try {
       while (buffer.position() < wanted) {
         if (channel.size() < at + wanted || channel.read(buffer, at + buffer.position()) < 0) {
@@ -53,10 +48,8 @@ final class DirectIoReader {
               new StorageFailure.Corrupt(file, channel.size(), "the file ends early"));
         }
       }
-    } catch (ClosedChannelException interrupted) {
-      throw interrupted;
     } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Corrupt(file, at, e.toString()), e);
+      throw StorageException.ofRead(file, at, e);
     }
   }
 

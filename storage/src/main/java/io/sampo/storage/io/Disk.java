@@ -53,6 +53,7 @@ public interface Disk {
     return false;
   }
 
+  /** Returns false only if the file is known to be absent, and throws if that cannot be told. */
   boolean exists(Path file);
 
   /** Reads a small file in full. */
@@ -91,4 +92,9 @@ public interface Disk {
 
   /** Returns the sorted names in a directory. */
   List<String> list(Path folder);
+
+  /** Like {@link #list}, but an absent directory has no names. */
+  default List<String> listIfExists(Path folder) {
+    return exists(folder) ? list(folder) : List.of();
+  }
 }

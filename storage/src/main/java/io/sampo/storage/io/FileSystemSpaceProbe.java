@@ -1,6 +1,5 @@
 package io.sampo.storage.io;
 
-import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,11 +16,8 @@ final class FileSystemSpaceProbe implements DiskBudget.Volume {
 
   /** Creates a free space probe for the file system of an existing directory. */
   static FileSystemSpaceProbe of(Path folder) {
-    try {
-      return new FileSystemSpaceProbe(folder, Files.getFileStore(folder));
-    } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Lost(folder, e.toString()), e);
-    }
+    return FileCalls.get(
+        folder, () -> new FileSystemSpaceProbe(folder, Files.getFileStore(folder)));
   }
 
   boolean isSameVolume(DiskBudget.Volume other) {
@@ -30,28 +26,16 @@ final class FileSystemSpaceProbe implements DiskBudget.Volume {
 
   @Override
   public long usedBytes() {
-    try {
-      return store.getTotalSpace() - store.getUnallocatedSpace();
-    } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Lost(folder, e.toString()), e);
-    }
+    return FileCalls.get(folder, () -> store.getTotalSpace() - store.getUnallocatedSpace());
   }
 
   @Override
   public long usableBytes() {
-    try {
-      return store.getUsableSpace();
-    } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Lost(folder, e.toString()), e);
-    }
+    return FileCalls.get(folder, store::getUsableSpace);
   }
 
   @Override
   public long totalBytes() {
-    try {
-      return store.getTotalSpace();
-    } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Lost(folder, e.toString()), e);
-    }
+    return FileCalls.get(folder, store::getTotalSpace);
   }
 }

@@ -12,8 +12,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -25,20 +27,13 @@ public final class ImmutableFileOperations {
 
   /** Opens an unbuffered input stream; callers should read large chunks. */
   public static InputStream read(Path file) {
-    try {
-      return Files.newInputStream(file);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(file, () -> Files.newInputStream(file));
   }
 
   /** Opens an input stream that deletes the file when it is closed. */
   public static InputStream readAndDelete(Path file) {
-    try {
-      return Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(
+        file, () -> Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE));
   }
 
   /** Opens a stream over a range, which must be within the file. */
@@ -77,11 +72,9 @@ public final class ImmutableFileOperations {
 
   /** Creates a file and returns an unbuffered stream. Fails if the file exists. */
   public static OutputStream write(Path file) {
-    try {
-      return Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(
+        file,
+        () -> Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
   }
 
   /**
@@ -89,12 +82,11 @@ public final class ImmutableFileOperations {
    * zeros no full disk would stop.
    */
   public static OutputStream writeWithHoles(Path file) {
-    try {
-      return FileHoles.stream(
-          FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(
+        file,
+        () ->
+            FileHoles.stream(
+                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
   }
 
   /** Hard-links {@code file} as {@code name}, or copies it if the file system cannot link. */
@@ -107,11 +99,7 @@ public final class ImmutableFileOperations {
   }
 
   private static void copy(Path file, Path to) {
-    try {
-      Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException e) {
-      throw StorageException.of(to, e);
-    }
+    FileCalls.run(to, () -> Files.copy(file, to, StandardCopyOption.REPLACE_EXISTING));
   }
 
   /** Copies a prefix, which must be within the file, to a new file. */
@@ -131,11 +119,7 @@ public final class ImmutableFileOperations {
 
   /** Renames a file atomically, without an fsync. */
   public static void rename(Path file, Path name) {
-    try {
-      Files.move(file, name, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      throw StorageException.of(name, e);
-    }
+    FileCalls.run(name, () -> Files.move(file, name, StandardCopyOption.ATOMIC_MOVE));
   }
 
   /** Fsyncs a file and durably renames it. A directory's content must already be durable. */
@@ -153,11 +137,13 @@ public final class ImmutableFileOperations {
    * Returns true if all names in a directory match. It stops reading at the first that does not.
    */
   public static boolean containsOnly(Path folder, Predicate<String> names) {
-    try (var children = Files.list(folder)) {
-      return children.map(PortableFileNames::name).allMatch(names);
-    } catch (IOException e) {
-      throw StorageException.of(folder, e);
-    }
+    return FileCalls.get(
+        folder,
+        () -> {
+          try (var children = Files.list(folder)) {
+            return children.map(PortableFileNames::name).allMatch(names);
+          }
+        });
   }
 
   /** Deletes a directory unless it has entries, which another thread may be adding. */
@@ -172,7 +158,7 @@ public final class ImmutableFileOperations {
   }
 
   public static boolean isFile(Path path) {
-    return Files.isRegularFile(path);
+    return attributes(path).filter(BasicFileAttributes::isRegularFile).isPresent();
   }
 
   /** Returns true if a file has further hard links. */
@@ -187,32 +173,34 @@ public final class ImmutableFileOperations {
   }
 
   public static boolean isFolder(Path path) {
-    return Files.isDirectory(path);
+    return attributes(path).filter(BasicFileAttributes::isDirectory).isPresent();
   }
 
-  /** Returns the canonical path of an existing file, with symbolic links resolved. */
-  public static Path real(Path path) {
+  /** Returns empty only for an absent file, whereas {@link Files#exists} hides every error. */
+  static Optional<BasicFileAttributes> attributes(Path path) {
     try {
-      return path.toRealPath();
+      return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+    } catch (NoSuchFileException _) {
+      return Optional.empty();
     } catch (IOException e) {
+      if (SystemError.behind(e).equals(Optional.of(SystemError.NAME_TOO_LONG))) {
+        return Optional.empty();
+      }
       throw StorageException.of(path, e);
     }
   }
 
+  /** Returns the canonical path of an existing file, with symbolic links resolved. */
+  public static Path real(Path path) {
+    return FileCalls.get(path, () -> path.toRealPath());
+  }
+
   public static long size(Path file) {
-    try {
-      return Files.size(file);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(file, () -> Files.size(file));
   }
 
   public static Instant modified(Path file) {
-    try {
-      return Files.getLastModifiedTime(file).toInstant();
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(file, () -> Files.getLastModifiedTime(file).toInstant());
   }
 
   /**
@@ -220,10 +208,7 @@ public final class ImmutableFileOperations {
    * #modified} time.
    */
   public static Instant statusChanged(Path file) {
-    try {
-      return ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant();
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(
+        file, () -> ((FileTime) Files.getAttribute(file, "unix:ctime")).toInstant());
   }
 }

@@ -7,6 +7,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -17,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +59,7 @@ public final class LocalDisk implements Disk {
   }
 
   private static LocalFile open(Path file, StandardOpenOption... options) {
-    try {
-      return new LocalFile(file, FileChannel.open(file, options));
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(file, () -> new LocalFile(file, FileChannel.open(file, options)));
   }
 
   @Override
@@ -80,11 +78,7 @@ public final class LocalDisk implements Disk {
   }
 
   private static void deleteFile(Path file) {
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    FileCalls.run(file, () -> Files.deleteIfExists(file));
   }
 
   private static boolean isShared(Path file) {
@@ -117,16 +111,12 @@ public final class LocalDisk implements Disk {
 
   @Override
   public boolean exists(Path file) {
-    return Files.exists(file);
+    return ImmutableFileOperations.attributes(file).isPresent();
   }
 
   @Override
   public byte[] read(Path file) {
-    try {
-      return Files.readAllBytes(file);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    return FileCalls.get(file, () -> Files.readAllBytes(file));
   }
 
   @Override
@@ -153,12 +143,14 @@ public final class LocalDisk implements Disk {
         to.force();
       }
     }
-    try {
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    FileCalls.run(
+        file,
+        () ->
+            Files.move(
+                temporary,
+                file,
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING));
   }
 
   private static Path temporary(Path file) {
@@ -177,17 +169,17 @@ public final class LocalDisk implements Disk {
   @Override
   public void createFolder(Path folder) {
     var parents = new ArrayDeque<Path>();
-    for (var at = folder; !Files.exists(at); at = parent(at)) {
+    for (var at = folder; !exists(at); at = parent(at)) {
       parents.push(parent(at));
     }
-    try {
-      Files.createDirectories(folder);
-    } catch (IOException e) {
-      throw StorageException.of(folder, e);
-    }
+    FileCalls.run(folder, () -> Files.createDirectories(folder));
     for (var parent : parents) {
-      if (Files.isReadable(parent)) { // a writable directory may not be readable
+      try {
         forceFolder(parent);
+      } catch (StorageException e) {
+        if (!(e.getCause() instanceof AccessDeniedException)) { // writable need not be readable
+          throw e;
+        }
       }
     }
   }
@@ -253,11 +245,7 @@ public final class LocalDisk implements Disk {
   private record LocalFile(Path path, FileChannel channel) implements DiskFile {
     @Override
     public long size() {
-      try {
-        return channel.size();
-      } catch (IOException e) {
-        throw StorageException.of(path, e);
-      }
+      return FileCalls.get(path, channel::size);
     }
 
     @Override
@@ -292,11 +280,7 @@ public final class LocalDisk implements Disk {
 
     @Override
     public MemorySegment map(long offsetBytes, long lengthBytes) {
-      try {
-        return MAPPINGS.map(path, channel, offsetBytes, lengthBytes);
-      } catch (IOException e) {
-        throw StorageException.of(path, e);
-      }
+      return FileCalls.get(path, () -> MAPPINGS.map(path, channel, offsetBytes, lengthBytes));
     }
 
     @Override
@@ -311,11 +295,7 @@ public final class LocalDisk implements Disk {
 
     @Override
     public void force() {
-      try {
-        channel.force(false);
-      } catch (IOException e) {
-        throw StorageException.of(path, e);
-      }
+      FileCalls.run(path, () -> channel.force(false));
     }
 
     @Override
@@ -323,7 +303,7 @@ public final class LocalDisk implements Disk {
       try (var arena = Arena.ofConfined()) {
         channel.map(FileChannel.MapMode.READ_ONLY, offsetBytes, lengthBytes, arena).force();
       } catch (UncheckedIOException e) {
-        throw StorageException.of(path, new IOException(e.getMessage(), e));
+        throw StorageException.of(path, Objects.requireNonNull(e.getCause()));
       } catch (IOException e) {
         throw StorageException.of(path, e);
       }
@@ -331,20 +311,12 @@ public final class LocalDisk implements Disk {
 
     @Override
     public void truncate(long sizeBytes) {
-      try {
-        channel.truncate(sizeBytes);
-      } catch (IOException e) {
-        throw StorageException.of(path, e);
-      }
+      FileCalls.run(path, () -> channel.truncate(sizeBytes));
     }
 
     @Override
     public void close() {
-      try {
-        channel.close();
-      } catch (IOException e) {
-        throw StorageException.of(path, e);
-      }
+      FileCalls.run(path, channel::close);
     }
   }
 }

@@ -26,7 +26,7 @@ public final class LockFile {
         }
       }
       if (!isLocked) {
-        throw new StorageException(new StorageFailure.Lost(file, "it is locked"));
+        throw new StorageException(new StorageFailure.Unavailable(file, "it is locked"));
       }
       return channel;
     } catch (IOException e) {

@@ -1,7 +1,6 @@
 package io.sampo.storage.io;
 
 import io.sampo.storage.hash.Sha256;
-import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,20 +85,18 @@ public final class PortableFileNames {
 
   /** Returns the sorted entries of a directory. */
   public static List<Path> children(Path folder) {
-    try (var entries = Files.list(folder)) {
-      return entries.sorted().toList();
-    } catch (IOException e) {
-      throw StorageException.of(folder, e);
-    }
+    return FileCalls.get(
+        folder,
+        () -> {
+          try (var entries = Files.list(folder)) {
+            return entries.sorted().toList();
+          }
+        });
   }
 
   /** Returns true if two existing paths are the same file, as on case-insensitive file systems. */
   public static boolean isSameFile(Path one, Path other) {
-    try {
-      return Files.isSameFile(one, other);
-    } catch (IOException e) {
-      throw StorageException.of(one, e);
-    }
+    return FileCalls.get(one, () -> Files.isSameFile(one, other));
   }
 
   private static boolean isAscii(String text) {

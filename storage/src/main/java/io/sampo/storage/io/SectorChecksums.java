@@ -92,9 +92,13 @@ public final class SectorChecksums {
     return checksums;
   }
 
-  /** Returns true if the data file needs a checksum file and has none. */
+  /** Returns true if the data file needs a checksum file and is known to have none. */
   boolean isMissing() {
-    return tail.lengthBytes > SECTOR && !disk.exists(fileOf(dataFile));
+    try {
+      return tail.lengthBytes > SECTOR && !disk.exists(fileOf(dataFile));
+    } catch (StorageException _) {
+      return false;
+    }
   }
 
   Tail tail() {

@@ -3,9 +3,12 @@ package io.sampo.storage.io;
 import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
+/** Carries a {@link StorageFailure}. Its factories are the one place that classifies I/O errors. */
 public final class StorageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -21,26 +24,50 @@ public final class StorageException extends RuntimeException {
     this.failure = failure;
   }
 
-  /** Classifies an I/O error on {@code file} as a full disk or another failure. */
+  /** Classifies an I/O error on {@code file}. One that is not known to mean damage is none. */
   public static StorageException of(Path file, IOException cause) {
-    var text = String.valueOf(cause.getMessage());
-    var free = freeBytes(file);
-    // The C library may translate the message, so check the free space too.
-    if (text.contains("No space left") || text.contains("quota exceeded") || free == 0) {
-      return new StorageException(new StorageFailure.DiskFull(file, free), cause);
-    }
-    return new StorageException(new StorageFailure.Lost(file, cause.toString()), cause);
+    return of(file, cause, SystemError.OTHER);
+  }
+
+  private static StorageException of(Path file, Exception cause, SystemError ifUnknown) {
+    return new StorageException(
+        switch (SystemError.behind(cause).orElse(ifUnknown)) {
+          case LOST -> new StorageFailure.Lost(file, cause.toString());
+          case DISK_FULL -> new StorageFailure.DiskFull(file, freeBytes(file));
+          case NAME_TOO_LONG, OTHER -> new StorageFailure.Unavailable(file, cause.toString());
+        },
+        cause);
+  }
+
+  /** Like {@link #of}, for bytes that must be there. If they are lost, the file is corrupt. */
+  public static StorageException ofRead(Path file, long offsetBytes, IOException cause) {
+
+    var detail = cause instanceof NoSuchFileException ? "the file is missing" : cause.toString();
+    return isLoss(cause)
+        ? new StorageException(new StorageFailure.Corrupt(file, offsetBytes, detail), cause)
+        : of(file, cause);
+  }
+
+  /**
+   * Returns true if the error means that a file is missing, or that its device has failed on it.
+   */
+  public static boolean isLoss(IOException error) {
+    return SystemError.behind(error).equals(Optional.of(SystemError.LOST));
+  }
+
+  /**
+   * Classifies an error of LevelDB, which reports damaged files in many ways. So it is damage,
+   * unless an error of the OS is behind it.
+   */
+  public static StorageException ofLevelDb(Path folder, Exception cause) {
+    return of(folder, cause, SystemError.LOST);
   }
 
   /** Returns the usable space on the file's file system, or -1 if unknown. */
   private static long freeBytes(Path file) {
     for (@Nullable Path at = file.toAbsolutePath(); at != null; at = at.getParent()) {
       if (Files.exists(at)) {
-        try {
-          return Files.getFileStore(at).getUsableSpace();
-        } catch (IOException _) {
-          return -1;
-        }
+        return at.toFile().getUsableSpace();
       }
     }
     return -1;
@@ -55,6 +82,18 @@ public final class StorageException extends RuntimeException {
 
   public boolean isDiskFull() {
     return failure instanceof StorageFailure.DiskFull;
+  }
+
+  /** See {@link StorageFailure#isDamage}. */
+  public boolean isDamage() {
+    return failure.isDamage();
+  }
+
+  /** Throws this unless it is damage. Call it before going on as if the file were lost. */
+  public void throwUnlessDamage() {
+    if (!isDamage()) {
+      throw this;
+    }
   }
 
   public StorageFailure failure() {

@@ -3,6 +3,11 @@ package io.sampo.storage.io;
 import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 
+/**
+ * Why a file call has failed. Only {@linkplain #isDamage damage} may lead to a repair, or count as
+ * an absent or empty file. Any other failure leaves the file's state unknown, so the caller fails
+ * too, or tries again later.
+ */
 public sealed interface StorageFailure {
   /**
    * The file is corrupt.
@@ -22,16 +27,26 @@ public sealed interface StorageFailure {
 
   record DiskFull(Path file, long freeBytes) implements StorageFailure {}
 
-  /** The file is missing, or an I/O operation on it failed. */
+  /** The file is missing, or its device has failed on it. */
   record Lost(Path file, String detail) implements StorageFailure {}
 
+  /** Any other error, such as a lack of descriptors, mappings, memory or permissions. */
+  record Unavailable(Path file, String detail) implements StorageFailure {}
+
   Path file();
+
+  default boolean isDamage() {
+    return switch (this) {
+      case Corrupt _, Lost _ -> true;
+      case DiskFull _, Unavailable _ -> false;
+    };
+  }
 
   /** Returns the error for a client whose request has met this failure. */
   default Rejection rejection() {
     return switch (this) {
       case DiskFull _ -> new Rejection.InsufficientStorage(describe());
-      case Corrupt _, Lost _ -> new Rejection.Internal(describe());
+      case Corrupt _, Lost _, Unavailable _ -> new Rejection.Internal(describe());
     };
   }
 
@@ -45,6 +60,8 @@ public sealed interface StorageFailure {
       case DiskFull(var file, var free) ->
           "no space left to write %s (%d bytes free)".formatted(file, free);
       case Lost(var file, var detail) -> "%s cannot be read or written: %s".formatted(file, detail);
+      case Unavailable(var file, var detail) ->
+          "%s cannot be read or written: %s".formatted(file, detail);
     };
   }
 }

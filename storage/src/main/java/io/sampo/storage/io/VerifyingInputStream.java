@@ -3,9 +3,7 @@ package io.sampo.storage.io;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
@@ -37,10 +35,8 @@ public final class VerifyingInputStream extends InputStream {
   public static VerifyingInputStream open(Path file, FileLengthAndChecksums extent) {
     try {
       return new VerifyingInputStream(Files.newInputStream(file), file, extent, true);
-    } catch (NoSuchFileException e) {
-      throw new StorageException(new StorageFailure.Corrupt(file, 0, "the file is missing"), e);
     } catch (IOException e) {
-      throw StorageException.of(file, e);
+      throw StorageException.ofRead(file, 0, e);
     }
   }
 
@@ -63,11 +59,7 @@ public final class VerifyingInputStream extends InputStream {
 
   /** Verifies the rest of the file. */
   public void drain() {
-    try {
-      transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    FileCalls.run(file, () -> transferTo(OutputStream.nullOutputStream()));
   }
 
   /** Passes every byte through the heap, so the file system cannot clone the file instead. */
@@ -100,7 +92,8 @@ public final class VerifyingInputStream extends InputStream {
     int block = (int) (offsetBytes / BLOCK);
     int read = readUnverified(to, offset, (int) Math.min(length, end - offsetBytes));
     if (read < 0) {
-      throw new StorageException(damage("the file should have " + extent.lengthBytes() + " bytes"));
+      var detail = "the file should have " + extent.lengthBytes() + " bytes";
+      throw new StorageException(new StorageFailure.Corrupt(file, offsetBytes, detail));
     }
     crc.update(to, offset, read);
     offsetBytes += read;
@@ -117,9 +110,7 @@ public final class VerifyingInputStream extends InputStream {
     try {
       return in.read(to, offset, length);
     } catch (IOException e) {
-      throw isLocal && !(e instanceof ClosedChannelException)
-          ? new StorageException(damage(e.toString()), e)
-          : StorageException.of(file, e);
+      throw isLocal ? StorageException.ofRead(file, offsetBytes, e) : StorageException.of(file, e);
     }
   }
 
@@ -127,16 +118,8 @@ public final class VerifyingInputStream extends InputStream {
     return Math.min(extent.lengthBytes(), (offsetBytes / BLOCK + 1) * BLOCK);
   }
 
-  private StorageFailure damage(String detail) {
-    return new StorageFailure.Corrupt(file, offsetBytes, detail);
-  }
-
   @Override
   public void close() {
-    try {
-      in.close();
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    FileCalls.run(file, in::close);
   }
 }

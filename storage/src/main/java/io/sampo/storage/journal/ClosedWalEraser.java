@@ -1,7 +1,6 @@
 package io.sampo.storage.journal;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +46,7 @@ public final class ClosedWalEraser {
         }
       }
     } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Lost(folder, String.valueOf(e)), e);
+      throw StorageException.of(folder, e);
     }
     return kept;
   }

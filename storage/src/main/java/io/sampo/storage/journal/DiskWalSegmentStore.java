@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -52,11 +53,11 @@ final class DiskWalSegmentStore implements WalSegmentStore {
       } catch (OverlappingFileLockException e) {
         channel.close();
         throw new StorageException(
-            new StorageFailure.Lost(lockFile, "another journal has this folder open"), e);
+            new StorageFailure.Unavailable(lockFile, "another journal has this folder open"), e);
       }
       return new DiskWalSegmentStore(folder, channel, DiskBudget.of(folder));
     } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Lost(folder, String.valueOf(e)), e);
+      throw StorageException.of(folder, e);
     }
   }
 
@@ -70,6 +71,8 @@ final class DiskWalSegmentStore implements WalSegmentStore {
           numbers.add(Integer.parseInt(name.group(1)));
         }
       }
+    } catch (DirectoryIteratorException e) {
+      throw e.getCause();
     }
     numbers.sort(null);
     return numbers;

@@ -3,7 +3,6 @@ package io.sampo.storage.journal;
 import io.sampo.runtime.ChainedExecutor;
 import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -127,7 +126,7 @@ final class Journal implements AutoCloseable {
         throw e;
       }
     } catch (IOException e) {
-      throw new StorageException(new StorageFailure.Lost(settings.folder(), String.valueOf(e)), e);
+      throw StorageException.of(settings.folder(), e);
     }
   }
 

@@ -38,7 +38,7 @@ public final class JournalExtension implements Extension {
   private final ToLongFunction<String> holds;
   private final JournalListener listener;
   private final WalOwner owner;
-  private final CompletableFuture<Journal> started = new CompletableFuture<>();
+  private volatile CompletableFuture<Journal> started = new CompletableFuture<>();
 
   private JournalExtension(
       ExtendedActorSystem system,
@@ -111,10 +111,9 @@ public final class JournalExtension implements Extension {
    * thread. Other operations continue meanwhile; events appended during the call may or may not be
    * included.
    *
-   * @throws StorageException if the log failed to start or is closed
+   * @throws StorageException if the log failed to start or is closed, or a segment cannot be opened
    * @throws IllegalStateException if the log has not started yet, or an event cannot be
    *     deserialized
-   * @throws java.io.IOException if a segment cannot be opened
    * @throws Exception if the sink throws
    */
   public WalHistoryReadResult history(
@@ -226,6 +225,7 @@ public final class JournalExtension implements Extension {
 
   void succeeded(Journal journal) {
     started.complete(journal);
+    started = CompletableFuture.completedFuture(journal); // an earlier attempt may have failed
   }
 
   void failed(Throwable failure) {

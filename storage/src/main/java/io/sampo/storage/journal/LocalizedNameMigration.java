@@ -35,7 +35,7 @@ final class LocalizedNameMigration {
     if (!localized.isEmpty() && files.segments().isEmpty()) {
       LocalDisk.INSTANCE.replace(marker, new byte[0]);
     }
-    if (Files.exists(marker)) {
+    if (LocalDisk.INSTANCE.exists(marker)) {
       LogIndex.destroy(folder.resolve(WalRecovery.INDEX_FOLDER)); // its files have such names too
       for (var segment : localized.entrySet()) {
         Files.move(segment.getValue(), files.path(segment.getKey()));

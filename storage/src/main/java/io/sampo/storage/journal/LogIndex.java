@@ -9,11 +9,9 @@ import io.sampo.storage.keyvalue.LevelDb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +90,7 @@ final class LogIndex implements AutoCloseable {
     try {
       return open(folder, LevelDb.open(folder, false), () -> LevelDb.force(folder));
     } catch (IOException | DBException e) {
-      throw broken(folder, e);
+      throw StorageException.ofLevelDb(folder, e);
     }
   }
 
@@ -110,20 +108,8 @@ final class LogIndex implements AutoCloseable {
 
   /** Deletes an index, which must not be open. */
   static void destroy(Path folder) {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (var entries = Files.walk(folder)) {
-      for (Path path : entries.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(path);
-      }
-    } catch (IOException e) {
-      throw broken(folder, e);
-    }
-  }
-
-  private static StorageException broken(Path folder, Exception e) {
-    return new StorageException(new StorageFailure.Lost(folder, String.valueOf(e)), e);
+    LocalDisk.INSTANCE.delete(folder.resolve(LevelDb.CURRENT)); // first, so that no rest opens
+    LocalDisk.INSTANCE.delete(folder);
   }
 
   private void readPids() {
@@ -514,7 +500,7 @@ final class LogIndex implements AutoCloseable {
         db.close();
       }
     } catch (IOException | RuntimeException e) {
-      throw broken(folder, e);
+      throw StorageException.ofLevelDb(folder, e);
     } finally {
       guard.writeLock().unlock();
     }
@@ -541,14 +527,14 @@ final class LogIndex implements AutoCloseable {
     guard.readLock().lock();
     try {
       if (closed) {
-        throw new StorageException(new StorageFailure.Lost(folder, "the index is closed"));
+        throw new StorageException(new StorageFailure.Unavailable(folder, "the index is closed"));
       }
       return call.get();
     } catch (StorageException e) {
       throw e;
     } catch (RuntimeException e) {
       hasFailed = true;
-      throw broken(folder, e);
+      throw StorageException.ofLevelDb(folder, e);
     } finally {
       guard.readLock().unlock();
     }

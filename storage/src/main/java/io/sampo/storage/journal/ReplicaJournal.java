@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.persistence.AtomicWrite;
@@ -31,14 +32,15 @@ import scala.jdk.javaapi.FutureConverters;
  * {@code sampo.journal}. Pekko instantiates it; other code uses {@link JournalExtension}.
  *
  * <p>If recovery fails, every request fails with the reason, so that persistent actors fail
- * immediately rather than by timeout.
+ * immediately rather than by timeout. Unless that is damage, the next replay tries it again.
  */
 public final class ReplicaJournal extends AsyncWriteJournal {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaJournal.class);
 
   private final ExtendedActorSystem system;
   private final Serialization serialization;
-  private final Started started;
+  private final Supplier<Started> opener;
+  private volatile Started started;
   private final ExecutorService replays;
 
   private sealed interface Started {
@@ -58,8 +60,9 @@ public final class ReplicaJournal extends AsyncWriteJournal {
         Executors.newFixedThreadPool(
             settings.replayThreads(),
             Thread.ofPlatform().name("replica-log-replay-", 0).daemon(true).factory());
-    this.started =
-        start(settings, new HistoryHolds(config.getBytes("changes-bytes"), log.holds()), log);
+    var holds = new HistoryHolds(config.getBytes("changes-bytes"), log.holds());
+    this.opener = () -> start(settings, holds, log);
+    this.started = opener.get();
   }
 
   private static JournalSettings settings(Config config, JournalExtension log) {
@@ -126,6 +129,9 @@ public final class ReplicaJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
+    if (started instanceof Started.Failed(var failure) && !failure.isDamage()) {
+      started = opener.get();
+    }
     return with(journal -> journal.highest(persistenceId));
   }
 

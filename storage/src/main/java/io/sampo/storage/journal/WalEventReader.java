@@ -1,5 +1,6 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -45,7 +46,7 @@ final class WalEventReader {
    *
    * @return its record, the hole in its place, or {@code null} if it has been evicted meanwhile
    */
-  WalSegmentReader.@Nullable Item read(List<LogIndex.Entry> chunk, int at) throws IOException {
+  WalSegmentReader.@Nullable Item read(List<LogIndex.Entry> chunk, int at) {
     long number = chunk.get(at).sequenceNumber();
     var location = chunk.get(at).location();
     var item = read(number, location, window.holds(location) ? 0 : readAheadBytes(chunk, at));
@@ -92,8 +93,7 @@ final class WalEventReader {
   /**
    * Verifies an event in a new window of {@code windowBytes}, or in the current one if that is 0.
    */
-  private WalSegmentReader.Item read(long number, RecordLocation at, int windowBytes)
-      throws IOException {
+  private WalSegmentReader.Item read(long number, RecordLocation at, int windowBytes) {
     String problem;
     try {
       if (windowBytes > 0) {
@@ -111,7 +111,9 @@ final class WalEventReader {
         problem = "this is not event %d of %s".formatted(number, persistenceId);
       }
     } catch (IOException e) {
-      problem = WalSegmentStore.damageOf(e).orElseThrow(() -> e);
+      problem =
+          WalSegmentStore.damageOf(e)
+              .orElseThrow(() -> StorageException.of(files.path(at.segment()), e));
     }
     return new WalHole(at.segment(), at.offset(), at.offset() + at.length(), problem);
   }

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * <p>If a commit fails, its records are rolled back before its requests fail. If the cause was a
  * full disk, the next commit is attempted as usual. After any other error, writes stop. They resume
  * once a rollback succeeds, as when a read-only disk is writable again, unless committed records
- * may not be on the disk: after a failed fsync, or if commits do not wait for one. The journal must
- * then be reopened.
+ * may not be on the disk: after an fsync that the device has failed, or if commits do not wait for
+ * one. The journal must then be reopened.
  */
 final class WalGroupCommitLoop {
   private static final Logger LOG = LoggerFactory.getLogger(WalGroupCommitLoop.class);
@@ -42,6 +42,7 @@ final class WalGroupCommitLoop {
   private @Nullable StorageException stopped;
   private boolean indexIsBroken;
   private long restoreAgainNanos;
+  private boolean indexLacksRoom;
   private boolean rollbackIsDue;
 
   /** False once the WAL has stopped for good. */
@@ -213,7 +214,7 @@ final class WalGroupCommitLoop {
       abandon(
           group,
           new StorageException(
-              new StorageFailure.Lost(settings.folder(), "error in the journal: " + e), e));
+              new StorageFailure.Unavailable(settings.folder(), "error in the journal: " + e), e));
       throw e;
     }
   }
@@ -248,7 +249,7 @@ final class WalGroupCommitLoop {
       for (CommitRequest member : group.members) {
         add(member, group);
       }
-      while (log.pendingBytes() < settings.groupBytes() && !closing) {
+      while (log.pendingBytes() < settings.groupBytes() && !closing && stopped == null) {
         var request = queue.poll();
         if (request == null) {
           break;
@@ -268,7 +269,7 @@ final class WalGroupCommitLoop {
       restoreIndex();
       return false;
     } catch (IOException e) {
-      if (!(log.failure(e).failure() instanceof StorageFailure.DiskFull)) {
+      if (!log.failure(e).isDiskFull() || WalWriter.isFailedFsync(e)) {
         throw e;
       }
       try {
@@ -432,7 +433,10 @@ final class WalGroupCommitLoop {
   /** Rolls back the group's records and fails its requests. */
   private void abandon(CommitGroup group, StorageException failure) {
     noticeFailedLookup();
-    boolean passes = failure.failure() instanceof StorageFailure.DiskFull || indexIsBroken;
+    // The next commit restores a broken index in any case, but only a stop is reported as an issue.
+    boolean awaitsIndex = indexIsBroken && (failure.isDamage() || !mayResume);
+    boolean passes =
+        (failure.isDiskFull() || awaitsIndex) && !WalWriter.isFailedFsync(failure.getCause());
     try {
       log.rollback();
     } catch (IOException e) {
@@ -476,12 +480,19 @@ final class WalGroupCommitLoop {
       return;
     }
     if (nanoTime.getAsLong() - restoreAgainNanos < 0) {
-      throw new StorageException(
-          new StorageFailure.Lost(settings.folder(), "the index of the replica log is broken"));
+      throw indexLacksRoom
+          ? diskFull(0)
+          : new StorageException(
+              new StorageFailure.Unavailable(settings.folder(), "the index of the WAL is closed"));
     }
     restoreAgainNanos = nanoTime.getAsLong() + RESTORE_PAUSE_NANOS;
     log.force();
-    indexes.reopen(log.end()).forEach(damage);
+    try {
+      indexes.reopen(log.end()).forEach(damage);
+    } catch (StorageException e) {
+      indexLacksRoom = e.isDiskFull();
+      throw e;
+    }
     indexIsBroken = false;
   }
 
@@ -500,7 +511,7 @@ final class WalGroupCommitLoop {
   private void stop(StorageException failure) {
     if (stopped == null) {
       stopped = failure;
-      mayResume &= !WalWriter.isFailedFsync(failure.getCause());
+      mayResume &= !(failure.isDamage() && WalWriter.isFailedFsync(failure.getCause()));
       resumeNanos = nanoTime.getAsLong() + RESTORE_PAUSE_NANOS;
       var until = mayResume ? "the disk works again" : "the node is restarted";
       listener.stopped(failure.getMessage() + "; the WAL rejects writes until " + until);

@@ -17,6 +17,9 @@ final class WalIndexHolder implements AutoCloseable {
   private final Runnable awaitCommit;
   private volatile LogIndex current;
 
+  /** True while the files of a discarded index may still exist. */
+  private boolean isDiscarded;
+
   /** {@code awaitCommit} blocks until the commit loop has handled one more request. */
   WalIndexHolder(
       WalSegmentStore files, JournalSettings settings, LogIndex index, Runnable awaitCommit) {
@@ -49,6 +52,7 @@ final class WalIndexHolder implements AutoCloseable {
    */
   List<WalHole> reopen(LogPosition end) throws IOException {
     close();
+    destroyIfDiscarded();
     var highest = new HashMap<String, Long>();
     current.states().forEach((pid, state) -> highest.put(pid, state.highest));
     var recovered = WalRecovery.whileOpen(files, settings, end, highest);
@@ -65,10 +69,18 @@ final class WalIndexHolder implements AutoCloseable {
   /** Deletes the index as far as the disk allows, so that it is rebuilt. */
   void discard() {
     close();
+    isDiscarded = true;
     try {
-      LogIndex.destroy(settings.folder().resolve(WalRecovery.INDEX_FOLDER));
+      destroyIfDiscarded();
     } catch (StorageException _) {
-      // A disk that cannot delete a file cannot roll back the log either.
+      // The reopening tries again.
+    }
+  }
+
+  private void destroyIfDiscarded() {
+    if (isDiscarded) {
+      LogIndex.destroy(settings.folder().resolve(WalRecovery.INDEX_FOLDER));
+      isDiscarded = false;
     }
   }
 

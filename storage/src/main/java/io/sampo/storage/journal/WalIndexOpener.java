@@ -1,5 +1,6 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,7 @@ record WalIndexOpener(WalSegmentStore files, Path folder) {
    */
   private void adoptNativeIndex() throws IOException {
     var nativeFolder = folder.resolveSibling(NATIVE_INDEX_FOLDER);
-    if (Files.exists(nativeFolder)) {
+    if (LocalDisk.INSTANCE.exists(nativeFolder)) {
       LogIndex.destroy(folder);
       Files.move(nativeFolder, folder);
     }

@@ -3,7 +3,6 @@ package io.sampo.storage.journal;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,15 +53,15 @@ final class WalReplay {
   }
 
   /** Returns a verified record's body outside the heap, since it may wait in a mailbox. */
-  private ByteBuffer mappedBody(LogRecord record) throws IOException {
+  private ByteBuffer mappedBody(LogRecord record) {
     var body = record.body();
     var at = record.location();
     try {
       return mapped(at)
           .slice(at.offset() + at.length() - body.limit(), body.limit())
           .order(body.order());
-    } catch (NoSuchFileException _) {
-      return body; // compaction has just deleted the segment
+    } catch (IOException _) {
+      return body; // compaction has just deleted the segment, or the process lacks mappings
     }
   }
 

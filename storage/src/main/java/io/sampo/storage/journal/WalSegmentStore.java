@@ -1,11 +1,10 @@
 package io.sampo.storage.journal;
 
+import io.sampo.storage.io.StorageException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
-import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,10 +26,9 @@ interface WalSegmentStore extends AutoCloseable {
     return switch (error) {
       case NoSuchFileException _ -> Optional.of(MISSING);
       case EOFException _ -> Optional.of(ENDS_EARLY);
-      case ClosedChannelException _ -> Optional.empty();
-      case FileSystemException open when !"Input/output error".equals(open.getReason()) ->
-          Optional.empty();
-      case IOException _ -> Optional.of("it cannot be read: " + error.getMessage());
+      case IOException _ when StorageException.isLoss(error) ->
+          Optional.of("it cannot be read: " + error.getMessage());
+      case IOException _ -> Optional.empty();
     };
   }
 
@@ -62,7 +60,7 @@ interface WalSegmentStore extends AutoCloseable {
   /**
    * Like {@link #read}, but bypasses the page cache.
    *
-   * @throws io.sampo.storage.io.StorageException {@code Corrupt} if the range cannot be read
+   * @throws StorageException {@code Corrupt} if the range cannot be read
    */
   ByteBuffer readUncached(int segment, int offset, int length);
 

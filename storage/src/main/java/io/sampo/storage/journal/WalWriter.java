@@ -1,7 +1,6 @@
 package io.sampo.storage.journal;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
@@ -376,24 +375,8 @@ final class WalWriter implements AutoCloseable {
     return error instanceof ForceFailedException;
   }
 
-  /** Classifies an I/O error. Only a full disk is transient. */
   StorageException failure(IOException e) {
-    var path = files.path(segment);
-    long free = -1;
-    try {
-      free = files.usableBytes();
-    } catch (IOException unknown) {
-      e.addSuppressed(unknown);
-    }
-    String text = String.valueOf(e.getMessage());
-    boolean full =
-        !(e instanceof ForceFailedException)
-            && (text.contains("No space left") || text.contains("quota exceeded"));
-    return new StorageException(
-        full
-            ? new StorageFailure.DiskFull(path, Math.max(free, 0))
-            : new StorageFailure.Lost(path, String.valueOf(e)),
-        e);
+    return StorageException.of(files.path(segment), e);
   }
 
   @Override

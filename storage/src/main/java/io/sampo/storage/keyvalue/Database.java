@@ -54,7 +54,7 @@ final class Database implements AutoCloseable {
     try {
       db = LevelDb.open(folder, isNative, writeBufferBytes);
     } catch (IOException | DBException e) {
-      throw failure(folder, e);
+      throw StorageException.ofLevelDb(folder, e);
     }
   }
 
@@ -97,8 +97,8 @@ final class Database implements AutoCloseable {
     byte[] value;
     try {
       value = db.get(key, new ReadOptions().verifyChecksums(true));
-    } catch (RuntimeException e) { // the Java library reports damaged files in many ways
-      throw failure(folder, e);
+    } catch (RuntimeException e) {
+      throw StorageException.ofLevelDb(folder, e);
     }
     if (value == null || !isExpected.test(value)) {
       throw new StorageException(
@@ -136,7 +136,7 @@ final class Database implements AutoCloseable {
       disk.open(folder.resolve(LevelDb.CURRENT)).close();
       db.write(batch, options);
     } catch (IOException | DBException e) {
-      throw failure(folder, e);
+      throw StorageException.ofLevelDb(folder, e);
     }
     writtenBytes += KeyValueBatch.sizeBytes(changes);
     if (mappedLog != null) {
@@ -145,13 +145,13 @@ final class Database implements AutoCloseable {
   }
 
   /** Covers all that the library can have mapped after a batch. The factor is for block headers. */
-  private void reserveLog(List<KeyValueBatch.Change> changes) throws IOException {
+  private void reserveLog(List<KeyValueBatch.Change> changes) {
     if (mappedLog != null) {
       long batchBytes =
           2 * KeyValueBatch.sizeBytes(changes) + (long) CHANGE_OVERHEAD_BYTES * changes.size();
       long endBytes = mappedBytes + batchBytes + MAPPING_BYTES;
       if (!Preallocation.reserve(mappedLog, writtenBytes, endBytes - writtenBytes)) {
-        throw new IOException("No space left on device");
+        throw new StorageException(new StorageFailure.DiskFull(mappedLog, 0));
       }
     }
   }
@@ -161,16 +161,7 @@ final class Database implements AutoCloseable {
     try {
       db.close();
     } catch (IOException | DBException e) {
-      throw failure(folder, e);
+      throw StorageException.ofLevelDb(folder, e);
     }
-  }
-
-  private static StorageException failure(Path folder, Exception e) {
-    Throwable first = e;
-    while (first.getCause() != null) {
-      first = first.getCause();
-    }
-    return StorageException.of(
-        folder, first instanceof IOException io ? io : new IOException(first.getMessage(), e));
   }
 }

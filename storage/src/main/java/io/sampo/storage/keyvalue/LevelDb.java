@@ -4,6 +4,7 @@ import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 import org.fusesource.leveldbjni.JniDBFactory;
@@ -31,7 +32,7 @@ public final class LevelDb {
   static final int WRITE_BUFFER_BYTES = 1 << 20;
 
   /** The file that names the current manifest. */
-  static final String CURRENT = "CURRENT";
+  public static final String CURRENT = "CURRENT";
 
   private static final long BLOCK_CACHE_BYTES = 1 << 20;
   private static final int MAX_OPEN_FILES = 64;
@@ -51,22 +52,22 @@ public final class LevelDb {
   }
 
   static DB open(Path folder, boolean withNative, int writeBufferBytes) throws IOException {
-    requireCurrent(folder);
-    var options = options().writeBufferSize(writeBufferBytes);
+    var options = options().createIfMissing(isNew(folder)).writeBufferSize(writeBufferBytes);
     return withNative
         ? JniDBFactory.factory.open(folder.toFile(), options)
         : openPure(folder.toFile(), options);
   }
 
   /**
-   * Rejects a database that has data but has lost the file that names its manifest. Both libraries
-   * would take it for a new one, delete its tables and keep only its latest writes.
+   * Returns true if the folder has no database yet. Both libraries would also begin a new one, and
+   * delete the tables, if the file that names the manifest is lost, or if they fail to look for it.
    */
-  private static void requireCurrent(Path folder) throws IOException {
+  private static boolean isNew(Path folder) throws IOException {
     var names = LocalDisk.INSTANCE.list(folder);
     if (!names.contains(CURRENT) && names.stream().anyMatch(LevelDb::holdsData)) {
       throw new IOException("Corruption: the file %s is missing".formatted(CURRENT));
     }
+    return !names.contains(CURRENT);
   }
 
   static boolean isLog(String name) {
@@ -108,13 +109,15 @@ public final class LevelDb {
               + " copy of the same classes",
           e);
     } catch (RuntimeException e) {
+      if (String.valueOf(e.getMessage()).contains("create if missing")) {
+        throw new FileSystemException(folder.getPath(), null, "cannot look for " + CURRENT);
+      }
       throw new IOException(e); // the Java library reports damaged files in many ways
     }
   }
 
   private static Options options() {
     return new Options()
-        .createIfMissing(true)
         .paranoidChecks(true)
         .compressionType(CompressionType.NONE)
         .cacheSize(BLOCK_CACHE_BYTES)

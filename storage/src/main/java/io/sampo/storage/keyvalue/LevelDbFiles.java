@@ -63,19 +63,20 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
 
   /** Returns false if no library has got as far as its first log. */
   boolean hasData() {
-    return disk.exists(folder) && disk.list(folder).stream().anyMatch(LevelDb::holdsData);
+    return disk.listIfExists(folder).stream().anyMatch(LevelDb::holdsData);
   }
 
   /** Verifies the tables that exist, whether the manifest lists them or not. */
   boolean hasNoDamagedTable() {
     try {
-      for (var name : hasData() ? disk.list(folder) : List.<String>of()) {
+      for (var name : disk.listIfExists(folder)) {
         if (LevelDb.holdsData(name) && !LevelDb.isLog(name)) {
           readTable(folder.resolve(name), (_, _) -> {});
         }
       }
       return true;
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return false;
     }
   }

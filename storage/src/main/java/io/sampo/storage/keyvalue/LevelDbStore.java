@@ -213,7 +213,8 @@ public final class LevelDbStore implements KeyValueStore {
   private boolean isMirrorComplete() {
     try {
       return new StoreCopy(folder.mirror()).sequence() == sequence;
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return false;
     }
   }
@@ -234,7 +235,8 @@ public final class LevelDbStore implements KeyValueStore {
 
   private Database database() {
     if (database == null) {
-      throw new StorageException(new StorageFailure.Lost(folder.path(), "the store is closed"));
+      throw new StorageException(
+          new StorageFailure.Unavailable(folder.path(), "the store is closed"));
     }
     return database;
   }

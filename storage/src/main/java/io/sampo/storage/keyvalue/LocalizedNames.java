@@ -43,7 +43,8 @@ final class LocalizedNames {
   private static List<String> find(Disk disk, Path folder) {
     try {
       return disk.list(folder).stream().filter(DIGIT.asPredicate()).toList();
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return List.of(); // the folder is absent, or StoreSurvey reports its damage
     }
   }

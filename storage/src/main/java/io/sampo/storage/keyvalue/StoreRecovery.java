@@ -100,7 +100,10 @@ record StoreRecovery(
       space.requireForOpening(copy.end().offsetBytes()); // the log becomes a table
       return Optional.of(Database.open(folder.database(), copy.stamp()));
     } catch (StorageException e) {
-      // The native library rejects a record that a crash has torn.
+      if (e.failure() instanceof StorageFailure.Unavailable) {
+        throw e;
+      }
+      // The native library rejects a record that a crash has torn, and a rebuild needs less room.
       LOG.info("Rebuilding a LevelDB that does not open: {}", e.getMessage());
       return Optional.empty();
     }

@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /// Reads the three parts of a {@link LevelDbStore}, and finds the damaged ones and a copy that has
-/// every acknowledged batch. Changes nothing.
+/// every acknowledged batch. Changes nothing. An error that is no damage fails the survey.
 ///
 /// A batch goes to the mirror, the database and the witness, in that order. So after any crash,
 /// `witness ≤ database ≤ mirror ≤ database + 1`, and a copy below its bound has lost batches. The
@@ -88,6 +88,7 @@ final class StoreSurvey {
     try {
       return Optional.of(read.get());
     } catch (StorageException e) {
+      e.throwUnlessDamage();
       damage.put(part, e.failure());
     } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
       damage.put(part, new StorageFailure.Corrupt(part, 0, e.toString()));

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a file that may be missing, too short, unreadable in places, or corrupt. What cannot be
- * read is returned as zeros. It maps nothing, because a read error would then be a memory fault.
- * Not thread-safe.
+ * read is returned as zeros. It maps nothing, because a read error would then be a memory fault. An
+ * error that is no damage is thrown. Not thread-safe.
  */
 final class DamagedFile implements AutoCloseable {
   private static final int SECTOR = SectorChecksums.SECTOR;
@@ -51,7 +51,8 @@ final class DamagedFile implements AutoCloseable {
   private static @Nullable DiskFile open(Disk disk, Path path) {
     try {
       return disk.exists(path) ? disk.open(path) : null;
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return null;
     }
   }
@@ -205,8 +206,7 @@ final class DamagedFile implements AutoCloseable {
       try {
         open.read(ByteBuffer.wrap(page, at, Math.min(SECTOR, length - at)).slice(), start + at);
       } catch (StorageException e) {
-        if (Thread.currentThread().isInterrupted()
-            || (isVerified && !unreadable.get(sector(start + at)))) {
+        if (!e.isDamage() || (isVerified && !unreadable.get(sector(start + at)))) {
           throw e;
         }
         unreadable.set(sector(start + at));

@@ -136,12 +136,11 @@ public record Inventory(Manifest manifest, boolean isListed, boolean knowsVector
   }
 
   private static List<Integer> numbers(Disk disk, Path folder, Pattern names) {
-    return (disk.exists(folder) ? disk.list(folder) : List.<String>of())
-        .stream()
-            .map(names::matcher)
-            .filter(Matcher::matches)
-            .map(name -> Integer.valueOf(name.group(1)))
-            .sorted()
-            .toList();
+    return disk.listIfExists(folder).stream()
+        .map(names::matcher)
+        .filter(Matcher::matches)
+        .map(name -> Integer.valueOf(name.group(1)))
+        .sorted()
+        .toList();
   }
 }

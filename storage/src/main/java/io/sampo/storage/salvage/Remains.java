@@ -73,6 +73,7 @@ public final class Remains implements AutoCloseable {
       }
       return Optional.empty();
     } catch (StorageException e) {
+      e.throwUnlessDamage();
       return Optional.of(
           e.failure() instanceof StorageFailure.Corrupt damage
               ? damage

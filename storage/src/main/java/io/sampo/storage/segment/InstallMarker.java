@@ -39,7 +39,6 @@ public final class InstallMarker {
   }
 
   private static List<String> names(Disk disk, Path shard) {
-    return (disk.exists(shard) ? disk.list(shard) : List.<String>of())
-        .stream().filter(name -> NAME.matcher(name).matches()).toList();
+    return disk.listIfExists(shard).stream().filter(name -> NAME.matcher(name).matches()).toList();
   }
 }

@@ -157,7 +157,8 @@ public interface ShardEngine extends AutoCloseable {
   /**
    * Sets the listener that is called when a request, a scrub, a merge or a transfer finds a corrupt
    * file. The shard then rejects operations, and does not reopen while the file is corrupt. The
-   * listener must not block. It is not called for index files, which the engine rebuilds.
+   * listener must not block. It is not called for index files, which the engine rebuilds. It is
+   * also called if a failed flush has made the shard reject operations until it is reopened.
    */
   default void onDamage(Consumer<StorageFailure> listener) {}
 

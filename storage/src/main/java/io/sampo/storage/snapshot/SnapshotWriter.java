@@ -1,6 +1,7 @@
 package io.sampo.storage.snapshot;
 
 import io.sampo.storage.hash.Sha256;
+import io.sampo.storage.io.FileCalls;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -79,10 +80,6 @@ public final class SnapshotWriter implements AutoCloseable {
   /** Closes the file. An unfinished archive is left on disk. */
   @Override
   public void close() {
-    try {
-      out.close();
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
+    FileCalls.run(file, () -> out.close());
   }
 }

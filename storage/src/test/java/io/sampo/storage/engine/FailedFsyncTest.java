@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.Payload;
@@ -15,6 +16,7 @@ import io.sampo.storage.segment.EngineSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -67,6 +69,16 @@ class FailedFsyncTest {
     try (var shard = shardWithWriteError(Runnable::run)) {
       assertFails(shard.freeze(folder.resolve("frozen"), new byte[0]));
       assertFails(shard.flush(new byte[0]));
+    }
+  }
+
+  @Test
+  void aFailedFlushHasTheOwnerReopenTheShard() {
+    try (var shard = shardWithWriteError(Runnable::run)) {
+      var failures = new ArrayList<StorageFailure>();
+      shard.onDamage(failures::add);
+      assertFails(shard.flush(new byte[0]));
+      assertThat(failures).hasSize(1);
     }
   }
 

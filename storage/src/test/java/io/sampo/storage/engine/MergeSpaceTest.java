@@ -3,9 +3,11 @@ package io.sampo.storage.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.io.DiskBudget;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.schema.Distance;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.LongStream;
@@ -75,6 +77,27 @@ class MergeSpaceTest implements DiskBudget.Volume {
 
       assertThat(merges(shard)).isPositive();
       assertThat(shard.engine().info().toString()).doesNotContain("no space left");
+    }
+  }
+
+  @Test
+  void aMergeThatLacksDescriptorsIsTriedAgain() {
+    var disk = new ScriptedDisk();
+    try (var shard =
+        new EngineHarness(folder, EngineHarness.plain(DIMENSIONS, Distance.DOT), disk, 20_000)) {
+      upsert(shard, 0, 300);
+      disk.onCreate(file -> {
+        throw StorageException.of(file, new IOException("Too many open files"));
+      });
+      shard.runBackground();
+      assertThat(shard.engine().info().toString()).contains("Too many open files");
+
+      disk.onCreate(_ -> {});
+      shard.pass(Duration.ofMinutes(1));
+      shard.engine().retryIndexes();
+      shard.runBackground();
+
+      assertThat(merges(shard)).isPositive();
     }
   }
 

@@ -153,13 +153,47 @@ class DiskFaultTest {
   }
 
   @Test
-  void aFullDiskDetectedByFsyncIsAPermanentFailure() {
+  void aFullDiskDetectedByFsyncStopsTheJournalUntilItsGroupIsRolledBack() {
+    var files = new FaultyFiles(folder);
+    try (var journal = openOnTestClock(files)) {
+      write(journal, "a", 1, 5);
+      files.force = new IOException(FULL);
+      assertFails(journal, 6, StorageFailure.DiskFull.class);
+      files.force = null;
+      assertFails(journal, 6, StorageFailure.DiskFull.class);
+
+      nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+      get(journal.highest("a")); // a step that began before the clock moved may take one request
+      write(journal, "a", 6, 7);
+      assertThat(numbers(journal, "a")).hasSize(7);
+    }
+  }
+
+  @Test
+  void aFailedFsyncStopsTheJournalForGoodIfCommitsDoNotWaitForOne() {
+    var files = new FaultyFiles(folder);
+    var settings = JournalFixture.settings(folder, JournalSettings.Fsync.NEVER);
+    try (var journal = open(files, settings)) {
+      get(JournalFixture.writeLarge(journal, "a", 1, JournalFixture.SEGMENT_BYTES));
+      files.beforeForce = () -> files.force = files.force == null ? new IOException(FULL) : null;
+      assertFails(journal, 2, StorageFailure.DiskFull.class);
+      files.beforeForce = null;
+      assertFails(journal, 2, StorageFailure.DiskFull.class);
+    }
+  }
+
+  @Test
+  void aReadErrorThatIsNoDamageFailsOnlyTheReplay() {
     var files = new FaultyFiles(folder);
     try (var journal = open(files, JournalFixture.settings(folder))) {
-      files.force = new IOException(FULL);
-      assertFails(journal, 1, StorageFailure.Lost.class);
-      files.force = null;
-      assertFails(journal, 1, StorageFailure.Lost.class);
+      write(journal, "a", 1, 5);
+      files.readError = new IOException("Cannot allocate memory");
+      assertThatThrownBy(() -> numbers(journal, "a"))
+          .satisfies(e -> assertThat(failureOf(e)).isInstanceOf(StorageFailure.Unavailable.class));
+
+      files.readError = null;
+      assertThat(numbers(journal, "a")).hasSize(5);
+      assertThat(journal.firstRetained("a")).isEqualTo(1);
     }
   }
 
@@ -171,11 +205,11 @@ class DiskFaultTest {
       files.bytesBeforeError = 100_000;
       files.nextWrite = new IOException("Read-only file system");
       files.truncate = files.nextWrite;
-      assertFails(journal, 6, StorageFailure.Lost.class);
+      assertFails(journal, 6, StorageFailure.Unavailable.class);
       nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
-      assertFails(journal, 6, StorageFailure.Lost.class);
+      assertFails(journal, 6, StorageFailure.Unavailable.class);
       assertThatThrownBy(() -> get(journal.deleteTo("a", 1)))
-          .satisfies(e -> assertThat(failureOf(e)).isInstanceOf(StorageFailure.Lost.class));
+          .satisfies(e -> assertThat(failureOf(e)).isInstanceOf(StorageFailure.Unavailable.class));
       assertThat(numbers(journal, "a")).hasSize(5);
 
       files.truncate = null;

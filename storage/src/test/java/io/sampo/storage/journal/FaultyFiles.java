@@ -28,6 +28,9 @@ final class FaultyFiles implements WalSegmentStore {
   /** While set, every truncation fails with this error. */
   volatile @Nullable IOException truncate;
 
+  /** While set, every read fails with this error. */
+  volatile @Nullable IOException readError;
+
   /** While set, every read of this byte fails. */
   volatile @Nullable LogPosition unreadable;
 
@@ -75,6 +78,7 @@ final class FaultyFiles implements WalSegmentStore {
     if (before != null) {
       before.run();
     }
+    fail(readError);
     var bad = unreadable;
     if (bad != null
         && bad.segment() == segment

@@ -1,7 +1,9 @@
 package io.sampo.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.keyvalue.LevelDb;
 import io.sampo.storage.keyvalue.PowerCut;
 import java.io.IOException;
@@ -11,8 +13,11 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.iq80.leveldb.DBException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogIndexTest {
   /** Data size after which LevelDB starts a new log file. */
@@ -46,6 +51,37 @@ class LogIndexTest {
           .extracting(LogIndex.Entry::sequenceNumber)
           .containsExactly(1L, 2L);
     }
+  }
+
+  @Test
+  void aFullDiskUnderTheIndexIsReportedAsSuch() throws Exception {
+    Runnable force =
+        () -> {
+          throw new DBException(new IOException("No space left on device"));
+        };
+    try (var index = LogIndex.open(temp, LevelDb.open(temp, false), force)) {
+      assertThatThrownBy(() -> index.apply(List.of(put(1)), upTo(100), true))
+          .isInstanceOfSatisfying(StorageException.class, e -> assertThat(e.isDiskFull()).isTrue());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LOCK", "CURRENT"})
+  void anIndexThatCannotBeAccessedIsNotRebuilt(String name) throws Exception {
+    try (var journal = JournalFixture.open(temp)) {
+      JournalFixture.write(journal, "a", 1, 5);
+    }
+    var file = temp.resolve(WalRecovery.INDEX_FOLDER, name);
+    var content = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
+    Files.deleteIfExists(file);
+    Files.createSymbolicLink(file, file.getFileName());
+
+    assertThatThrownBy(() -> JournalFixture.open(temp).close())
+        .isInstanceOfSatisfying(StorageException.class, e -> assertThat(e.isDamage()).isFalse());
+
+    Files.deleteIfExists(file);
+    Files.write(file, content);
+    assertThat(JournalFixture.warnings(() -> JournalFixture.open(temp).close())).isEmpty();
   }
 
   private static WalIndexUpdate put(long number) {

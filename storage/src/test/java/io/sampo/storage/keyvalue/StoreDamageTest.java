@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,6 +160,37 @@ class StoreDamageTest {
       }
 
       assertRepaired(folder, file, "a read error");
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(LIBRARIES)
+  void errorsThatAreNoDamageLeadToNoRepairAndNoLoss(boolean isNative) throws IOException {
+    var folder = closedStore(isNative);
+    var calls = new AtomicInteger();
+    var passing = new AtomicInteger();
+    var disk =
+        watchedDisk((method, path) -> {
+          boolean reads = List.of("exists", "list", "read", "readUncached").contains(method);
+          if (reads && calls.incrementAndGet() > passing.get()) {
+            throw StorageException.of(path, new IOException("Too many open files"));
+          }
+        });
+
+    for (boolean hasFailed = true; hasFailed; passing.incrementAndGet()) {
+      calls.set(0);
+      try (var store = stores.open(disk, folder, isNative)) {
+        store.scrub();
+        hasFailed = false;
+      } catch (StorageException e) {
+        assertThat(e).hasMessageContaining("Too many open files");
+        assertThat(folder.resolve("unfinished")).doesNotExist();
+      }
+      assertThat(stores.repairs).isEmpty();
+    }
+
+    try (var store = stores.open(folder, isNative)) {
+      assertThat(count(store)).isEqualTo(ENTRIES);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.storage.salvage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.engine.EngineHarness;
 import io.sampo.storage.io.Disk;
@@ -325,6 +326,41 @@ class RemainsTest {
     var shard = damaged("segment-0/vectors-0", FileDamage.GARBLED_SECTOR, 0);
     DISK.delete(SectorChecksums.fileOf(shard.resolve("segment-0/vectors-0")));
     assertThat(salvage(shard).uncertain().first()).contains(PointId.num(2), PointId.num(398));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anErrorThatIsNoDamageFailsTheSalvageAndTheCheck(boolean failsToOpen) {
+    var shard = replica();
+    var vectors = shard.resolve("segment-0/vectors-0");
+    var error = StorageException.of(vectors, new IOException("Cannot allocate memory"));
+    BiFunction<List<Object>, Object, Object> failRead =
+        (arguments, result) -> {
+          if (arguments.contains(0L)) {
+            throw error;
+          }
+          return result;
+        };
+    var failing =
+        intercepting(
+            Disk.class,
+            DISK,
+            (arguments, result) -> {
+              if (!arguments.contains(vectors)) {
+                return result;
+              }
+              if (!(result instanceof DiskFile file)) {
+                return failRead.apply(arguments, result);
+              }
+              if (failsToOpen) {
+                file.close();
+                throw error;
+              }
+              return intercepting(DiskFile.class, file, failRead);
+            });
+
+    assertThatThrownBy(() -> salvage(failing, shard)).isSameAs(error);
+    assertThatThrownBy(() -> Remains.findDamage(failing, shard)).isSameAs(error);
   }
 
   @Test

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores the node's {@link ClockHistory}, one span per line, so that a step of the clock across a
- * restart is noticed. A failure never stops the node. Thread-safe.
+ * restart is noticed. Neither damage nor a failed write stops the node. Thread-safe.
  */
 final class ClockFile {
   private static final Logger LOG = LoggerFactory.getLogger(ClockFile.class);
@@ -42,6 +42,9 @@ final class ClockFile {
           .map(text -> new ClockHistory(text.lines().map(ClockFile::parse).toList()))
           .orElse(ClockHistory.EMPTY);
     } catch (StorageException | IllegalArgumentException e) {
+      if (e instanceof StorageException failure) {
+        failure.throwUnlessDamage();
+      }
       LOG.warn("Ignoring {}: {}", file.path(), e.getMessage());
       return ClockHistory.EMPTY;
     }

@@ -23,7 +23,9 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
+import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.BiFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -43,6 +45,9 @@ final class MetadataBootstrap {
   private final PeerVolume volume;
   private final MembershipStarter starter;
   private final MetadataFiles files;
+
+  /** What stops the parts that have been started, until the node has opened its shards. */
+  private final Deque<Runnable> stops = new ConcurrentLinkedDeque<>();
 
   private MetadataBootstrap(LocalNode.Settings settings, Disk disk) {
     this.settings = settings;
@@ -71,12 +76,17 @@ final class MetadataBootstrap {
       NodeExecutors executors,
       BiFunction<PeerId, MetadataServices, LocalNode> assemble) {
     var boot = new MetadataBootstrap(settings, disk);
+    boot.stops.push(executors::stop);
+    // The caller of a start that fails gets no node, so it can only end the actor system.
+    var stops = boot.stops;
+    system.classicSystem().registerOnTermination(() -> stops.forEach(Runnable::run));
     var node =
         settings.cluster().isPresent()
             ? boot.clustered(settings.cluster().get(), executors, assemble)
             : assemble.apply(boot.starter.self(), boot.single(system, executors));
     node.dataPlane().scrubber().add(boot.volume.raftFolder(), boot.files);
     boot.files.reportTo(node.dataPlane().damagedFiles()::add);
+    node.loaded().whenComplete((_, _) -> stops.clear());
     return node;
   }
 
@@ -129,8 +139,11 @@ final class MetadataBootstrap {
       RaftTransport transport,
       ClusterStateHolder metadata) {
     var start = new RaftStartMode.Restored(membership.member(), membership.cluster());
-    return MetadataRaftGroupFactory.start(
-        files::openStore, start, raft, transport, metadata, settings.metrics().raft());
+    var group =
+        MetadataRaftGroupFactory.start(
+            files::openStore, start, raft, transport, metadata, settings.metrics().raft());
+    stops.push(() -> group.stop().toCompletableFuture().join());
+    return group;
   }
 
   private LocalNode clustered(
@@ -189,6 +202,7 @@ final class MetadataBootstrap {
                 volume.removal(),
                 newHealth(executors),
                 executors));
+    stops.push(() -> services.stop().toCompletableFuture().join());
     if (!isRemoved && membership.isSole()) {
       register(setup, membership, services);
     }

@@ -27,6 +27,7 @@ record PeerIdFile(Disk disk, Path storage) {
         return;
       }
     } catch (StorageException e) {
+      e.throwUnlessDamage();
       LOG.warn("{}. Writing it again", e.getMessage());
     }
     file().write(id + "\n");

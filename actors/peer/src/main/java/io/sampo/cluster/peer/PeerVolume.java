@@ -54,8 +54,7 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
 
   /** Reads a storage folder, and changes nothing in it except to repair its Raft store. */
   static StoredVolume read(Disk disk, Path storage) {
-    var collections = storage.resolve("collections");
-    boolean hasShards = disk.exists(collections) && !disk.list(collections).isEmpty();
+    boolean hasShards = !disk.listIfExists(storage.resolve("collections")).isEmpty();
     var raft = MembershipStore.folder(storage);
     Optional<StoredMembership> current = Optional.empty();
     Optional<StoredMembership> saved = Optional.empty();

@@ -103,7 +103,7 @@ public final class SimulatedReplicas {
       openLater(id);
     } else {
       registry.setAside(
-          id, new DamagedReplicaPlaceholder(replica.state(), ReplicaOpenFailure.SUPERSEDED));
+          id, new DamagedReplicaPlaceholder(replica.state(), ReplicaOpenFailure.SUPERSEDED, false));
     }
   }
 

@@ -127,9 +127,11 @@ public final class QuotaAndIssueJsonCodec {
                           "refactor",
                           "They are made equal by their latest writes. If this stays, one is"
                               + " damaged: drop that replica, and copy the other"));
-      case Issue.UnopenableShard(var collection, var shard, var reason, _) ->
+      case Issue.UnopenableShard(var collection, var shard, var reason, var isBlocked, _) ->
           members
-              .field("id", "SHARD_SET_ASIDE/" + collection + "/" + shard)
+              .field(
+                  "id",
+                  (isBlocked ? "SHARD_BLOCKED/" : "SHARD_SET_ASIDE/") + collection + "/" + shard)
               .field(
                   "description",
                   "Shard %s of `%s` does not serve on this peer: %s"
@@ -139,10 +141,12 @@ public final class QuotaAndIssueJsonCodec {
                   all ->
                       all.field(
                           "refactor",
-                          "A shard with a healthy replica on another peer is recovered"
-                              + " automatically. Otherwise remove the cause and restart the node,"
-                              + " restore a snapshot, or run 'sampo salvage %s %s'"
-                                  .formatted(collection, shard)));
+                          isBlocked
+                              ? "Remove the cause. The node tries again at least every 30 seconds"
+                              : "A shard with a healthy replica on another peer is recovered"
+                                  + " automatically. Otherwise remove the cause and restart the node,"
+                                  + " restore a snapshot, or run 'sampo salvage %s %s'"
+                                      .formatted(collection, shard)));
       case Issue.DamagedFile(var file, var reason, _) ->
           members
               .field("id", "DAMAGED_FILE/" + file)

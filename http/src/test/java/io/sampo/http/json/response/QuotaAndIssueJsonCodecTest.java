@@ -34,7 +34,8 @@ class QuotaAndIssueJsonCodecTest {
                       "Open it"),
                   Instant.EPOCH,
                   Instant.EPOCH),
-              new Issue.UnopenableShard("cities", 2, "torn", Instant.EPOCH)),
+              new Issue.UnopenableShard("cities", 2, "torn", false, Instant.EPOCH),
+              new Issue.UnopenableShard("towns", 1, "busy", true, Instant.EPOCH)),
           out);
     }
     assertThat(text.toString())
@@ -45,7 +46,8 @@ class QuotaAndIssueJsonCodecTest {
             "\"refactor\":\"Open it\"",
             "\"cause\":\"LINK_BLOCKED\",\"severity\":\"error\",\"peer_id\":7",
             "\"links\":[{\"from\":5,\"to\":7}]")
-        .contains("\"id\":\"SHARD_SET_ASIDE/cities/2\"", "torn");
+        .contains("\"id\":\"SHARD_SET_ASIDE/cities/2\"", "torn", "SHARD_BLOCKED/towns/1")
+        .doesNotContain("salvage towns");
   }
 
   @Test

@@ -29,8 +29,13 @@ public sealed interface Issue {
   record DivergedReplicas(String collection, int shard, PeerId peer, PeerId from, Instant seen)
       implements Issue {}
 
-  /** A local shard cannot be opened. */
-  record UnopenableShard(String collection, int shard, String reason, Instant seen)
+  /**
+   * A local shard cannot be opened.
+   *
+   * @param isBlocked true if the reason says nothing about the shard's files
+   */
+  record UnopenableShard(
+      String collection, int shard, String reason, boolean isBlocked, Instant seen)
       implements Issue {}
 
   /** This peer has found a file damaged, and may have repaired it since. */

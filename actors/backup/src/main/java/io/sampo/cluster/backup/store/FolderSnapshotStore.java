@@ -55,8 +55,7 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
   public List<StoredFile> list(String below) {
     var prefix = below.isEmpty() ? "" : below + "/";
     return places(prefix).stream()
-        .filter(DISK::exists)
-        .flatMap(place -> DISK.list(place).stream())
+        .flatMap(place -> DISK.listIfExists(place).stream())
         .distinct()
         .sorted()
         .flatMap(name -> find(prefix + name).stream())
@@ -132,7 +131,8 @@ public record FolderSnapshotStore(Path folder) implements SnapshotStore {
   private static long sizeOf(UnpackedSnapshot snapshot) {
     try {
       return snapshot.sizeBytes();
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return 0;
     }
   }

@@ -6,7 +6,6 @@ import io.sampo.storage.snapshot.BadSnapshotException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -63,7 +62,8 @@ public interface SnapshotStore {
     try (in) {
       return in.readAllBytes();
     } catch (IOException e) {
-      if (localPath(name).isPresent() && !(e instanceof ClosedChannelException)) {
+
+      if (localPath(name).isPresent() && StorageException.isLoss(e)) {
         throw new BadSnapshotException(name + " cannot be read: " + e.getMessage());
       }
       throw StorageException.of(Path.of(name), e);

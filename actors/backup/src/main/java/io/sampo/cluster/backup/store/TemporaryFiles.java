@@ -80,7 +80,7 @@ public record TemporaryFiles(Path root, PeerId self, Path storage, Supplier<UUID
   }
 
   private List<String> names() {
-    return DISK.exists(root) ? DISK.list(root) : List.of();
+    return DISK.listIfExists(root);
   }
 
   /** Creates and returns the folder. */

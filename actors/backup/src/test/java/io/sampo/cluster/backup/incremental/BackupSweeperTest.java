@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
+import io.sampo.cluster.backup.store.FolderSnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore;
 import io.sampo.cluster.backup.store.SnapshotStore.Removal;
 import io.sampo.cluster.backup.store.TemporaryFiles;
@@ -11,8 +12,10 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.PeerId;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs sweeps and backups in virtual time, on a store whose deletions fail or come late. */
 class BackupSweeperTest {
@@ -199,6 +203,22 @@ class BackupSweeperTest {
 
     sweeper.deleteBases(List.of("base"));
     assertThat(store.files).isEmpty();
+  }
+
+  @Test
+  void aDescriptorThatCannotBeAccessedKeepsItsFiles(@TempDir Path folder) throws IOException {
+    var local = new FolderSnapshotStore(folder);
+    local.write(BackupRepository.dataFile(0, "a"), new byte[1]);
+    Files.createSymbolicLink(folder.resolve("backups/base.json"), Path.of("base.json"));
+    var files =
+        new BackupRepository(
+            local,
+            new TemporaryFiles(folder.resolve("tmp"), new PeerId(1), folder, this::newId),
+            new MemoryBudget(16 << 20, Duration.ZERO));
+
+    new BackupSweeper(files, new VirtualScheduler(), this::newId).discard(Set.of("a"));
+
+    assertThat(files.keys(0)).containsExactly("a");
   }
 
   private record Entry(SnapshotStore.StoredFile file, String content) {}

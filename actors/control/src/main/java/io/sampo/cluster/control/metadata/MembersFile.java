@@ -53,6 +53,7 @@ public record MembersFile(Disk disk, Path storage) {
     try {
       return file().read();
     } catch (StorageException e) {
+      e.throwUnlessDamage();
       LOG.warn("Ignoring the stored list of members: {}", e.getMessage());
       return Optional.empty();
     }

@@ -83,8 +83,13 @@ public record SalvageContext(
     return replicas.isRolledBack(id) || markers().isOutdated(id, folder(id));
   }
 
+  /** Returns true if the local replica stays out of service until it is repaired. */
   boolean isSetAside(ReplicaId id) {
-    return replicas.find(id).flatMap(ReplicaHandle::damage).isPresent();
+    return replicas
+        .find(id)
+        .filter(found -> !found.isBlocked())
+        .flatMap(ReplicaHandle::damage)
+        .isPresent();
   }
 
   /** Returns true if the local replica is set aside, and the only one that is in sync. */

@@ -46,7 +46,8 @@ record WalRemains(JournalExtension journal, ReplicaId id, Optional<Manifest> man
           || read(() ->
               journal.history(id.persistenceId(), from, flushed(), consumer(replicated(operations)))
                   instanceof WalHistoryReadResult.Complete);
-    } catch (StorageException _) {
+    } catch (StorageException e) {
+      e.throwUnlessDamage();
       return false;
     }
   }

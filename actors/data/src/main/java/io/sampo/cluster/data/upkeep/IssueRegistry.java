@@ -209,6 +209,7 @@ public final class IssueRegistry {
       for (var shard : entry.shardIds()) {
         replicas
             .apply(entry.replica(shard))
+            .filter(replica -> !replica.isBlocked())
             .flatMap(ReplicaHandle::damage)
             .ifPresent(reason -> found.add(new Damage(reason, entry.name(), shard.value())));
       }
@@ -226,10 +227,11 @@ public final class IssueRegistry {
     var indexes = new LinkedHashMap<JsonPath, String>();
     for (var shard : entry.shardIds()) {
       var replica = replicas.apply(entry.replica(shard));
+      boolean isBlocked = replica.filter(ReplicaHandle::isBlocked).isPresent();
       replica
           .flatMap(ReplicaHandle::damage)
-          .ifPresent(
-              reason -> found.add(new UnopenableShard(entry.name(), shard.value(), reason, now)));
+          .ifPresent(reason ->
+              found.add(new UnopenableShard(entry.name(), shard.value(), reason, isBlocked, now)));
       replica.map(local -> local.stats().failedIndexes()).ifPresent(indexes::putAll);
     }
     indexes.forEach(

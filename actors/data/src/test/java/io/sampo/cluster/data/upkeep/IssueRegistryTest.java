@@ -94,6 +94,7 @@ class IssueRegistryTest {
                 switch (method.getName()) {
                   case "stats" -> self;
                   case "damage" -> damage;
+                  case "isBlocked" -> false;
                   case "failedIndexes" -> Map.of();
                   case "summary" -> {
                     assertThat(damage)

@@ -36,7 +36,7 @@ public final class CursorFile {
 
   /** Returns the cursor, or empty if the file is missing or empty. */
   public Optional<String> read() throws IOException {
-    return Files.exists(file)
+    return !Files.notExists(file)
         ? Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1).strip())
             .filter(text -> !text.isEmpty())
         : Optional.empty();

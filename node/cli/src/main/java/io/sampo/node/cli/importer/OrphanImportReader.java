@@ -52,7 +52,8 @@ final class OrphanImportReader {
   private static List<Path> shards(Path folder) {
     return ShardFolders.shardsIn(folder).stream()
         .filter(shard ->
-            Files.exists(shard.resolve(ShardSnapshotFileEntry.MANIFEST)) || hasSegments(shard))
+            LocalDisk.INSTANCE.exists(shard.resolve(ShardSnapshotFileEntry.MANIFEST))
+                || hasSegments(shard))
         .toList();
   }
 
@@ -151,7 +152,7 @@ final class OrphanImportReader {
 
   /** Returns empty if the file is missing, or torn because it is written without a sync. */
   private static Optional<JsonNode> read(Path file) throws IOException {
-    if (!Files.exists(file)) {
+    if (Files.notExists(file)) {
       return Optional.empty();
     }
     try {

@@ -1,0 +1,38 @@
+package io.sampo.storage.io;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/** Runs calls of the JDK on a file, and throws their errors as {@link StorageException}. */
+public final class FileCalls {
+  public interface Query<T> {
+    T get() throws IOException;
+  }
+
+  public interface Action {
+    void run() throws IOException;
+  }
+
+  private FileCalls() {}
+
+  public static <T> T get(Path file, Query<T> query) {
+    try {
+      return query.get();
+    } catch (IOException e) {
+      throw StorageException.of(file, e);
+    } catch (UncheckedIOException e) {
+      throw StorageException.of(file, Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  public static void run(Path file, Action action) {
+    get(
+        file,
+        () -> {
+          action.run();
+          return true;
+        });
+  }
+}
