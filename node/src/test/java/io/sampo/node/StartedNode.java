@@ -86,6 +86,11 @@ public record StartedNode(Node node, int restPort, int grpcPort) implements Auto
     return json.path("result");
   }
 
+  /** Runs a whole pass of the scrub. */
+  public void scrub() {
+    node.local().scrubNow();
+  }
+
   /** Starts the only peer of a new cluster. */
   static StartedNode startPeer(Path folder, Map<String, String> variables)
       throws IOException, StartFailure {

@@ -28,6 +28,11 @@ record Client(Site site, int peer, Collection<String> damaged) {
     this(site, peer, List.of());
   }
 
+  /** Returns a client that repeats no request, because every error contains the empty name. */
+  Client withoutRetries() {
+    return new Client(site, peer, List.of(""));
+  }
+
   JsonNode call(String route) {
     return call(route, "");
   }

@@ -7,11 +7,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One case of the sweep. Its name and a seed determine all that it does. */
-sealed interface Combination permits Damage, PowerCut, RepairCut {
+sealed interface Combination permits Damage, Outage, PowerCut, RepairCut {
   String name();
 
   static List<Combination> all() {
-    return Stream.of(PowerCut.all(), RepairCut.all(), Damage.all())
+    return Stream.of(PowerCut.all(), RepairCut.all(), Outage.all(), Damage.all())
         .<Combination>flatMap(List::stream)
         .toList();
   }

@@ -13,17 +13,20 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /**
- * Makes pages of files unreadable, and reports syncs, in a process that has preloaded {@code
- * failing-disk.c}. Unlike a fake {@code Disk}, it also reaches mapped files and the native LevelDB.
- * Thread-safe.
+ * Makes pages of files unreadable, makes calls fail, and reports syncs, in a process that has
+ * preloaded {@code failing-disk.c}. Unlike a fake {@code Disk}, it also reaches mapped files and
+ * the native LevelDB. Thread-safe.
  */
 @SuppressWarnings("restricted") // calls the preloaded library
 final class FailingDisk {
   private static final String SOURCE = "failing-disk.c";
   private static final int MAX_PATH_BYTES = 4096;
   private static final Map<Path, SyncListener> LISTENERS = new ConcurrentHashMap<>();
+
+  private static final Map<Integer, BooleanSupplier> DECIDERS = new ConcurrentHashMap<>();
 
   /** Runs in the thread that syncs a file or folder, and must not throw. */
   interface SyncListener {
@@ -60,16 +63,57 @@ final class FailingDisk {
     }
   }
 
+  /**
+   * Makes calls on the files in and below a folder fail.
+   *
+   * @param fails decides on each call, in its thread, and must not throw
+   * @return the action that ends the fault
+   */
+  @SuppressWarnings("EnumOrdinal") // the library has the same enum
+  static synchronized Runnable failCalls(Path folder, FileCall kind, BooleanSupplier fails) {
+    var decider =
+        upcall("decide", FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+    try (var arena = Arena.ofConfined()) {
+      var type =
+          FunctionDescriptor.of(
+              ValueLayout.JAVA_INT,
+              ValueLayout.ADDRESS,
+              ValueLayout.JAVA_INT,
+              ValueLayout.JAVA_INT,
+              ValueLayout.ADDRESS);
+      var name = arena.allocateFrom(folder.toString());
+      int slot =
+          (int) call("disk_fail_calls", type, name, kind.ordinal(), kind.errorNumber, decider);
+      if (slot < 0) {
+        throw new IllegalStateException("cannot make the calls in " + folder + " fail");
+      }
+      DECIDERS.put(slot, fails);
+      return () -> {
+        DECIDERS.remove(slot);
+        call("disk_allow_calls", FunctionDescriptor.ofVoid(ValueLayout.JAVA_INT), slot);
+      };
+    }
+  }
+
+  /** The library's callback, which returns 1 to fail a call. */
+  static int decide(int slot) {
+    return DECIDERS.getOrDefault(slot, () -> false).getAsBoolean() ? 1 : 0;
+  }
+
   /** Reports the syncs in and below a folder. */
   static synchronized void listen(Path folder, SyncListener listener) {
     LISTENERS.put(folder, listener);
     var type =
         FunctionDescriptor.ofVoid(
             ValueLayout.ADDRESS, ValueLayout.JAVA_LONG, ValueLayout.JAVA_LONG);
+    setCallback(upcall("dispatch", type));
+  }
+
+  private static MemorySegment upcall(String method, FunctionDescriptor type) {
     try {
       var target =
-          MethodHandles.lookup().findStatic(FailingDisk.class, "dispatch", type.toMethodType());
-      setCallback(Linker.nativeLinker().upcallStub(target, type, Arena.global()));
+          MethodHandles.lookup().findStatic(FailingDisk.class, method, type.toMethodType());
+      return Linker.nativeLinker().upcallStub(target, type, Arena.global());
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

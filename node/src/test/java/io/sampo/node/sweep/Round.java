@@ -40,6 +40,7 @@ interface Round {
       switch (combination) {
         case PowerCut cut -> cuts.computeIfAbsent(cut.layout(), _ -> new ArrayList<>()).add(cut);
         case RepairCut cut -> rounds.add(cut);
+        case Outage outage -> rounds.add(outage);
         case Damage damage -> damages.add(damage);
       }
     }

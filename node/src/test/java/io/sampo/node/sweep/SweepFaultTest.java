@@ -23,6 +23,13 @@ class SweepFaultTest {
   }
 
   @Test
+  @Tag("extended")
+  @Timeout(value = 15, unit = TimeUnit.MINUTES)
+  void aLackOfDescriptorsLeavesAllAsItWas(@TempDir Path folder) throws IOException {
+    assertThat(new Sweep(folder.toRealPath(), "--only", "transient/single/open").run()).isEmpty();
+  }
+
+  @Test
   @Tag("long")
   @Timeout(value = 3, unit = TimeUnit.HOURS)
   void allCombinationsAreClean(@TempDir Path folder) throws IOException {

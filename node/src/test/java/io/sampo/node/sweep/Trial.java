@@ -53,6 +53,27 @@ final class Trial {
       Template template,
       Map<Damage, List<Damage.Target>> damages,
       Random random) {
+    this(
+        site,
+        model,
+        template,
+        damages,
+        damages.values().stream().flatMap(List::stream).map(Damage.Target::peer),
+        random);
+  }
+
+  /** Creates the trial of a peer without damage, which accepts no error. */
+  Trial(Client client, Model model, Template template, Random random) {
+    this(client.site(), model, template, Map.of(), Stream.of(client.peer()), random);
+  }
+
+  private Trial(
+      Site site,
+      Model model,
+      Template template,
+      Map<Damage, List<Damage.Target>> damages,
+      Stream<Integer> peers,
+      Random random) {
     this.site = site;
     this.model = model.copy();
     this.backedUp = model;
@@ -61,12 +82,7 @@ final class Trial {
     this.damages = damages;
     this.firstUse = FirstUse.values()[random.nextInt(FirstUse.values().length)];
     var names = names(_ -> true);
-    clients =
-        targets(_ -> true)
-            .map(Damage.Target::peer)
-            .distinct()
-            .map(peer -> new Client(site, peer, names))
-            .toList();
+    clients = peers.distinct().map(peer -> new Client(site, peer, names)).toList();
   }
 
   List<Damage> damages() {
