@@ -2,18 +2,25 @@ package io.sampo.cluster.api.moment;
 
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import java.math.BigDecimal;
 import java.time.DateTimeException;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads dates with times, relative times and Unix times. It never guesses between readings. */
 public final class MomentParser {
@@ -23,16 +30,31 @@ public final class MomentParser {
 
   private static final int MAX_CHARS = 120;
 
-  /** Seconds, or their thousandths down to nanoseconds. Compact dates have other lengths. */
+  /**
+   * Seconds, or their thousandths down to nanoseconds. Twelve digits that start with 20 are
+   * excluded, because they are more likely a date and a time without separators.
+   */
   private static final Pattern UNIX =
-      Pattern.compile("@?(\\d{9,10})(?:[.,](\\d+)|(\\d{3}|\\d{6}|\\d{9}))?");
+      Pattern.compile("(?!20\\d{10}$)(\\d{9,10})(?:\\.(\\d+)|(\\d{3}|\\d{6}|\\d{9}))?");
 
-  private static final Pattern COMPACT_DATE = Pattern.compile("20\\d{10}");
-  private static final Pattern AGO = Pattern.compile("(.+?) ?ago|(?:now ?)?- ?(.+)");
-  private static final Pattern AMOUNT =
-      Pattern.compile("(\\d+(?:[.,]\\d+)?|half an? |an? |one ) ?([a-z]+),? ?(?:and )?");
+  private static final Pattern AGO =
+      Pattern.compile("(\\d{1,9}) (second|minute|hour|day|week)s? ago");
 
-  private static final Pattern THOUSANDS = Pattern.compile("[1-9]\\d{0,2},\\d{3}");
+  /** A date, a time of day and a zone, each of which may be missing. */
+  private static final Pattern CALENDAR =
+      Pattern.compile(
+          "(?:(?<date>today|yesterday|\\d+[-/]\\d+[-/]\\d+)(?:[ t]|$))?"
+              + "(?<time>\\d\\d?:\\d\\d(?::\\d\\d(?:[.,]\\d+)?)?)? ?(?<zone>.*)");
+
+  /** With slashes, countries differ on whether the day or the month comes first. */
+  private static final List<DateTimeFormatter> DATES =
+      Stream.of("uuuu-M-d", "d/M/uuuu", "M/d/uuuu")
+          .map(form ->
+              DateTimeFormatter.ofPattern(form, Locale.ROOT)
+                  .withResolverStyle(ResolverStyle.STRICT))
+          .toList();
+
+  private static final Pattern OFFSET = Pattern.compile("z|utc|gmt|(utc|gmt)?[+-][\\d:]+");
 
   private MomentParser() {}
 
@@ -46,14 +68,11 @@ public final class MomentParser {
     if (typed.length() > MAX_CHARS) {
       throw invalid(typed.substring(0, MAX_CHARS) + "...", "it is too long");
     }
-    var text =
-        typed.toLowerCase(Locale.ROOT).replace('\u2212', '-').replaceAll("[\\h\\v]+", " ").strip();
+    var text = typed.toLowerCase(Locale.ROOT).replaceAll("[\\h\\v]+", " ").strip();
     try {
       return read(text, now, local);
     } catch (DateTimeException e) {
       throw invalid(typed, String.valueOf(e.getMessage()));
-    } catch (ArithmeticException _) {
-      throw invalid(typed, "it is too long ago");
     }
   }
 
@@ -71,59 +90,33 @@ public final class MomentParser {
       return new Moment.At(now);
     }
     var unix = UNIX.matcher(text);
-    if (unix.matches() && !COMPACT_DATE.matcher(text).matches()) {
+    if (unix.matches()) {
       var fraction = Objects.requireNonNullElse(unix.group(2), Objects.toString(unix.group(3), ""));
-      return new Moment.At(
-          Instant.ofEpochSecond(Long.parseLong(unix.group(1)), CalendarTime.nanos(fraction)));
+      int nanos = Integer.parseInt((fraction + "000000000").substring(0, 9));
+      return new Moment.At(Instant.ofEpochSecond(Long.parseLong(unix.group(1)), nanos));
     }
     var ago = AGO.matcher(text);
     if (ago.matches()) {
-      var span = duration(ago.group(1) == null ? ago.group(2) : ago.group(1));
-      return new Moment.At(Instant.ofEpochMilli(Math.subtractExact(now.toEpochMilli(), span)));
+      var unit = ChronoUnit.valueOf(ago.group(2).toUpperCase(Locale.ROOT) + "S");
+      return new Moment.At(
+          now.minus(unit.getDuration().multipliedBy(Long.parseLong(ago.group(1)))));
     }
-    return resolve(CalendarTime.read(text), now, local);
-  }
-
-  /** Returns the milliseconds of a text such as "1h30m" or "2 days and an hour". */
-  private static long duration(String text) {
-    var amounts = AMOUNT.matcher(text);
-    var millis = BigDecimal.ZERO;
-    for (int at = 0; at < text.length(); at = amounts.end()) {
-      if (!amounts.region(at, text.length()).lookingAt()) {
-        throw new DateTimeException("a number and a unit are expected");
-      }
-      var number = amounts.group(1);
-      if (THOUSANDS.matcher(number).matches()) {
-        throw new DateTimeException("its comma may separate thousands or decimals");
-      }
-      var count =
-          Character.isDigit(number.charAt(0))
-              ? new BigDecimal(number.replace(',', '.'))
-              : new BigDecimal(number.startsWith("half") ? "0.5" : "1");
-      millis = millis.add(count.multiply(BigDecimal.valueOf(unit(amounts.group(2)).toMillis())));
+    var parts = CALENDAR.matcher(text);
+    if (!parts.matches() || (parts.group("date") == null && parts.group("time") == null)) {
+      throw new DateTimeException("it has none of the known forms");
     }
-    return millis.toBigInteger().longValueExact();
+    return resolve(parts, now, local);
   }
 
-  private static Duration unit(String name) {
-    return switch (name) {
-      case "ms", "millisecond", "milliseconds" -> Duration.ofMillis(1);
-      case "s", "sec", "secs", "second", "seconds" -> Duration.ofSeconds(1);
-      case "m", "min", "mins", "minute", "minutes" -> Duration.ofMinutes(1);
-      case "h", "hr", "hrs", "hour", "hours" -> Duration.ofHours(1);
-      case "d", "day", "days" -> Duration.ofDays(1);
-      case "w", "wk", "week", "weeks" -> Duration.ofDays(7);
-      default ->
-          throw new DateTimeException("the units are seconds, minutes, hours, days and weeks");
-    };
-  }
-
-  private static Moment resolve(CalendarTime typed, Instant now, ZoneId local) {
-    boolean hasZone = !typed.zone().isEmpty();
-    var zones = hasZone ? ZoneNames.find(typed.zone()) : List.of(local, ZoneOffset.UTC);
+  private static Moment resolve(Matcher parts, Instant now, ZoneId local) {
+    var day = Objects.requireNonNullElse(parts.group("date"), "today");
+    var clock = readClock(Objects.requireNonNullElse(parts.group("time"), "00:00"));
+    boolean hasZone = !parts.group("zone").isEmpty();
+    var zones = hasZone ? List.of(readZone(parts.group("zone"))) : List.of(local, ZoneOffset.UTC);
     var choices = new LinkedHashMap<Instant, Moment.Choice>();
     for (var zone : zones) {
-      for (var time : typed.readings(now.atZone(zone).toLocalDate())) {
+      for (var date : readDates(day, now.atZone(zone).toLocalDate())) {
+        var time = date.atTime(clock);
         for (var offset : zone.getRules().getValidOffsets(time)) {
           var exact = OffsetDateTime.of(time, offset);
           choices.putIfAbsent(exact.toInstant(), new Moment.Choice(exact, name(zone)));
@@ -137,6 +130,46 @@ public final class MomentParser {
         ? new Moment.At(choices.firstEntry().getKey())
         : new Moment.Unconfirmed(
             hasZone ? "is ambiguous" : "has no time zone", List.copyOf(choices.values()));
+  }
+
+  /** Returns two dates if day and month can be swapped. */
+  private static List<LocalDate> readDates(String text, LocalDate today) {
+    if (text.equals("today") || text.equals("yesterday")) {
+      return List.of(text.equals("today") ? today : today.minusDays(1));
+    }
+    var dates = new ArrayList<LocalDate>();
+    for (var form : DATES) {
+      try {
+        dates.add(LocalDate.parse(text, form));
+      } catch (DateTimeParseException _) {
+        // Another form may fit.
+      }
+    }
+    if (dates.isEmpty()) {
+      throw new DateTimeException("'" + text + "' is not a date");
+    }
+    return dates;
+  }
+
+  private static LocalTime readClock(String text) {
+    var padded = text.indexOf(':') == 1 ? "0" + text : text;
+    return LocalTime.parse(padded.replace(',', '.'));
+  }
+
+  /**
+   * Reads an offset or a region. Abbreviations are rejected, even those that the JDK knows: "CET"
+   * in summer may mean either its offset or its region.
+   */
+  private static ZoneId readZone(String text) {
+    if (OFFSET.matcher(text).matches()) {
+      return ZoneId.of(text.toUpperCase(Locale.ROOT));
+    }
+    return ZoneId.getAvailableZoneIds().stream()
+        .filter(id -> id.contains("/") && id.equalsIgnoreCase(text))
+        .map(ZoneId::of)
+        .findAny()
+        .orElseThrow(
+            () -> new DateTimeException("'" + text + "' is not UTC, an offset or a region"));
   }
 
   private static String name(ZoneId zone) {

@@ -1,6 +1,6 @@
 /**
- * Reads points in time as people type them. Pure: it knows no clock and no collection. Start with
- * {@link MomentParser}.
+ * Reads the time to which an archive is restored. Pure: it knows no clock and no collection. Start
+ * with {@link MomentParser}.
  */
 @NullMarked
 package io.sampo.cluster.api.moment;

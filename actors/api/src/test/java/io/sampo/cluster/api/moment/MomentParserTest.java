@@ -27,42 +27,17 @@ class MomentParserTest {
         "2026-07-09T16:05+02:00",
         "2026-07-09 16:05:00 +0200",
         "2026-07-09 09:05-05",
-        "2026-07-09T09:05:00\u221205:00",
-        "2026-07-09 19:35 UTC+5:30",
+        "2026-07-09 16:05 UTC+2",
         "2026-07-09 10:35 -03:30",
         "2026-07-09 16:05 Europe/Berlin",
         "2026-07-09 10:05 america/new_york",
-        "2026-07-09 10:05 in New York",
         "2026-07-09 10:05 America/Port-au-Prince",
-        "2026-07-09 16:05 CEST",
         "2026-07-09 16:05 Etc/GMT-2",
-        "2026-07-09T16:05+02:00[Europe/Berlin]",
-        "2026-07-09T14:05Z[UTC]",
-        "2026-07-09T16:05[Europe/Berlin]",
-        "2026-07-09 14:05:00 +0000 UTC",
-        "2026/7/9 2:05 PM UTC",
-        "2026-07-09-14-05-00 UTC",
-        "20260709T140500Z",
-        "20260709T1605+0200",
-        "202607091405 UTC",
-        "9.7.2026 14.05 UTC",
-        "Thu, 09 Jul 2026 14:05:00 GMT",
-        "Thu Jul  9 14:05:00 UTC 2026",
-        "Thu Jul 9 16:05:00 2026 +0200",
-        "Thu 09 Jul 2026 02:05:00 PM UTC",
-        "Thu Jul 09 2026 16:05:00 GMT+0200 (Central European Summer Time)",
-        "09/Jul/2026:14:05:00 +0000",
-        "July 9th, 2026 at 7:05\u202fa.m. PDT",
-        "9 July 14:05 UTC",
-        "14:05 UTC on July 9",
-        "yesterday at 14:05 UTC",
-        "21h55m ago",
-        "21 hours and 55 minutes ago",
+        "2026-07-09 7:05 America/Los_Angeles",
+        "yesterday 14:05 UTC",
         "1315 Minutes Ago",
-        "-1315m",
-        "now - 78900s",
+        "78900 seconds ago",
         "1783605900",
-        "@1783605900",
         "1783605900.0",
         "1783605900000",
         "1783605900000000",
@@ -75,18 +50,13 @@ class MomentParserTest {
   @ParameterizedTest
   @CsvSource({
     "now, 2026-07-10T12:00:00Z",
-    "an hour ago, 2026-07-10T11:00:00Z",
-    "half an hour ago, 2026-07-10T11:30:00Z",
-    "1.5 days ago, 2026-07-09T00:00:00Z",
+    "1 hour ago, 2026-07-10T11:00:00Z",
+    "2 weeks ago, 2026-06-26T12:00:00Z",
     "11:59:58.25Z, 2026-07-10T11:59:58.250Z",
-    "today 12am UTC, 2026-07-10T00:00:00Z",
-    "yesterday noon UTC, 2026-07-09T12:00:00Z",
+    "today 00:00 UTC, 2026-07-10T00:00:00Z",
     "2026-07-09 UTC, 2026-07-09T00:00:00Z",
-    "2026-07-09T14Z, 2026-07-09T14:00:00Z",
-    "Dec 31 23:00 UTC, 2025-12-31T23:00:00Z",
     "06/30/2026 10:00 UTC, 2026-06-30T10:00:00Z",
     "30/06/2026 10:00 UTC, 2026-06-30T10:00:00Z",
-    "2026-01-09 06:00 PST, 2026-01-09T14:00:00Z",
     "1783605900123, 2026-07-09T14:05:00.123Z"
   })
   void readsRelativeAndPartialTimes(String text, String expected) {
@@ -96,10 +66,8 @@ class MomentParserTest {
   @ParameterizedTest
   @CsvSource({
     "2026-07-09 14:05, has no time zone, 2026-07-09T14:05:00+02:00 2026-07-09T14:05:00Z",
-    "202607091405, has no time zone, 2026-07-09T14:05:00+02:00 2026-07-09T14:05:00Z",
-    "yesterday 2pm, has no time zone, 2026-07-09T14:00:00+02:00 2026-07-09T14:00:00Z",
+    "yesterday 14:00, has no time zone, 2026-07-09T14:00:00+02:00 2026-07-09T14:00:00Z",
     "2025-10-26 02:30 Europe/Berlin, is ambiguous, 2025-10-26T02:30:00+02:00 2025-10-26T02:30:00+01:00",
-    "2026-07-09 06:00 PST, is ambiguous, 2026-07-09T06:00:00-08:00 2026-07-09T06:00:00-07:00",
     "03/04/2026 10:00Z, is ambiguous, 2026-04-03T10:00:00Z 2026-03-04T10:00:00Z"
   })
   void offersChoicesInsteadOfGuessing(String text, String reason, String expected) {
@@ -131,6 +99,13 @@ class MomentParserTest {
         "ago",
         "2 months ago",
         "99999999999999999999 weeks ago",
+        "1,500 seconds ago",
+        "202607091405",
+        "2026-07-09-14",
+        "2026-07-09T14Z",
+        "03/04/26 10:00 UTC",
+        "2026-07-09 14:05 CET",
+        "2026-07-09 2:05 pm",
         "monday 14:05 UTC",
         "2026-02-30 10:00 UTC",
         "2026-07-09 25:00 UTC",
@@ -153,11 +128,5 @@ class MomentParserTest {
 
   private static Moment at(String time) {
     return new Moment.At(Instant.parse(time));
-  }
-
-  @Test
-  void doesNotGuessWhatACommaBeforeThreeDigitsMeans() {
-    assertThatThrownBy(() -> MomentParser.parse("1,500 seconds ago", Instant.EPOCH, ZoneOffset.UTC))
-        .hasMessageContaining("thousands or decimals");
   }
 }
