@@ -1,5 +1,7 @@
 package io.sampo.storage.payload;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.Charset;
@@ -22,63 +24,41 @@ public final class Utf8 {
 
   /** Returns the text as UTF-8 without a byte order mark, or the same array if it already is. */
   public static byte[] of(byte[] text) {
-    int a = at(text, 0);
-    int b = at(text, 1);
-    int c = at(text, 2);
-    int d = at(text, 3);
-    if (a == 0xEF && b == 0xBB && c == 0xBF) {
-      return Arrays.copyOfRange(text, 3, text.length);
+    var charset = detect(text);
+    var utf8 = charset.equals(UTF_8) ? text : new String(text, charset).getBytes(UTF_8);
+    boolean hasMark = at(utf8, 0) == 0xEF && at(utf8, 1) == 0xBB && at(utf8, 2) == 0xBF;
+    return hasMark ? Arrays.copyOfRange(utf8, 3, utf8.length) : utf8;
+  }
+
+  /** Returns the encoding of a text, for which its first four bytes suffice. */
+  public static Charset detect(byte[] text) {
+    if (isFirstCharacter(at(text, 0), at(text, 1))) {
+      return at(text, 2) == 0 && at(text, 3) == 0
+          ? StandardCharsets.UTF_32LE
+          : StandardCharsets.UTF_16LE;
     }
-    if (a == 0xFF && b == 0xFE) {
-      return c == 0 && d == 0
-          ? converted(text, 4, StandardCharsets.UTF_32LE)
-          : converted(text, 2, StandardCharsets.UTF_16LE);
+    if (at(text, 0) == 0 && at(text, 1) == 0 && isFirstCharacter(at(text, 3), at(text, 2))) {
+      return StandardCharsets.UTF_32BE;
     }
-    if (a == 0xFE && b == 0xFF) {
-      return converted(text, 2, StandardCharsets.UTF_16BE);
-    }
-    if (a == 0 && b == 0) {
-      return c == 0xFE && d == 0xFF
-          ? converted(text, 4, StandardCharsets.UTF_32BE)
-          : c == 0 && d > 0 ? converted(text, 0, StandardCharsets.UTF_32BE) : text;
-    }
-    if (a == 0 && b > 0) {
-      return converted(text, 0, StandardCharsets.UTF_16BE);
-    }
-    if (a > 0 && b == 0) {
-      return c == 0 && d == 0
-          ? converted(text, 0, StandardCharsets.UTF_32LE)
-          : converted(text, 0, StandardCharsets.UTF_16LE);
-    }
-    return text;
+    return isFirstCharacter(at(text, 1), at(text, 0)) ? StandardCharsets.UTF_16BE : UTF_8;
+  }
+
+  /** Returns true if these are the two bytes of a byte order mark or of a Latin character. */
+  private static boolean isFirstCharacter(int low, int high) {
+    return (low == 0xFF && high == 0xFE) || (low > 0 && high == 0);
   }
 
   /** Returns the 1-based line of the first invalid UTF-8 byte, or empty if the text is valid. */
   public static OptionalInt brokenLine(byte[] text) {
-    var in = ByteBuffer.wrap(text);
-    var out = CharBuffer.allocate(1 << 12);
-    // reports malformed input instead of replacing it
-    var decoder = StandardCharsets.UTF_8.newDecoder();
-    for (var result = decoder.decode(in, out, true); ; result = decoder.decode(in, out, true)) {
-      if (result.isError()) {
-        int line = 1;
-        for (int i = 0; i < in.position(); i++) {
-          line += text[i] == '\n' ? 1 : 0;
-        }
-        return OptionalInt.of(line);
-      }
-      if (result.isUnderflow()) {
-        return OptionalInt.empty();
-      }
-      out.clear();
+    var valid = CharBuffer.allocate(text.length);
+    // A new decoder stops at malformed input instead of replacing it.
+    if (!UTF_8.newDecoder().decode(ByteBuffer.wrap(text), valid, true).isError()) {
+      return OptionalInt.empty();
     }
+    return OptionalInt.of(1 + (int) valid.flip().chars().filter(c -> c == '\n').count());
   }
 
   private static int at(byte[] text, int index) {
     return index < text.length ? Byte.toUnsignedInt(text[index]) : -1;
-  }
-
-  private static byte[] converted(byte[] text, int from, Charset charset) {
-    return new String(text, from, text.length - from, charset).getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -1,7 +1,6 @@
 package io.sampo.node.cli.rows;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.sampo.storage.payload.Utf8;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -31,8 +30,9 @@ final class TextDecoder {
    * Unicode.
    */
   static BufferedReader open(BufferedInputStream in, @Nullable Charset charset) throws IOException {
+    var start = DataFile.peek(in, 4).getBytes(StandardCharsets.ISO_8859_1);
     var decoder =
-        (charset == null ? detect(DataFile.peek(in, 4)) : charset)
+        (charset == null ? Utf8.detect(start) : charset)
             .newDecoder()
             .onMalformedInput(CodingErrorAction.REPLACE)
             .onUnmappableCharacter(CodingErrorAction.REPLACE)
@@ -43,18 +43,6 @@ final class TextDecoder {
       text.reset();
     }
     return text;
-  }
-
-  /** Recognizes an encoding by its byte order mark, or by the zero bytes of an ASCII character. */
-  private static Charset detect(String start) {
-    if (start.matches("(?s)(\u00FF\u00FE|.\0)\0\0")) {
-      return StandardCharsets.UTF_32LE;
-    } else if (start.matches("(?s)\0\0(\u00FE\u00FF|\0.)")) {
-      return StandardCharsets.UTF_32BE;
-    } else if (start.matches("(?s)(\u00FF\u00FE|.\0).*")) {
-      return StandardCharsets.UTF_16LE;
-    }
-    return start.matches("(?s)(\u00FE\u00FF|\0.).*") ? StandardCharsets.UTF_16BE : UTF_8;
   }
 
   /** Returns up to {@code limit} characters without consuming them. */
