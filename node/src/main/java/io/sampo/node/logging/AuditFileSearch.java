@@ -11,6 +11,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,10 +21,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.commons.io.function.Uncheck;
+import org.apache.commons.io.input.ReversedLinesFileReader;
 
 /**
  * Searches the files of {@link JsonAuditLog} from newest to oldest entry, and converts each line to
@@ -44,6 +48,12 @@ final class AuditFileSearch {
    * imprecise or come from a file server's clock.
    */
   private static final Duration FILE_TIME_SLACK = Duration.ofHours(1);
+
+  /**
+   * The bytes read at a time. The reader scans an unfinished line again with each block, so small
+   * blocks would be slow on the zeros that a crash can leave.
+   */
+  private static final int BLOCK_BYTES = 256 << 10;
 
   private AuditFileSearch() {}
 
@@ -71,9 +81,18 @@ final class AuditFileSearch {
   private static Stream<String> lines(Path file, Instant from) {
     try {
       var modified = Files.getLastModifiedTime(file).toInstant();
-      return modified.plus(FILE_TIME_SLACK).isBefore(from)
-          ? Stream.empty()
-          : ReverseLineReader.lines(file);
+      if (modified.plus(FILE_TIME_SLACK).isBefore(from)) {
+        return Stream.empty();
+      }
+      var reader =
+          ReversedLinesFileReader.builder()
+              .setPath(file)
+              .setCharset(StandardCharsets.UTF_8)
+              .setBufferSize(BLOCK_BYTES)
+              .get();
+      return Stream.generate(() -> Uncheck.get(reader::readLine))
+          .takeWhile(Objects::nonNull)
+          .onClose(() -> Uncheck.run(reader::close));
     } catch (IOException e) {
       if (Files.notExists(file)) {
         return Stream.empty(); // log rotation deleted the file concurrently
