@@ -89,8 +89,8 @@ final class EmbedCommand extends ClientCommand {
             IF_UNFINISHED,
             (poller, display) -> {
               var warnings = session.warnings(display);
-              try (var backfill = new Backfill(options, session.client(), poller, warnings)) {
-                return backfill.run();
+              try {
+                return new Backfill(options, session.client(), poller, warnings).run();
               } catch (DataException e) {
                 throw CommandFailure.usage(e.getMessage(), e.hint());
               }

@@ -4,21 +4,23 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.Aliases;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextHash;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.BatchPool;
+import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.Percentage;
+import io.sampo.node.cli.collection.PointPager;
+import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.rows.BadValueException;
 import io.sampo.node.cli.rows.DataException;
-import io.sampo.runtime.Futures;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
@@ -26,7 +28,7 @@ import java.util.function.Consumer;
  * matches their stored {@link TextHash}, and then the points that lack the vector. A run needs no
  * checkpoint, because the points themselves show what is done.
  */
-public final class Backfill implements AutoCloseable {
+public final class Backfill {
   /**
    * The most passes of a run. A limit is needed because clients that keep writing leave work for
    * every pass.
@@ -39,8 +41,6 @@ public final class Backfill implements AutoCloseable {
    */
   private static final int MAX_REJECTED_TEXTS = 100_000;
 
-  private static final int PROGRESS_STEPS = 20;
-
   /** What a pass does with one page of points. */
   @FunctionalInterface
   private interface PageStep {
@@ -51,10 +51,9 @@ public final class Backfill implements AutoCloseable {
   private final EmbedOptions options;
   private final Poller poller;
   private final Consumer<String> warnings;
-  private final EmbedTarget target;
+  private final CollectionClient target;
   private final VectorSetup setup;
   private final BatchWriter writer;
-  private final ExecutorService threads;
   private final Map<TextHash, String> rejectedTexts = new HashMap<>();
   private CollectionDefinition collection;
 
@@ -73,26 +72,29 @@ public final class Backfill implements AutoCloseable {
     this.options = options;
     this.poller = poller;
     this.warnings = warnings;
-    target = new EmbedTarget(client, poller, options);
-    collection = target.read();
+    // An alias is resolved once, so that the run stays in its collection if the alias moves. This
+    // first request is not retried, so that a wrong address fails at once.
+    target = new CollectionClient(client, poller, Aliases.resolve(client, options.collection()));
+    collection = readDefinition();
     setup = new VectorSetup(target, options, collection);
-    writer = new BatchWriter(target, poller, options, setup.document());
-    threads =
-        Executors.newFixedThreadPool(
-            options.parallel(), Thread.ofPlatform().name("embed-", 0).daemon().factory());
+    writer = new BatchWriter(target, options, setup.document());
+  }
+
+  private CollectionDefinition readDefinition() throws AdminException, InterruptedException {
+    return poller.retry(() -> CollectionDefinition.read(target.server(), target.name()));
   }
 
   public EmbedReport run() throws AdminException, DataException, InterruptedException {
     new Preflight(target, options, collection).check(!setup.isResumed());
     if (options.keepHashes()
         && !setup.hasHashes()
-        && target.count(buildFilter("must", options.vector())).orElse(0) > 0) {
+        && target.tryCount(buildFilter("must", options.vector())).orElse(0) > 0) {
       warnings.accept(
           "--keep-hashes has no effect on the points that have the vector already, so their edits are not found");
     }
     setup.begin(warnings);
     var lacking = buildFilter("must_not", options.vector());
-    expected = target.count(lacking).orElse(collection.points());
+    expected = target.tryCount(lacking).orElse(collection.points());
     long embedded = 0;
     // A run with a filter always keeps the hashes. It does not look at the other points, whose
     // edits a later run must still be able to find.
@@ -108,7 +110,7 @@ public final class Backfill implements AutoCloseable {
       expected = 0;
       embedded += pass.stored;
       keepHashes |= pass.sawEdits();
-      collection = target.read();
+      collection = readDefinition();
       if (pass.isSettled() || number == MAX_PASSES) {
         return finish(pass, embedded, keepHashes);
       }
@@ -137,14 +139,15 @@ public final class Backfill implements AutoCloseable {
       throws AdminException, DataException, InterruptedException {
     Object hashes = setup.hasHashes() ? List.of(options.hashVector()) : false;
     var request = Map.of("filter", filter, "with_payload", options.paths(), "with_vector", hashes);
+    var pager = new PointPager(target, request, limits().pages());
     for (var key : collection.partitions()) {
       try {
-        var pager = new PointPager(target, key, request, limits().pagePoints());
+        pager.seek(key, null);
         while (pager.hasNext()) {
           step.run(key, pager.next(), pass);
         }
       } catch (AdminException e) {
-        if (e.kind().isTransient() || target.read().partitions().contains(key)) {
+        if (e.kind().isTransient() || readDefinition().partitions().contains(key)) {
           throw e;
         }
         // The shard key was deleted meanwhile, so it has no points left to embed.
@@ -162,17 +165,17 @@ public final class Backfill implements AutoCloseable {
     for (var point : page) {
       var text = point.usableText(options.source());
       var hash = text.map(TextHash::of);
-      if (!hash.equals(point.hash())) {
+      if (!hash.equals(TextHash.parse(point.vectors().get(options.hashVector())))) {
         pass.outdated++;
         if (hash.isEmpty() || rejectedTexts.containsKey(hash.get())) {
-          target.discard(shardKey, point.id(), options.vector());
+          writer.discard(shardKey, point.id());
         } else {
           updates.add(VectorUpdate.of(point, text.orElseThrow(), options.source()));
         }
       }
     }
     for (var failure : write(shardKey, updates, pass)) {
-      target.discard(shardKey, failure.update().id(), options.vector());
+      writer.discard(shardKey, failure.update().id());
     }
   }
 
@@ -199,7 +202,9 @@ public final class Backfill implements AutoCloseable {
       pass.reject(shardKey, failure.update().id(), failure.reason());
     }
     pass.lacking += page.size();
-    reportProgress(pass.lacking);
+    if (pass.lacking < expected) {
+      poller.report(Percentage.of(pass.lacking, expected, "Embedded %d%% of %,d points"));
+    }
   }
 
   /** Writes the updates in parallel batches, and returns those whose text was rejected. */
@@ -208,16 +213,18 @@ public final class Backfill implements AutoCloseable {
     if (!updates.isEmpty()) {
       setup.addHashes();
     }
-    var batches =
-        limits().split(updates).stream()
-            .map(batch -> threads.submit(() -> writer.write(shardKey, batch)))
-            .toList();
     var failures = new ArrayList<BatchWriter.Failure>();
-    for (var batch : batches) {
-      var outcome = Futures.await(batch, AdminException.class);
-      pass.stored += outcome.stored;
-      pass.changed += outcome.changed;
-      failures.addAll(outcome.failures);
+    // Each page has its own pool, because a run continues if a deleted shard key fails a batch.
+    try (var batches = new BatchPool<BatchWriter.Outcome>("embed", options.parallel())) {
+      for (var batch : limits().split(updates)) {
+        batches.submit(() -> writer.write(shardKey, batch));
+      }
+      while (!batches.isEmpty()) {
+        var outcome = batches.take(AdminException.class);
+        pass.stored += outcome.stored;
+        pass.changed += outcome.changed;
+        failures.addAll(outcome.failures);
+      }
     }
     failures.forEach(failure -> rejectedTexts.put(failure.update().hash(), failure.reason()));
     if (rejectedTexts.size() > MAX_REJECTED_TEXTS) {
@@ -226,16 +233,6 @@ public final class Backfill implements AutoCloseable {
           "Remove the cause, and run the command again.");
     }
     return failures;
-  }
-
-  private void reportProgress(long done) {
-    if (done < expected) {
-      int step = (int) (PROGRESS_STEPS * done / expected);
-      var summary =
-          String.format(
-              Locale.ROOT, "Embedded %d%% of %,d points", 100 * step / PROGRESS_STEPS, expected);
-      poller.report(new Progress(step, PROGRESS_STEPS, summary));
-    }
   }
 
   private EmbedReport finish(Pass last, long embedded, boolean keepHashes)
@@ -255,11 +252,5 @@ public final class Backfill implements AutoCloseable {
         List.copyOf(last.examples),
         last.isSettled(),
         keepHashes && setup.hasHashes() ? options.hashVector() : null);
-  }
-
-  @Override
-  public void close() {
-    threads.shutdownNow();
-    threads.close();
   }
 }

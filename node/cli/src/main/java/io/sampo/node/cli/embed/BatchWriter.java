@@ -6,6 +6,8 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.TextHash;
+import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.StoredPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,8 @@ final class BatchWriter {
    */
   private static final int MAX_ATTEMPTS = 3;
 
+  private static final int MAX_HASHES_BYTES = 8 << 20;
+
   /**
    * What became of a batch: how many points were stored, had changed since they were read, or were
    * rejected. Points that were deleted meanwhile are not counted.
@@ -37,16 +41,16 @@ final class BatchWriter {
 
   record Failure(VectorUpdate update, String reason) {}
 
-  private final EmbedTarget target;
+  private final CollectionClient target;
   private final Poller poller;
   private final EmbedOptions options;
   private final ObjectNode document;
   private final AtomicLong probes = new AtomicLong();
 
   /** Creates a writer; {@code document} has the model and its options. */
-  BatchWriter(EmbedTarget target, Poller poller, EmbedOptions options, ObjectNode document) {
+  BatchWriter(CollectionClient target, EmbedOptions options, ObjectNode document) {
     this.target = target;
-    this.poller = poller;
+    this.poller = target.poller();
     this.options = options;
     this.document = document;
   }
@@ -86,7 +90,7 @@ final class BatchWriter {
       throws AdminException, InterruptedException {
     var points = batch.stream().map(update -> point(update.id(), update.text())).toList();
     try {
-      int stored = target.updateVectors(shardKey, points, VectorUpdate.filter(batch));
+      int stored = updateVectors(shardKey, points, VectorUpdate.filter(batch));
       outcome.stored += stored;
       outcome.changed += batch.size() - stored;
     } catch (AdminException e) {
@@ -109,8 +113,12 @@ final class BatchWriter {
   private void recount(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
       throws AdminException, InterruptedException {
     var ids = batch.stream().map(VectorUpdate::id).toList();
-    for (var point : target.retrieveHashes(shardKey, ids)) {
-      if (point.hash().equals(Optional.of(batch.get(ids.indexOf(point.id())).hash()))) {
+    var hashes =
+        Map.of("ids", ids, "with_payload", false, "with_vector", List.of(options.hashVector()));
+    var request = CollectionClient.withShardKey(shardKey, hashes);
+    for (var point : target.retrieve(request, MAX_HASHES_BYTES, StoredPoint.DECODER)) {
+      var stored = TextHash.parse(point.vectors().get(options.hashVector()));
+      if (stored.equals(Optional.of(batch.get(ids.indexOf(point.id())).hash()))) {
         outcome.stored++;
       } else {
         outcome.changed++;
@@ -127,12 +135,34 @@ final class BatchWriter {
     var points = List.of(point(id, "probe " + probes.incrementAndGet()));
     var never = Map.of("must_not", Map.of("has_id", List.of(id)));
     try {
-      poller.retry(() -> target.updateVectors(shardKey, points, never));
+      poller.retry(() -> updateVectors(shardKey, points, never));
     } catch (AdminException e) {
       if (e.kind() != Kind.NOT_FOUND) {
         throw e;
       }
     }
+  }
+
+  /** Makes one attempt to update vectors, and returns how many points met the filter. */
+  private int updateVectors(JsonNode shardKey, List<?> points, Map<String, ?> filter)
+      throws AdminException, InterruptedException {
+    poller.checkTimeout();
+    var request =
+        CollectionClient.withShardKey(shardKey, Map.of("points", points, "update_filter", filter));
+    return target.once().update("PUT", "/points/vectors", request).path("changed").asInt();
+  }
+
+  /**
+   * Deletes a point's vector and its hash. A point without a hash is left alone, because a client
+   * has then replaced it, and the vector is that client's.
+   */
+  void discard(JsonNode shardKey, Object id) throws AdminException, InterruptedException {
+    var conditions =
+        List.of(Map.of("has_id", List.of(id)), Map.of("has_vector", options.hashVector()));
+    var vectors = List.of(options.vector(), options.hashVector());
+    var request = Map.of("filter", Map.of("must", conditions), "vector", vectors);
+    target.update(
+        "POST", "/points/vectors/delete", CollectionClient.withShardKey(shardKey, request));
   }
 
   private Map<String, ?> point(Object id, String text) {

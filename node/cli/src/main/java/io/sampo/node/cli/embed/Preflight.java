@@ -2,7 +2,10 @@ package io.sampo.node.cli.embed;
 
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSource;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.PointPager;
+import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.rows.DataException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +16,7 @@ import java.util.Map;
  * Reads some points before a run changes anything, so that a wrong payload key or filter is
  * reported first.
  */
-record Preflight(EmbedTarget target, EmbedOptions options, CollectionDefinition collection) {
+record Preflight(CollectionClient target, EmbedOptions options, CollectionDefinition collection) {
   /**
    * Returns the filter conditions that one update needs: the value and the number of values of each
    * key, and one for the vector.
@@ -38,8 +41,9 @@ record Preflight(EmbedTarget target, EmbedOptions options, CollectionDefinition 
     options.filter().ifPresent(filter -> request.put("filter", filter));
     var unseen = new ArrayList<>(options.source().keys());
     boolean hasPoints = false;
+    var pager = new PointPager(target, request, limits.pages());
     for (var shardKey : collection.partitions()) {
-      var pager = new PointPager(target, shardKey, request, limits.pagePoints());
+      pager.seek(shardKey, null);
       while (pager.hasNext()) {
         for (var point : next(pager)) {
           hasPoints = true;

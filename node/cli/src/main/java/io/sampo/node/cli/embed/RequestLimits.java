@@ -1,6 +1,7 @@
 package io.sampo.node.cli.embed;
 
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.PointPager;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,25 +29,34 @@ record RequestLimits(int pagePoints, int batchPoints, long conditions) {
    */
   private static final int BATCHES_PER_THREAD = 2;
 
+  /** The limit of a page. A quarter of it holds the batches of sixteen threads. */
+  private static final int MAX_PAGE_BYTES = 16 << 20;
+
+  /**
+   * The limit of a response with a single point. It is twice the server's default limit for a
+   * request, so any point that was written with that limit fits.
+   */
+  private static final int MAX_POINT_BYTES = 64 << 20;
+
   static RequestLimits of(CollectionDefinition collection, int parallel) {
     // A batch must fit the rate limits, because a request that costs more than a minute's allowance
     // is never admitted. The read limit counts too: if a batch has a deleted point, its points are
     // read by id.
     long rate =
         Math.min(limit(collection, "write_rate_limit"), limit(collection, "read_rate_limit"));
-    int batch =
-        Math.clamp(
-            Math.min(limit(collection, "upsert_max_batchsize"), rate / parallel),
-            1,
-            MAX_BATCH_POINTS);
+    int batch = collection.batchPoints(Math.clamp(rate / parallel, 1, MAX_BATCH_POINTS));
     return new RequestLimits(
-        Math.clamp(limit(collection, "max_query_limit"), 1, BATCHES_PER_THREAD * parallel * batch),
+        collection.pagePoints(BATCHES_PER_THREAD * parallel * batch),
         batch,
         limit(collection, "filter_max_conditions"));
   }
 
   private static long limit(CollectionDefinition collection, String name) {
     return collection.strictLimit(name).asLong(Long.MAX_VALUE);
+  }
+
+  PointPager.Sizes pages() {
+    return new PointPager.Sizes(pagePoints, pagePoints, MAX_PAGE_BYTES, MAX_POINT_BYTES);
   }
 
   /** Splits updates into requests. One that is too large by itself is sent alone. */

@@ -4,10 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.admin.TextSource;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.DataException;
 import java.util.HashMap;
@@ -32,7 +36,7 @@ final class VectorSetup {
     }
   }
 
-  private final EmbedTarget target;
+  private final CollectionClient target;
   private final EmbedOptions options;
   private final JsonNode config;
   private final Map<String, ColumnShape> present;
@@ -43,7 +47,7 @@ final class VectorSetup {
   private boolean hasHashes;
 
   /** Checks the options against the collection and the model, and changes nothing. */
-  VectorSetup(EmbedTarget target, EmbedOptions options, CollectionDefinition collection)
+  VectorSetup(CollectionClient target, EmbedOptions options, CollectionDefinition collection)
       throws AdminException, DataException, InterruptedException {
     this.target = target;
     this.options = options;
@@ -93,7 +97,7 @@ final class VectorSetup {
   private void requireUnused(Recipe recorded) throws DataException, InterruptedException {
     var filter = JSON.objectNode();
     filter.putObject("must").put("has_vector", options.vector());
-    if (target.count(filter).orElse(1) > 0) {
+    if (target.tryCount(filter).orElse(1) > 0) {
       throw new DataException(
           "The vector '%s' embeds %s with '%s'"
               .formatted(options.vector(), recorded.source(), recorded.model()),
@@ -103,7 +107,7 @@ final class VectorSetup {
 
   private ColumnShape describe() throws AdminException, DataException, InterruptedException {
     try {
-      return ColumnShape.ofModel(target.describe(options.model()));
+      return ColumnShape.ofModel(requestShape());
     } catch (AdminException e) {
       if (e.kind() == AdminException.Kind.REJECTED || e.kind() == AdminException.Kind.UNAVAILABLE) {
         throw new DataException(
@@ -111,6 +115,22 @@ final class VectorSetup {
             "Check --model and the server's inference settings.");
       }
       throw e;
+    }
+  }
+
+  /** Retries only after a rate limit, so that a wrong model is reported at once. */
+  private ModelShape requestShape() throws AdminException, InterruptedException {
+    var server = target.server();
+    var body = Map.of("model", options.model());
+    Poller.Request<ModelShape> request =
+        () -> server.post("/inference/describe", body, server.requestTimeout(), ModelShape.class);
+    try {
+      return request.send();
+    } catch (AdminException e) {
+      if (e.kind() != AdminException.Kind.THROTTLED) {
+        throw e;
+      }
+      return target.poller().retry(request);
     }
   }
 
@@ -167,7 +187,7 @@ final class VectorSetup {
       target.putMetadata(keys);
     }
     if (!present.containsKey(options.vector())) {
-      target.addVector(options.vector(), settings());
+      target.update("PUT", resource(options.vector()), settings());
     } else if (!isResumed) {
       warnings.accept(
           "the vector '%s' exists; points that have it are assumed to be embedded with '%s'"
@@ -189,7 +209,7 @@ final class VectorSetup {
    */
   void addHashes() throws AdminException, InterruptedException {
     if (!hasHashes) {
-      target.addVector(options.hashVector(), Map.of("sparse", Map.of()));
+      target.update("PUT", resource(options.hashVector()), Map.of("sparse", Map.of()));
       hasHashes = true;
     }
   }
@@ -242,7 +262,11 @@ final class VectorSetup {
               TextSearch.METADATA_KEY, search.toMetadata(), pendingKey(), NullNode.getInstance()));
     }
     if (hasHashes && !keepHashes) {
-      target.deleteVector(options.hashVector());
+      target.send("DELETE", resource(options.hashVector()) + "?wait=true", JSON.missingNode());
     }
+  }
+
+  private static String resource(String vector) {
+    return "/vectors/" + RestClient.segment(vector);
   }
 }

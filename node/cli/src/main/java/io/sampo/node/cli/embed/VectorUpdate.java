@@ -2,6 +2,7 @@ package io.sampo.node.cli.embed;
 
 import io.sampo.node.cli.admin.TextHash;
 import io.sampo.node.cli.admin.TextSource;
+import io.sampo.node.cli.collection.StoredPoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

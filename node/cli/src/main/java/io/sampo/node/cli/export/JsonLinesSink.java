@@ -1,7 +1,7 @@
 package io.sampo.node.cli.export;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.load.ExportHeader;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.Input;

@@ -13,7 +13,7 @@ import dev.hardwood.writer.ParquetFileWriter;
 import dev.hardwood.writer.RowWriter;
 import dev.hardwood.writer.StructBuilder;
 import dev.hardwood.writer.WriterConfig;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.load.ExportHeader;
 import io.sampo.node.cli.rows.BadValueException;
 import io.sampo.node.cli.rows.ColumnShape;

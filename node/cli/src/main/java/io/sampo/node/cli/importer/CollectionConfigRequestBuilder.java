@@ -2,6 +2,7 @@ package io.sampo.node.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.storage.schema.CollectionSetting;
 import java.util.List;
 import java.util.stream.Collectors;

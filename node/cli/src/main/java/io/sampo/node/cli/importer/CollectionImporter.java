@@ -1,5 +1,7 @@
 package io.sampo.node.cli.importer;
 
+import io.sampo.node.cli.collection.BatchPool;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +37,7 @@ record CollectionImporter(
    * complete when all workers are idle.
    */
   void start(
-      ImportPassSharedState pass, BoundedWorkerPool workers, VerifiedPointChecksumCache verified)
+      ImportPassSharedState pass, BatchPool<Boolean> workers, VerifiedPointChecksumCache verified)
       throws ImportException, InterruptedException {
     var wanted = source.describe(sourceName);
     if (pass.writes()) {

@@ -3,6 +3,7 @@ package io.sampo.node.cli.importer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import java.util.ArrayList;
 import java.util.List;
 

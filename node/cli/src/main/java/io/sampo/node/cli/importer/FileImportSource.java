@@ -1,6 +1,7 @@
 package io.sampo.node.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.importer.ImportException.Side;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;

@@ -1,16 +1,13 @@
 package io.sampo.node.cli.importer;
 
 import io.sampo.node.cli.admin.Poller;
-import io.sampo.node.cli.admin.Progress;
-import java.util.Locale;
+import io.sampo.node.cli.collection.Percentage;
+import java.util.concurrent.Semaphore;
 
 /** The state shared by all collections during one import pass over the source. Thread-safe. */
 final class ImportPassSharedState {
-  /**
-   * The number of progress updates per import pass. It is small because each update prints a new
-   * line when the output is not a terminal.
-   */
-  private static final int PROGRESS_STEPS = 20;
+  /** Held while a single large point is copied, because only one may fit into the heap. */
+  final Semaphore largePoint = new Semaphore(1);
 
   private final String title;
   private final boolean writes;
@@ -32,17 +29,6 @@ final class ImportPassSharedState {
 
   synchronized void advance(int count) {
     points += count;
-    int step =
-        (int) Math.min(PROGRESS_STEPS, PROGRESS_STEPS * points / Math.max(1, expectedPoints));
-    poller.report(
-        new Progress(
-            step,
-            PROGRESS_STEPS,
-            String.format(
-                Locale.ROOT,
-                "%s: %d%% of %,d points",
-                title,
-                100 * step / PROGRESS_STEPS,
-                expectedPoints)));
+    poller.report(Percentage.of(points, expectedPoints, title + ": %d%% of %,d points"));
   }
 }

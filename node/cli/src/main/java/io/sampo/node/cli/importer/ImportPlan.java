@@ -1,5 +1,6 @@
 package io.sampo.node.cli.importer;
 
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.importer.ImportException.Side;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,8 +6,9 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.importer.ImportException.Side;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,8 +19,6 @@ import java.util.TreeMap;
  * transient failures. Thread-safe.
  */
 public final class ImportRestClient extends ImportSource {
-  private static final int MAX_ACKNOWLEDGEMENT_BYTES = 1 << 20;
-
   private final Side side;
   private final RestClient client;
   private final Poller poller;
@@ -43,11 +42,7 @@ public final class ImportRestClient extends ImportSource {
       Side side, RestClient client, Poller poller, Optional<String> consistency)
       throws ImportException, InterruptedException {
     var server = new ImportRestClient(side, client, poller, consistency);
-    try {
-      client.get("/collections");
-    } catch (AdminException e) {
-      throw server.failure(e.kind(), e.getMessage());
-    }
+    server.call(() -> client.get("/collections"));
     return server;
   }
 
@@ -79,7 +74,14 @@ public final class ImportRestClient extends ImportSource {
 
   @Override
   RemotePointsClient points(CollectionDefinition collection, JsonNode shardKey) {
-    return new RemotePointsClient(this, collection, shardKey);
+    var plain = clientOf(collection.name());
+    var reader =
+        consistency.map(level -> plain.withParameter("consistency=" + level)).orElse(plain);
+    return new RemotePointsClient(this, reader, collection, shardKey);
+  }
+
+  private CollectionClient clientOf(String name) {
+    return new CollectionClient(client, poller, name);
   }
 
   /**
@@ -105,7 +107,8 @@ public final class ImportRestClient extends ImportSource {
   void create(String collection, CollectionDefinition wanted)
       throws ImportException, InterruptedException {
     try {
-      write("PUT", path(collection), CollectionConfigRequestBuilder.creation(wanted));
+      call(() ->
+          clientOf(collection).send("PUT", "", CollectionConfigRequestBuilder.creation(wanted)));
     } catch (ImportException e) {
       // Ignore a rejection if the collection exists. The first attempt may have created it and been
       // retried because the response was lost.
@@ -117,7 +120,7 @@ public final class ImportRestClient extends ImportSource {
 
   void apply(String collection, CollectionSchemaUpdateRequest change)
       throws ImportException, InterruptedException {
-    write(change.method(), path(collection) + change.path(), change.body());
+    call(() -> clientOf(collection).send(change.method(), change.path(), change.body()));
   }
 
   /** Creates an alias, or points it to another collection. */
@@ -133,38 +136,6 @@ public final class ImportRestClient extends ImportSource {
       throws ImportException, InterruptedException {
     var body = Map.of("actions", List.of(Map.of(action, fields)));
     retry(() -> client.post("/collections/aliases", body));
-  }
-
-  void write(String method, String path, JsonNode body)
-      throws ImportException, InterruptedException {
-    write(method, path, PointJsonCodec.utf8(body.toString()));
-  }
-
-  void write(String method, String path, byte[] body) throws ImportException, InterruptedException {
-    retry(() -> client.exchange(method, path, body, MAX_ACKNOWLEDGEMENT_BYTES));
-  }
-
-  PointJsonCodec.Page readPoints(String path, JsonNode request, int maxBytes)
-      throws ImportException, InterruptedException {
-    var body = PointJsonCodec.utf8(request.toString());
-    var query =
-        consistency
-            .map(value -> (path.contains("?") ? "&" : "?") + "consistency=" + value)
-            .orElse("");
-    try {
-      return PointJsonCodec.readResponse(
-          retry(() -> client.exchange("POST", path + query, body, maxBytes)));
-    } catch (IOException e) {
-      throw failure(Kind.BAD_RESPONSE, "Invalid response from " + path + ": " + e.getMessage());
-    }
-  }
-
-  static String path(String collection) {
-    return "/collections/" + RestClient.segment(collection);
-  }
-
-  ImportException failure(Kind kind, String message) {
-    return new ImportException(side, kind, message, null);
   }
 
   private JsonNode get(String path) throws ImportException, InterruptedException {
@@ -187,11 +158,18 @@ public final class ImportRestClient extends ImportSource {
   }
 
   private <T> T retry(Poller.Request<T> request) throws ImportException, InterruptedException {
-    try {
+    return call(() -> {
       poller.checkTimeout();
       return poller.retry(request);
+    });
+  }
+
+  /** Runs requests to this server, and marks their failure with its side. */
+  <T> T call(Poller.Request<T> request) throws ImportException, InterruptedException {
+    try {
+      return request.send();
     } catch (AdminException e) {
-      throw failure(e.kind(), e.getMessage());
+      throw new ImportException(side, e.kind(), e.getMessage(), null);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.node.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.sampo.node.cli.importer;
 
 import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.collection.BatchPool;
 import io.sampo.node.cli.importer.ImportReport.CollectionResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,7 +73,7 @@ public record Importer(
       throws ImportException, InterruptedException {
     var pending = new ArrayList<>(imports);
     int passes = 0;
-    try (var workers = new BoundedWorkerPool(parallelism)) {
+    try (var workers = new BatchPool<Boolean>("import", parallelism)) {
       while (!pending.isEmpty() && passes <= maxPasses) {
         passes++;
         long points = 0;
@@ -84,7 +85,9 @@ public record Importer(
         for (var collection : pending) {
           collection.start(pass, workers, verified);
         }
-        workers.awaitAll();
+        while (!workers.isEmpty()) {
+          workers.take(ImportException.class);
+        }
         pending.removeIf(collection -> collection.tally().isClean());
       }
     }

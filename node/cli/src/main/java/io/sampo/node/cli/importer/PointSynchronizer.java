@@ -1,6 +1,7 @@
 package io.sampo.node.cli.importer;
 
 import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.collection.BatchPool;
 import io.sampo.node.cli.importer.CollectionImportCounters.Mismatch;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.Datatype;
@@ -53,7 +54,7 @@ final class PointSynchronizer {
   private final SourcePointReader source;
   private final RemotePointsClient target;
   private final ImportPassSharedState pass;
-  private final BoundedWorkerPool workers;
+  private final BatchPool<Boolean> workers;
   private final VerifiedPointChecksumCache verified;
   private final CollectionImportCounters tally;
   private final PointEquivalenceChecker comparator;
@@ -71,7 +72,7 @@ final class PointSynchronizer {
       SourcePointReader source,
       RemotePointsClient target,
       ImportPassSharedState pass,
-      BoundedWorkerPool workers,
+      BatchPool<Boolean> workers,
       VerifiedPointChecksumCache verified,
       CollectionImportCounters tally) {
     this.source = source;
@@ -124,7 +125,11 @@ final class PointSynchronizer {
         delete(keepExtra ? List.of() : extra);
         syncInParts(ids, onTarget);
         pass.advance(ids.size());
+        return true;
       });
+      while (workers.isDue()) {
+        workers.take(ImportException.class);
+      }
     }
   }
 
@@ -139,13 +144,16 @@ final class PointSynchronizer {
       }
       return;
     }
-    workers.runExclusively(() -> {
+    pass.largePoint.acquire();
+    try {
       if (!trySync(ids, onTarget, MAX_POINT_BYTES)) {
         throw ImportException.tooLarge(
             "In '%s', %s is too large to read"
                 .formatted(target.collection().name(), label(ids.getFirst())));
       }
-    });
+    } finally {
+      pass.largePoint.release();
+    }
   }
 
   /**

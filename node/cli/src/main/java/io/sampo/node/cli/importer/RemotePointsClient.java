@@ -1,8 +1,9 @@
 package io.sampo.node.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.PointPage;
 import io.sampo.storage.model.PointId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * collection's strict mode limits.
  */
 record RemotePointsClient(
-    ImportRestClient server, CollectionDefinition collection, JsonNode shardKey)
+    ImportRestClient server,
+    CollectionClient client,
+    CollectionDefinition collection,
+    JsonNode shardKey)
     implements SourcePointReader {
   private static final int MAX_PAGE_POINTS = 4096;
 
@@ -32,14 +36,14 @@ record RemotePointsClient(
     if (!collection.partitions().contains(shardKey)) {
       return new IdPage(List.of(), null);
     }
-    var page = scroll(read(false), first, pageLimit(), MAX_ID_PAGE_BYTES);
+    var page = scroll(false, first, MAX_PAGE_POINTS, MAX_ID_PAGE_BYTES);
     return new IdPage(page.points().stream().map(RawJsonPoint::id).toList(), page.next());
   }
 
   @Override
   public List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes)
       throws ImportException, InterruptedException {
-    return fetchPages(ids, "", maxBytes);
+    return fetchPages(ids, client, maxBytes);
   }
 
   /**
@@ -50,7 +54,8 @@ record RemotePointsClient(
   Map<PointId, RawJsonPoint> fetchCopies(List<RawJsonPoint> originals, int maxBytes)
       throws ImportException, InterruptedException {
     var copies = new HashMap<PointId, RawJsonPoint>();
-    fetchPages(originals.stream().map(RawJsonPoint::id).toList(), "?hash_vectors=true", maxBytes)
+    var hashing = client.withParameter("hash_vectors=true");
+    fetchPages(originals.stream().map(RawJsonPoint::id).toList(), hashing, maxBytes)
         .forEach(copy -> copies.put(copy.id(), copy));
     var unresolved = new ArrayList<PointId>();
     for (var original : originals) {
@@ -59,11 +64,11 @@ record RemotePointsClient(
           .ifPresentOrElse(
               copy -> copies.put(copy.id(), copy), () -> unresolved.add(original.id()));
     }
-    fetchPages(unresolved, "", maxBytes).forEach(copy -> copies.put(copy.id(), copy));
+    fetchPages(unresolved, client, maxBytes).forEach(copy -> copies.put(copy.id(), copy));
     return copies;
   }
 
-  private List<RawJsonPoint> fetchPages(List<PointId> ids, String retrieveQuery, int maxBytes)
+  private List<RawJsonPoint> fetchPages(List<PointId> ids, CollectionClient retriever, int maxBytes)
       throws ImportException, InterruptedException {
     var points = new ArrayList<RawJsonPoint>();
     var left = new TreeSet<>(ids);
@@ -74,7 +79,7 @@ record RemotePointsClient(
       var page =
           collection.strictLimit("read_rate_limit").isNumber()
               ? scrollSome(left, bytesLeft)
-              : retrieveSome(left, retrieveQuery, bytesLeft);
+              : retrieveSome(left, retriever, bytesLeft);
       points.addAll(page);
       bytesLeft = Math.max(0, bytesLeft - page.stream().mapToInt(RawJsonPoint::sizeBytes).sum());
     }
@@ -82,22 +87,27 @@ record RemotePointsClient(
   }
 
   void upsert(List<RawJsonPoint> points) throws ImportException, InterruptedException {
-    server.write("PUT", path("?wait=true"), PointJsonCodec.upsert(points, shardKey));
+    server.call(
+        () -> client.send("PUT", "/points?wait=true", PointJsonCodec.upsert(points, shardKey)));
   }
 
   void delete(List<PointId> ids) throws ImportException, InterruptedException {
-    server.write("POST", path("/delete?wait=true"), withIds(request(), "points", ids));
+    var request = CollectionClient.withShardKey(shardKey, Map.of("points", ids));
+    server.call(() -> client.update("POST", "/points/delete", request));
   }
 
   /**
    * Fetches the next batch of the points in {@code left} with a retrieve request, and removes their
    * ids from {@code left}.
    */
-  private List<RawJsonPoint> retrieveSome(TreeSet<PointId> left, String query, int maxBytes)
+  private List<RawJsonPoint> retrieveSome(
+      TreeSet<PointId> left, CollectionClient retriever, int maxBytes)
       throws ImportException, InterruptedException {
-    var ids = left.stream().limit(pageLimit()).toList();
+    var ids = left.stream().limit(collection.pagePoints(MAX_PAGE_POINTS)).toList();
     ids.forEach(left::remove);
-    return server.readPoints(path(query), withIds(read(true), "ids", ids), maxBytes).points();
+    var request = read(true);
+    request.put("ids", ids);
+    return server.call(() -> retriever.retrieve(request, maxBytes, PointJsonCodec::readPoint));
   }
 
   /**
@@ -106,46 +116,22 @@ record RemotePointsClient(
    */
   private List<RawJsonPoint> scrollSome(TreeSet<PointId> left, int maxBytes)
       throws ImportException, InterruptedException {
-    var page = scroll(read(true), left.first(), Math.min(left.size(), pageLimit()), maxBytes);
+    var page = scroll(true, left.first(), left.size(), maxBytes);
     var wanted = page.points().stream().filter(point -> left.contains(point.id())).toList();
     (page.next() == null ? left : left.headSet(page.next())).clear();
     return wanted;
   }
 
-  private PointJsonCodec.Page scroll(
-      ObjectNode request, @Nullable PointId first, int limit, int maxBytes)
+  private PointPage<RawJsonPoint> scroll(
+      boolean withContent, @Nullable PointId first, int wanted, int maxBytes)
       throws ImportException, InterruptedException {
-    if (first != null) {
-      request.set("offset", PointJsonCodec.id(first));
-    }
-    var page = server.readPoints(path("/scroll"), request.put("limit", limit), maxBytes);
-    if (first != null && page.next() != null && page.next().compareTo(first) <= 0) {
-      throw server.failure(Kind.BAD_RESPONSE, "Scrolling does not advance beyond point " + first);
-    }
-    return page;
+    int limit = collection.pagePoints(wanted);
+    return server.call(
+        () -> client.scroll(read(withContent), first, limit, maxBytes, PointJsonCodec::readPoint));
   }
 
-  private int pageLimit() {
-    return Math.clamp(
-        collection.strictLimit("max_query_limit").asLong(MAX_PAGE_POINTS), 1, MAX_PAGE_POINTS);
-  }
-
-  private ObjectNode read(boolean withContent) {
-    return request().put("with_payload", withContent).put("with_vector", withContent);
-  }
-
-  private ObjectNode request() {
-    return shardKey.isNull()
-        ? PointJsonCodec.object()
-        : PointJsonCodec.object().set("shard_key", shardKey);
-  }
-
-  private static ObjectNode withIds(ObjectNode request, String field, List<PointId> ids) {
-    request.putArray(field).addAll(ids.stream().map(PointJsonCodec::id).toList());
-    return request;
-  }
-
-  private String path(String rest) {
-    return ImportRestClient.path(collection.name()) + "/points" + rest;
+  private Map<String, Object> read(boolean withContent) {
+    return CollectionClient.withShardKey(
+        shardKey, Map.of("with_payload", withContent, "with_vector", withContent));
   }
 }

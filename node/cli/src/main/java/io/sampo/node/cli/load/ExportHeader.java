@@ -3,7 +3,7 @@ package io.sampo.node.cli.load;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.rows.DataException;
 import io.sampo.runtime.JsonMappers;
 import java.util.LinkedHashMap;

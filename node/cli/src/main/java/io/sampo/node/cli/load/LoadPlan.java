@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.admin.PayloadKey;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.admin.TextSource;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.rows.ColumnShape;
 import java.util.ArrayList;
 import java.util.List;

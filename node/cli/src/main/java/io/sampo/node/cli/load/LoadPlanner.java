@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSearch;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.DataException;
 import java.util.HashSet;

@@ -6,7 +6,6 @@ import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
 import io.sampo.node.cli.rows.RowVector;
 import io.sampo.storage.model.PointId;
-import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,17 +25,10 @@ record LoadPoint(
     Map<String, Object> vectors,
     Map<String, @Nullable Object> payload,
     Map<PayloadKey, @Nullable Object> texts) {
-  Object jsonId() {
-    return switch (id) {
-      case PointId.Num(var number) -> number >= 0 ? (Object) number : new BigInteger(id.toString());
-      case PointId.Uuid _ -> id.toString();
-    };
-  }
-
   /** Returns the point as in an upsert. */
   Map<String, Object> json() {
     Map<String, Object> json = new LinkedHashMap<>();
-    json.put("id", jsonId());
+    json.put("id", id);
     json.put("vector", vectors.size() == 1 ? vectors.getOrDefault("", vectors) : vectors);
     json.put("payload", payload);
     return json;

@@ -7,7 +7,8 @@ import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextSearch;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.Percentage;
 import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.JsonValues;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +52,6 @@ public final class Loader {
    */
   private static final int MAX_MODEL_BATCH_ROWS = 32;
 
-  private static final int PROGRESS_STEPS = 20;
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
 
   /**
@@ -317,9 +318,10 @@ public final class Loader {
           "new points lack %s, for which the input has no column".formatted(describe(absent)));
     }
     for (var text : plan.texts()) {
+      var without = Map.of("must_not", List.of(Map.of("has_vector", text.vector())));
       long lacking =
           plan.hasPoints() && !plan.presentVectors().contains(text.vector())
-              ? target.countWithout(text.vector()).orElse(0)
+              ? target.client().tryCount(without).orElse(0)
               : 0;
       if (lacking > 0) {
         warn(
@@ -351,7 +353,7 @@ public final class Loader {
         plan.texts().stream().anyMatch(text -> text.needsModel() && !text.isExported())
             ? MAX_MODEL_BATCH_ROWS
             : MAX_BATCH_ROWS;
-    return Math.clamp(collection.strictLimit("upsert_max_batchsize").asLong(usual), 1, usual);
+    return collection.batchPoints(usual);
   }
 
   private void upload(Uploader uploader, long skipped, RepeatCounter repeats)
@@ -407,16 +409,8 @@ public final class Loader {
             reached.rows() + rows,
             reached.rejected() + rejected.size(),
             rejects == null ? reached.rejectsBytes() : rejects.size());
-    int step = (int) (PROGRESS_STEPS * reached.rows() / total);
     if (reached.rows() < total) {
-      context
-          .poller()
-          .report(
-              new Progress(
-                  step,
-                  PROGRESS_STEPS,
-                  String.format(
-                      Locale.ROOT, "Loaded %d%% of %,d rows", 100 * step / PROGRESS_STEPS, total)));
+      context.poller().report(Percentage.of(reached.rows(), total, "Loaded %d%% of %,d rows"));
       if (context.ticker().nanoTime() - savedNanos >= CHECKPOINT_INTERVAL.toNanos()) {
         save(reached.toJson());
       }
@@ -431,7 +425,7 @@ public final class Loader {
     try {
       if (maySave) {
         saved = true;
-        target.putMetadata(LoadCheckpoint.METADATA_KEY, checkpoint);
+        target.client().once().putMetadata(Map.of(LoadCheckpoint.METADATA_KEY, checkpoint));
       }
     } catch (AdminException e) {
       maySave = e.kind().isTransient();

@@ -1,7 +1,7 @@
 package io.sampo.node.cli.load;
 
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.importer.CollectionConfigRequestBuilder;
-import io.sampo.node.cli.importer.CollectionDefinition;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.PandasIndex;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.sampo.node.cli.load;
 
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSearch;
+import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.rows.BadValueException;
 import io.sampo.node.cli.rows.ColumnShape;
 import java.util.ArrayList;
@@ -115,7 +116,11 @@ final class PointUpdater {
 
   private void upsert(List<LoadPoint> points) throws AdminException, InterruptedException {
     deletedHashes.forEach(name -> points.forEach(point -> point.vectors().remove(name)));
-    target.upsert(points);
+    var request = Map.of("points", points.stream().map(LoadPoint::json).toList());
+    target
+        .client()
+        .update(
+            "PUT", "/points", CollectionClient.withShardKey(points.getFirst().shardKey(), request));
   }
 
   /**
@@ -144,7 +149,8 @@ final class PointUpdater {
     }
     var operations = toOperations(changes);
     for (int i = 0; i < operations.size(); i += MAX_OPERATIONS) {
-      target.update(operations.subList(i, Math.min(operations.size(), i + MAX_OPERATIONS)));
+      var part = operations.subList(i, Math.min(operations.size(), i + MAX_OPERATIONS));
+      target.client().update("POST", "/points/batch", Map.of("operations", part));
     }
     for (var change : changes) {
       var kept = new HashSet<>(plan.hasPoints() ? storedVectors : allVectors);
@@ -178,21 +184,24 @@ final class PointUpdater {
     for (var change : changes) {
       var point = change.point();
       if (!point.vectors().isEmpty()) {
-        vectors.add(Map.of("id", point.jsonId(), "vector", point.vectors()));
+        vectors.add(Map.of("id", point.id(), "vector", point.vectors()));
       }
       if (!change.emptied().isEmpty()) {
         deletions
             .computeIfAbsent(List.copyOf(change.emptied()), _ -> new ArrayList<>())
-            .add(point.jsonId());
+            .add(point.id());
       }
       if (!plan.merge() || !point.payload().isEmpty()) {
-        payloads.computeIfAbsent(point.payload(), _ -> new ArrayList<>()).add(point.jsonId());
+        payloads.computeIfAbsent(point.payload(), _ -> new ArrayList<>()).add(point.id());
       }
     }
     var operations = new ArrayList<Map<String, Object>>();
     BiConsumer<String, Map<String, Object>> add =
         (name, body) ->
-            operations.add(Map.of(name, LoadTarget.forShardOf(changes.getFirst().point(), body)));
+            operations.add(
+                Map.of(
+                    name,
+                    CollectionClient.withShardKey(changes.getFirst().point().shardKey(), body)));
     if (!vectors.isEmpty()) {
       add.accept("update_vectors", Map.of("points", vectors));
     }

@@ -1,13 +1,17 @@
 package io.sampo.node.cli.load;
 
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.StoredPoint;
+import io.sampo.storage.model.PointId;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Warns of the points that an earlier, longer version of the input may have left behind. */
 record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnings) {
   private static final int MAX_LISTED_IDS = 50;
+  private static final int MAX_PAGE_BYTES = 1 << 20;
 
   /**
    * Checks the collection after a whole input was loaded.
@@ -34,14 +38,14 @@ record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnin
    * the ids are ignored, because they belong to an input with another {@code --first-id}.
    */
   private void reportAfterLastRow(long next) throws AdminException, InterruptedException {
-    long limit =
-        Math.clamp(
-            plan.collection().strictLimit("max_query_limit").asLong(MAX_LISTED_IDS),
-            1,
-            MAX_LISTED_IDS);
-    var ids = target.listIdsFrom(next, limit);
+    int limit = plan.collection().pagePoints(MAX_LISTED_IDS);
+    var client = target.client().once();
+    var request = Map.of("with_payload", false);
+    var page =
+        client.scroll(request, PointId.num(next), limit, MAX_PAGE_BYTES, StoredPoint.DECODER);
+    var ids = page.points().stream().map(StoredPoint::id).toList();
     int count = 0;
-    while (count < ids.size() && ids.get(count) == next + count) {
+    while (count < ids.size() && ids.get(count).equals(next + count)) {
       count++;
     }
     if (count > 0) {
@@ -49,7 +53,7 @@ record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnin
           "the points from id " + next + " on remain after the last row",
           count < limit && plan.shardKeyColumn() == null
               ? "delete them with POST %s/points/delete {\"points\": %s}"
-                  .formatted(target.path(), ids.subList(0, count))
+                  .formatted(client.path(), ids.subList(0, count))
               : generalAdvice());
     }
   }
@@ -71,7 +75,7 @@ record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnin
 
   private String generalAdvice() {
     return "delete them with POST %s/points/delete, or load into a new collection"
-        .formatted(target.path());
+        .formatted(target.client().path());
   }
 
   private void warn(String finding, String advice) {

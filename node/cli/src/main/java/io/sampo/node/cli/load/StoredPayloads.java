@@ -3,10 +3,15 @@ package io.sampo.node.cli.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.PayloadKey;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.admin.TextSearch;
+import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.PointPager;
+import io.sampo.node.cli.collection.StoredPoint;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +32,13 @@ record StoredPayloads(
   static final StoredPayloads NONE = new StoredPayloads(false, List.of(), Map.of());
 
   private static final int SAMPLE_POINTS = 100;
+  private static final int MAX_SAMPLE_BYTES = 4 << 20;
+
+  /**
+   * The timeout of a search for points with a payload key. If no point has the key, that search
+   * scans the whole collection.
+   */
+  private static final int SEARCH_TIMEOUT_SECONDS = 5;
 
   /**
    * The most requests for points with the keys that the sample still lacks. Only a request that
@@ -40,10 +52,8 @@ record StoredPayloads(
   static StoredPayloads read(
       LoadTarget target, CollectionDefinition collection, List<String> wanted)
       throws AdminException, InterruptedException {
-    int limit =
-        Math.clamp(
-            collection.strictLimit("max_query_limit").asLong(SAMPLE_POINTS), 1, SAMPLE_POINTS);
-    var first = target.samplePayloads(List.of(), limit);
+    int limit = collection.pagePoints(SAMPLE_POINTS);
+    var first = readSample(target.client(), List.of(), limit);
     var sample = new ArrayList<>(first.orElse(List.of()));
     var stored =
         new StoredPayloads(first.isEmpty() || !sample.isEmpty(), sample, collection.indexes());
@@ -55,11 +65,42 @@ record StoredPayloads(
               .toList();
       if (missing.isEmpty()
           || !sample.addAll(
-              target.samplePayloads(missing, Math.min(limit, 10)).orElse(List.of()))) {
+              readSample(target.client(), missing, Math.min(limit, 10)).orElse(List.of()))) {
         break;
       }
     }
     return stored;
+  }
+
+  /**
+   * Returns the payloads of the first points, or, if keys are given, of the first that have any of
+   * them. Returns empty if the server rejects the request, as strict mode does for a key without an
+   * index.
+   */
+  private static Optional<List<Map<String, @Nullable Object>>> readSample(
+      CollectionClient client, List<String> keys, int limit)
+      throws AdminException, InterruptedException {
+    var request = new HashMap<String, Object>(Map.of("with_payload", true));
+    var reader = client;
+    if (!keys.isEmpty()) {
+      var empty =
+          keys.stream()
+              .map(key -> Map.of("is_empty", Map.of("key", TextSearch.path(key))))
+              .toList();
+      request.put("filter", Map.of("must_not", List.of(Map.of("must", empty))));
+      reader = client.once().withParameter("timeout=" + SEARCH_TIMEOUT_SECONDS);
+    }
+    var sizes = new PointPager.Sizes(limit, limit, MAX_SAMPLE_BYTES, MAX_SAMPLE_BYTES);
+    try {
+      var points = new PointPager(reader, request, sizes).next();
+      return Optional.of(points.stream().map(StoredPoint::payload).toList());
+    } catch (AdminException e) {
+      if (e.kind() == AdminException.Kind.OPERATION_TIMEOUT
+          || (keys.isEmpty() && e.kind().isTransient())) {
+        throw e;
+      }
+      return Optional.empty();
+    }
   }
 
   /** Returns the top-level keys. */

@@ -2,7 +2,7 @@ package io.sampo.node.cli.load;
 
 import io.sampo.node.cli.admin.PayloadKey;
 import io.sampo.node.cli.admin.TextSearch;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.rows.ColumnShape;
 import java.util.ArrayList;
 import java.util.Collections;

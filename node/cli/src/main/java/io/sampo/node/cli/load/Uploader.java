@@ -2,10 +2,10 @@ package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.collection.BatchPool;
 import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
-import io.sampo.runtime.Futures;
 import io.sampo.storage.model.PointId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,9 +15,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
@@ -52,8 +49,6 @@ final class Uploader implements AutoCloseable {
     long bytes;
   }
 
-  private record Upload(Batch batch, Future<?> done) {}
-
   private final LoadTarget target;
   private final PointUpdater updater;
   private final int parallel;
@@ -61,8 +56,8 @@ final class Uploader implements AutoCloseable {
   private final boolean collectsRejects;
   private final Set<JsonNode> shardKeys;
   private final Listener listener;
-  private final ExecutorService threads;
-  private final Deque<Upload> uploads = new ArrayDeque<>();
+  private final BatchPool<Batch> pool;
+  private final Deque<Batch> uploads = new ArrayDeque<>();
   private final AtomicInteger serverRejections = new AtomicInteger();
   private Batch batch = new Batch();
 
@@ -81,9 +76,7 @@ final class Uploader implements AutoCloseable {
     this.maxRows = maxRows;
     this.collectsRejects = collectsRejects;
     this.listener = listener;
-    this.threads =
-        Executors.newFixedThreadPool(
-            parallel, Thread.ofPlatform().name("load-", 0).daemon().factory());
+    this.pool = new BatchPool<>("load", parallel);
   }
 
   void add(LoadPoint point) throws DataException, AdminException, InterruptedException {
@@ -123,11 +116,12 @@ final class Uploader implements AutoCloseable {
       return;
     }
     batch = new Batch();
-    while (uploads.stream().anyMatch(upload -> !Collections.disjoint(upload.batch().ids, full.ids))
+    while (uploads.stream().anyMatch(upload -> !Collections.disjoint(upload.ids, full.ids))
         || !hasRoom(full)) {
       awaitOldest();
     }
-    uploads.add(new Upload(full, threads.submit(() -> send(full))));
+    uploads.add(full);
+    pool.submit(() -> send(full));
   }
 
   /**
@@ -135,11 +129,11 @@ final class Uploader implements AutoCloseable {
    * single row can be larger than {@link #MAX_BATCH_BYTES}.
    */
   private boolean hasRoom(Batch next) {
-    long bytes = next.bytes + uploads.stream().mapToLong(upload -> upload.batch().bytes).sum();
+    long bytes = next.bytes + uploads.stream().mapToLong(upload -> upload.bytes).sum();
     return uploads.isEmpty() || (uploads.size() < parallel && bytes <= parallel * MAX_BATCH_BYTES);
   }
 
-  private boolean send(Batch full) throws DataException, AdminException, InterruptedException {
+  private Batch send(Batch full) throws DataException, AdminException, InterruptedException {
     var byKey =
         full.points.stream()
             .collect(
@@ -148,7 +142,7 @@ final class Uploader implements AutoCloseable {
     for (var points : byKey.values()) {
       send(points, full);
     }
-    return true;
+    return full;
   }
 
   /**
@@ -184,14 +178,13 @@ final class Uploader implements AutoCloseable {
   }
 
   private void awaitOldest() throws DataException, AdminException, InterruptedException {
-    var upload = uploads.removeFirst();
-    Futures.await(upload.done(), DataException.class, AdminException.class);
-    listener.onDone(upload.batch().written, upload.batch().rejected);
+    uploads.removeFirst();
+    var done = pool.take(DataException.class, AdminException.class);
+    listener.onDone(done.written, done.rejected);
   }
 
   @Override
   public void close() {
-    threads.shutdownNow();
-    threads.close();
+    pool.close();
   }
 }

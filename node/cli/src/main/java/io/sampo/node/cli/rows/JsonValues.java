@@ -9,6 +9,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.runtime.JsonMappers;
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.payload.Payloads;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads and writes the values of rows as JSON. A value is null, a {@link Boolean}, {@link Long},
  * {@link BigInteger}, {@link Float}, {@link Double}, {@link String}, {@code float[]}, {@link List}
- * or {@link Map}. A finite {@link RowVector} can be written too.
+ * or {@link Map}. A finite {@link RowVector}, a {@link PointId} and a {@link JsonNode} can be
+ * written too.
  */
 public final class JsonValues {
   /** The most characters in one row, which matches the server's default limit for a request. */
@@ -101,13 +105,6 @@ public final class JsonValues {
     }
   }
 
-  public static @Nullable Object parse(byte[] json) throws IOException {
-    try (var parser = JSON.createParser(json)) {
-      parser.nextToken();
-      return read(parser);
-    }
-  }
-
   /** Returns the parser's complaint, without its advice to programmers. */
   static String describe(IOException failure) {
     var message =
@@ -122,7 +119,7 @@ public final class JsonValues {
   }
 
   /** Reads the value at the parser's current token. */
-  static @Nullable Object read(JsonParser parser) throws IOException {
+  public static @Nullable Object read(JsonParser parser) throws IOException {
     return switch (parser.currentToken()) {
       case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
       case START_ARRAY -> {
@@ -154,6 +151,9 @@ public final class JsonValues {
       case Float number when !Float.isFinite(number) -> out.writeNull();
       case Float number -> out.writeNumber(number);
       case RowVector vector -> writeVector(vector, out);
+      case PointId.Num id -> out.writeNumber(id.toString());
+      case PointId.Uuid id -> out.writeString(id.toString());
+      case JsonNode tree -> JsonMappers.PLAIN.writeTree(out, tree);
       case float[] numbers -> {
         out.writeStartArray();
         for (float number : numbers) {
@@ -218,6 +218,7 @@ public final class JsonValues {
   public static long estimateBytes(@Nullable Object value) {
     return switch (value) {
       case String text -> 3 + text.length() * 5L / 4;
+      case PointId.Uuid id -> estimateBytes(id.toString());
       case float[] numbers -> 2 + 14L * numbers.length;
       case RowVector.Sparse(var indices, var values) ->
           estimateBytes(indices) + estimateBytes(values);

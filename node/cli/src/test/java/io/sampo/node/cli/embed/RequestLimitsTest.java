@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sampo.node.cli.admin.TextSource;
-import io.sampo.node.cli.importer.CollectionDefinition;
+import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.StoredPoint;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -31,7 +31,7 @@ class RequestLimitsTest {
     var limits =
         RequestLimits.of(new CollectionDefinition("c", config, Map.of(), Map.of(), 0, 0, false), 4);
     var text = "x".repeat(chars);
-    var point = new StoredPoint(1L, Map.of("t", text), Optional.empty());
+    var point = new StoredPoint(1L, Map.of(), Map.of("t", text));
     var update = VectorUpdate.of(point, text, TextSource.parse(List.of("t")));
 
     var batches = limits.split(Collections.nCopies(2 * batch + 1, update));

@@ -1,4 +1,4 @@
-package io.sampo.node.cli.importer;
+package io.sampo.node.cli.collection;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -107,7 +107,7 @@ public record CollectionDefinition(
   }
 
   /** Returns the parameters of the dense vectors. The unnamed one has the empty name. */
-  Map<String, JsonNode> denseVectors() {
+  public Map<String, JsonNode> denseVectors() {
     var vectors = config.at("/params/vectors");
     if (vectors.path("size").isNumber()) {
       return Map.of("", vectors);
@@ -138,11 +138,21 @@ public record CollectionDefinition(
     return strict.path("enabled").asBoolean() ? strict.path(limit) : MissingNode.getInstance();
   }
 
+  /** Returns how many of the wanted points strict mode allows in one read. */
+  public int pagePoints(int wanted) {
+    return Math.clamp(strictLimit("max_query_limit").asLong(wanted), 1, wanted);
+  }
+
+  /** Returns how many of the wanted points strict mode allows in one write. */
+  public int batchPoints(int wanted) {
+    return Math.clamp(strictLimit("upsert_max_batchsize").asLong(wanted), 1, wanted);
+  }
+
   /**
    * Returns a description of the collection's vectors and sharding method, as a set of strings.
    * Points can be copied between two collections only if their sets are equal.
    */
-  Set<String> shape() {
+  public Set<String> shape() {
     var shape = new TreeSet<String>();
     denseVectors()
         .forEach((vector, params) ->
@@ -164,7 +174,7 @@ public record CollectionDefinition(
   }
 
   /** Returns a copy without the settings that would reject, throttle or hide imported points. */
-  CollectionDefinition unrestricted() {
+  public CollectionDefinition unrestricted() {
     ObjectNode changed = config.deepCopy();
     switchOff(changed.path("strict_mode_config"), "enabled");
     switchOff(changed.path("optimizer_config"), "prevent_unoptimized");
