@@ -15,6 +15,7 @@
     <dependency><groupId>com.ibm.icu</groupId><artifactId>icu4j</artifactId></dependency>
     <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId></dependency>
     <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></dependency>
+    <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
     <!-- leveldb-api has to come before leveldbjni-all: see the parent. -->
     <dependency><groupId>io.github.pcmind</groupId><artifactId>leveldb-api</artifactId></dependency>
     <dependency><groupId>io.github.pcmind</groupId><artifactId>leveldb</artifactId></dependency>

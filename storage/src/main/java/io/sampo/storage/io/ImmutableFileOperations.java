@@ -17,6 +17,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Predicate;
+import org.apache.commons.io.input.BoundedInputStream;
 
 /**
  * Utilities for files that are written once and then streamed, linked or moved whole. Methods throw
@@ -45,7 +46,7 @@ public final class ImmutableFileOperations {
   public static InputStream part(InputStream in, Path file, long offsetBytes, long lengthBytes) {
     try {
       in.skipNBytes(offsetBytes);
-      return new LimitedInputStream(in, lengthBytes);
+      return BoundedInputStream.builder().setInputStream(in).setMaxCount(lengthBytes).get();
     } catch (IOException e) {
       try {
         in.close();
