@@ -10,6 +10,7 @@ import io.sampo.http.json.response.PointJsonWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The endpoints for collections, aliases, payload indexes and vector names. */
@@ -60,8 +61,9 @@ public final class CollectionRoutes {
   }
 
   private CompletionStage<RestResponse> list(RestCall call) {
-    var names = collections.list().stream().filter(call.rights()::lists).toList();
-    return RestResponseFactory.now(out -> CollectionInfoWriter.names(names, out));
+    var names = collections.list().stream().filter(call.rights()::lists);
+    return RestResponseFactory.of(
+        Map.of("collections", names.map(name -> Map.of("name", name)).toList()));
   }
 
   private CompletionStage<RestResponse> info(RestCall call) {
@@ -74,7 +76,7 @@ public final class CollectionRoutes {
 
   private CompletionStage<RestResponse> exists(RestCall call) {
     boolean exists = collections.exists(RequestParamParser.collection(call));
-    return RestResponseFactory.now(out -> CollectionInfoWriter.exists(exists, out));
+    return RestResponseFactory.of(Map.of("exists", exists));
   }
 
   private CompletionStage<RestResponse> optimizations(RestCall call) {
@@ -113,7 +115,7 @@ public final class CollectionRoutes {
 
   private CompletionStage<RestResponse> aliases(RestCall call) {
     var aliases = collections.aliases().stream().filter(call.rights()::lists).toList();
-    return RestResponseFactory.now(out -> CollectionInfoWriter.aliases(aliases, out));
+    return RestResponseFactory.of(Map.of("aliases", aliases));
   }
 
   private CompletionStage<RestResponse> aliasesOf(RestCall call) {
@@ -121,7 +123,7 @@ public final class CollectionRoutes {
         collections.aliases(RequestParamParser.collection(call)).stream()
             .filter(call.rights()::lists)
             .toList();
-    return RestResponseFactory.now(out -> CollectionInfoWriter.aliases(aliases, out));
+    return RestResponseFactory.of(Map.of("aliases", aliases));
   }
 
   private CompletionStage<RestResponse> createIndex(RestCall call) {

@@ -8,7 +8,6 @@ import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.request.PartialSnapshotRequestReader;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
-import io.sampo.http.json.response.SnapshotInfoWriter;
 import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,13 +99,11 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> list(SnapshotScope scope) {
-    return RestResponseFactory.later(snapshots.list(scope), SnapshotInfoWriter::list);
+    return RestResponseFactory.later(snapshots.list(scope), ApiJson::write);
   }
 
   private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
-    return awaited(
-        call,
-        () -> RestResponseFactory.later(snapshots.create(scope), SnapshotInfoWriter::description));
+    return awaited(call, () -> RestResponseFactory.later(snapshots.create(scope), ApiJson::write));
   }
 
   private CompletionStage<RestResponse> recover(SnapshotScope scope, RestCall call) {

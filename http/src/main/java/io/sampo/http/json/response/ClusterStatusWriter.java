@@ -1,5 +1,6 @@
 package io.sampo.http.json.response;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.cluster.ClusterStatus;
@@ -7,20 +8,21 @@ import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.api.cluster.ClusterStatus.RaftInfo;
 import io.sampo.cluster.api.cluster.ClusterTelemetry;
 import io.sampo.cluster.api.cluster.CollectionClusterInfo;
-import io.sampo.cluster.api.cluster.ReshardingInfo;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.shard.model.VersionVectorSummary;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the status of the cluster and of its replicas as JSON. */
 public final class ClusterStatusWriter {
   /** Lowest telemetry detail level that includes shards; below it, only collection names. */
   private static final int SHARDS_LEVEL = 3;
+
+  private record Transfer(@JsonUnwrapped TransferInfo transfer, @Nullable String comment) {}
 
   private ClusterStatusWriter() {}
 
@@ -39,30 +41,11 @@ public final class ClusterStatusWriter {
 
   private static void enabled(ClusterStatus status, JsonObjectWriter all) throws IOException {
     all.field("status", "enabled")
-        .field("peer_id", status.self().value())
-        .object(
-            "peers",
-            peers -> {
-              for (var peer : status.peers().entrySet()) {
-                peers.object(
-                    peer.getKey().toString(), one -> one.field("uri", peer.getValue().uri()));
-              }
-            })
-        .object("raft_info", raft -> raft(status.raft(), raft))
-        .object("consensus_thread_status", thread -> thread(status.thread(), thread))
-        .object(
-            "message_send_failures",
-            failures -> {
-              for (var failure : status.sendFailures().entrySet()) {
-                failures.object(
-                    failure.getKey(),
-                    one ->
-                        one.field("count", failure.getValue().count())
-                            .field("latest_error", failure.getValue().latestError())
-                            .field(
-                                "latest_error_timestamp", failure.getValue().latest().toString()));
-              }
-            });
+        .field("peer_id", status.self())
+        .map("peers", status.peers(), (peer, one) -> one.field("uri", peer.uri()))
+        .object("raft_info", status.raft(), ClusterStatusWriter::raft)
+        .object("consensus_thread_status", status.thread(), ClusterStatusWriter::thread)
+        .field("message_send_failures", status.sendFailures());
   }
 
   private static void raft(RaftInfo raft, JsonObjectWriter members) throws IOException {
@@ -91,7 +74,7 @@ public final class ClusterStatusWriter {
     var name = "consensus_thread_status";
     switch (thread) {
       case ConsensusThread.Working(var lastUpdate) ->
-          members.field(name, "working").field("last_update", lastUpdate.toString());
+          members.field(name, "working").field("last_update", lastUpdate);
       case ConsensusThread.Stopped() -> members.field(name, "stopped");
       case ConsensusThread.StoppedWithError(var error) ->
           members.field(name, "stopped_with_err").field("err", error);
@@ -101,79 +84,23 @@ public final class ClusterStatusWriter {
   /** Writes the replicas, transfers and resharding of a collection. */
   public static void collection(CollectionClusterInfo collection, JsonGenerator out)
       throws IOException {
+    var transfers = collection.transfers().stream().map(one -> transfer(collection, one)).toList();
+    var resharding = collection.resharding();
     JsonObjectWriter.object(
         out,
-        all -> {
-          all.field("peer_id", collection.self().value())
-              .field("shard_count", collection.shardCount());
-          out.writeArrayFieldStart("local_shards");
-          for (var shard : collection.local()) {
-            JsonObjectWriter.object(
-                out,
-                one ->
-                    one.field("shard_id", shard.shard())
-                        .optional("shard_key", shard.key())
-                        .field("points_count", shard.points())
-                        .field("state", shard.state().label()));
-          }
-          out.writeEndArray();
-          out.writeArrayFieldStart("remote_shards");
-          for (var shard : collection.remote()) {
-            JsonObjectWriter.object(
-                out,
-                one ->
-                    one.field("shard_id", shard.shard())
-                        .optional("shard_key", shard.key())
-                        .field("peer_id", shard.peer().value())
-                        .field("state", shard.state().label()));
-          }
-          out.writeEndArray();
-          out.writeArrayFieldStart("shard_transfers");
-          for (var transfer : collection.transfers()) {
-            var progress = collection.progress().get(transfer.number());
-            JsonObjectWriter.object(
-                out,
-                one -> {
-                  transfer(transfer, one);
-                  one.optional("comment", progress == null ? null : progress.comment());
-                });
-          }
-          out.writeEndArray();
-          var resharding = collection.resharding();
-          if (resharding != null) {
-            out.writeArrayFieldStart("resharding_operations");
-            JsonObjectWriter.object(out, one -> resharding(resharding, one));
-            out.writeEndArray();
-          }
-          var rollback = collection.rollback();
-          if (rollback != null) {
-            out.writeFieldName("resharding_rollback");
-            JsonObjectWriter.object(out, one -> resharding(rollback, one));
-          }
-        });
+        all ->
+            all.field("peer_id", collection.self())
+                .field("shard_count", collection.shardCount())
+                .field("local_shards", collection.local())
+                .field("remote_shards", collection.remote())
+                .field("shard_transfers", transfers)
+                .optional("resharding_operations", resharding == null ? null : List.of(resharding))
+                .optional("resharding_rollback", collection.rollback()));
   }
 
-  static void resharding(ReshardingInfo resharding, JsonObjectWriter members) throws IOException {
-    members
-        .field("uuid", resharding.uuid().toString())
-        .field("direction", resharding.direction())
-        .field("shard_id", resharding.shardId())
-        .field("peer_id", resharding.peerId())
-        .field("shard_key", resharding.shardKey());
-    if (resharding.shardIds() != null) {
-      members.integers(
-          "shard_ids", resharding.shardIds().stream().mapToInt(Integer::intValue).toArray());
-    }
-  }
-
-  static void transfer(TransferInfo transfer, JsonObjectWriter members) throws IOException {
-    members
-        .field("shard_id", transfer.shardId())
-        .optional("to_shard_id", transfer.toShardId())
-        .field("from", transfer.from())
-        .field("to", transfer.to())
-        .field("sync", transfer.sync())
-        .field("method", transfer.method().label());
+  private static Transfer transfer(CollectionClusterInfo collection, TransferInfo transfer) {
+    var progress = collection.progress().get(transfer.number());
+    return new Transfer(transfer, progress == null ? null : progress.comment());
   }
 
   /** Writes the telemetry collected from all peers. */
@@ -199,7 +126,7 @@ public final class ClusterStatusWriter {
             one -> {
               one.field("id", collection.getKey());
               if (level >= SHARDS_LEVEL) {
-                shards(collection.getValue(), one);
+                one.array("shards", collection.getValue(), ClusterStatusWriter::shard);
               }
             });
       }
@@ -208,59 +135,33 @@ public final class ClusterStatusWriter {
 
   private static void peers(ClusterTelemetry telemetry, JsonObjectWriter members)
       throws IOException {
-    members.field("enabled", true).field("number_of_peers", telemetry.peers().size());
-    members.object(
-        "peers",
-        peers -> {
-          for (var peer : telemetry.peers().entrySet()) {
-            peers.object(peer.getKey().toString(), one -> peer(peer.getValue(), one));
-          }
-        });
+    members
+        .field("enabled", true)
+        .field("number_of_peers", telemetry.peers().size())
+        .map("peers", telemetry.peers(), ClusterStatusWriter::peer);
   }
 
-  private static void shards(List<ClusterTelemetry.Shard> shards, JsonObjectWriter members)
+  private static void shard(ClusterTelemetry.Shard shard, JsonObjectWriter members)
       throws IOException {
-    var out = members.out();
-    out.writeArrayFieldStart("shards");
-    for (var shard : shards) {
-      JsonObjectWriter.object(
-          out,
-          one -> {
-            one.field("id", shard.id()).optional("key", shard.key());
-            out.writeArrayFieldStart("replicas");
-            for (var replica : shard.replicas()) {
-              JsonObjectWriter.object(out, written -> replica(replica, written));
-            }
-            out.writeEndArray();
-          });
-    }
-    out.writeEndArray();
+    members
+        .field("id", shard.id())
+        .optional("key", shard.key())
+        .array("replicas", shard.replicas(), ClusterStatusWriter::replica);
   }
 
   private static void replica(ClusterTelemetry.Replica replica, JsonObjectWriter members)
       throws IOException {
     members
-        .field("peer_id", replica.peer().value())
-        .field("state", replica.state().label())
+        .field("peer_id", replica.peer())
+        .field("state", replica.state())
         .field("status", replica.status())
         .field("total_optimized_points", replica.optimizedPoints())
         .field("vectors_size_bytes", replica.vectorsBytes())
         .field("payloads_size_bytes", replica.payloadsBytes())
         .field("num_points", replica.points())
         .field("num_vectors", replica.vectors())
-        .object(
-            "num_vectors_by_name",
-            names -> {
-              for (var name :
-                  replica.vectorsByName().entrySet().stream()
-                      .sorted(Comparator.comparing(Map.Entry::getKey))
-                      .toList()) {
-                names.field(name.getKey(), name.getValue());
-              }
-            });
-    if (replica.history() != null) {
-      history(replica.history(), members);
-    }
+        .field("num_vectors_by_name", new TreeMap<>(replica.vectorsByName()))
+        .optional("history", replica.history(), ClusterStatusWriter::history);
   }
 
   /**
@@ -268,37 +169,30 @@ public final class ClusterStatusWriter {
    * the replica's first operation, and has one entry afterwards.
    */
   static void history(VersionVectorSummary history, JsonObjectWriter members) throws IOException {
-    members.object(
-        "history",
-        fields -> {
-          var out = fields.field("version", history.version()).out();
-          out.writeArrayFieldStart("generations");
-          if (history.version() > 0) {
-            JsonObjectWriter.object(
-                out, one -> one.field("id", history.generation().toString()).field("start", 0));
-          }
-          out.writeEndArray();
-        });
+    List<UUID> generations = history.version() > 0 ? List.of(history.generation()) : List.of();
+    members
+        .field("version", history.version())
+        .array("generations", generations, (id, one) -> one.field("id", id).field("start", 0));
   }
 
   private static void peer(ClusterTelemetry.Peer peer, JsonObjectWriter members)
       throws IOException {
-    members.field("uri", peer.uri()).field("responsive", peer.details().isPresent());
-    if (peer.details().isEmpty()) {
-      members.field("details", null);
-      return;
-    }
-    var details = peer.details().get();
+    members
+        .field("uri", peer.uri())
+        .field("responsive", peer.details().isPresent())
+        .object("details", peer.details().orElse(null), ClusterStatusWriter::details);
+  }
+
+  private static void details(ClusterTelemetry.Details details, JsonObjectWriter members)
+      throws IOException {
     var raft = details.raft();
-    members.object(
-        "details",
-        one ->
-            one.field("version", details.version())
-                .field("role", role(raft))
-                .field("is_voter", raft.isVoter())
-                .field("term", raft.term())
-                .field("commit", raft.commit())
-                .field("num_pending_operations", raft.pendingOperations())
-                .object("consensus_thread_status", thread -> thread(details.thread(), thread)));
+    members
+        .field("version", details.version())
+        .field("role", role(raft))
+        .field("is_voter", raft.isVoter())
+        .field("term", raft.term())
+        .field("commit", raft.commit())
+        .field("num_pending_operations", raft.pendingOperations())
+        .object("consensus_thread_status", details.thread(), ClusterStatusWriter::thread);
   }
 }

@@ -1,11 +1,11 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.sampo.cluster.api.collections.Alias;
 import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.FieldSchema;
@@ -13,27 +13,17 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** Writes collection info, collection lists and aliases as JSON. */
+/** Writes a collection's info, payload indexes, shard keys and point count as JSON. */
 public final class CollectionInfoWriter {
+  private record UpdateQueue(long length, @Nullable Long deferredPoints) {}
+
   private CollectionInfoWriter() {}
-
-  public static void names(List<String> names, JsonGenerator out) throws IOException {
-    out.writeStartObject();
-    out.writeArrayFieldStart("collections");
-    for (var name : names) {
-      JsonObjectWriter.object(out, collection -> collection.field("name", name));
-    }
-    out.writeEndArray();
-    out.writeEndObject();
-  }
-
-  public static void exists(boolean exists, JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(out, response -> response.field("exists", exists));
-  }
 
   public static void count(long count, JsonGenerator out) throws IOException {
     JsonObjectWriter.object(out, response -> response.field("count", count));
@@ -43,86 +33,45 @@ public final class CollectionInfoWriter {
   public static void shardKeys(
       Optional<List<ShardKey>> keys, Function<ShardKey, List<PeerId>> placement, JsonGenerator out)
       throws IOException {
-    out.writeStartObject();
-    if (keys.isPresent()) {
-      out.writeArrayFieldStart("shard_keys");
-      for (var key : keys.get()) {
-        var peers = placement.apply(key);
-        JsonObjectWriter.object(
-            out,
-            one -> {
-              one.field("key", key);
-              if (!peers.isEmpty()) {
-                out.writeFieldName("placement");
-                out.writeArray(peers.stream().mapToLong(PeerId::value).toArray(), 0, peers.size());
-              }
-            });
-      }
-      out.writeEndArray();
-    }
-    out.writeEndObject();
-  }
-
-  public static void aliases(List<Alias> aliases, JsonGenerator out) throws IOException {
-    out.writeStartObject();
-    out.writeArrayFieldStart("aliases");
-    for (var alias : aliases) {
-      JsonObjectWriter.object(
-          out,
-          one ->
-              one.field("alias_name", alias.name()).field("collection_name", alias.collection()));
-    }
-    out.writeEndArray();
-    out.writeEndObject();
-  }
-
-  public static void info(CollectionInfo info, JsonGenerator out) throws IOException {
     JsonObjectWriter.object(
         out,
         all -> {
-          all.field("status", info.status());
-          if (info.optimizerError() == null) {
-            all.field("optimizer_status", "ok");
-          } else {
-            all.object("optimizer_status", error -> error.field("error", info.optimizerError()));
-          }
-          warnings(info.warnings(), out);
-          all.field("indexed_vectors_count", info.indexedVectorsCount())
-              .field("points_count", info.pointsCount())
-              .field("segments_count", info.segmentsCount());
-          out.writeFieldName("config");
-          CollectionConfigWriter.write(info.config(), out);
-          all.object(
-              "payload_schema",
-              fields -> {
-                for (var field : info.payloadSchema().entrySet()) {
-                  fields.object(field.getKey().text(), index -> index(field.getValue(), index));
-                }
-              });
-          all.object(
-              "update_queue",
-              queue ->
-                  queue
-                      .field("length", info.updateQueueLength())
-                      .optional("deferred_points", info.defers() ? info.deferredPoints() : null));
-          var created = info.config().params().createdMicros();
-          if (created != null) {
-            all.field("created_at", Instant.EPOCH.plus(created, ChronoUnit.MICROS).toString());
+          if (keys.isPresent()) {
+            all.array(
+                "shard_keys",
+                keys.get(),
+                (key, one) -> one.field("key", key).unlessEmpty("placement", placement.apply(key)));
           }
         });
   }
 
-  private static void warnings(List<String> messages, JsonGenerator out) throws IOException {
-    if (messages.isEmpty()) {
-      return;
+  public static void info(CollectionInfo info, JsonGenerator out) throws IOException {
+    JsonObjectWriter.object(out, all -> info(info, all));
+  }
+
+  private static void info(CollectionInfo info, JsonObjectWriter members) throws IOException {
+    var warnings = info.warnings().stream().map(message -> Map.of("message", message)).toList();
+    members
+        .field("status", info.status())
+        .field("optimizer_status", optimizerStatus(info.optimizerError()))
+        .unlessEmpty("warnings", warnings)
+        .field("indexed_vectors_count", info.indexedVectorsCount())
+        .field("points_count", info.pointsCount())
+        .field("segments_count", info.segmentsCount())
+        .object("config", info.config(), CollectionConfigWriter::write)
+        .map("payload_schema", info.payloadSchema(), JsonPath::text, CollectionInfoWriter::index)
+        .field(
+            "update_queue",
+            new UpdateQueue(
+                info.updateQueueLength(), info.defers() ? info.deferredPoints() : null));
+    var created = info.config().params().createdMicros();
+    if (created != null) {
+      members.field("created_at", Instant.EPOCH.plus(created, ChronoUnit.MICROS));
     }
-    out.writeArrayFieldStart("warnings");
-    for (var message : messages) {
-      out.writeStartObject();
-      out.writeStringField("message", message);
-      out.writeEndObject();
-    }
-    out.writeEndArray();
+  }
+
+  static Object optimizerStatus(@Nullable String error) {
+    return error == null ? "ok" : Map.of("error", error);
   }
 
   /** Returns a payload index as the {@code field_schema} of the request that creates it. */
@@ -136,7 +85,7 @@ public final class CollectionInfoWriter {
     var schema = index.schema();
     members.field("data_type", schema.type());
     if (schema.withParams()) {
-      members.object("params", params -> params(schema, params));
+      members.object("params", schema, CollectionInfoWriter::params);
     }
     members.field("points", index.points());
   }
@@ -176,43 +125,20 @@ public final class CollectionInfoWriter {
         .optional("lowercase", text.lowercase())
         .optional("ascii_folding", text.asciiFolding())
         .optional("phrase_matching", text.phraseMatching());
-    if (text.stopwords() != null) {
-      stopwords(text.stopwords(), members);
-    }
-    var stemmer = text.stemmer();
-    if (stemmer != null) {
-      members.object(
-          "stemmer",
-          given -> given.field("type", stemmer.type()).optional("language", stemmer.language()));
-    }
-    if (text.ranks()) {
-      members.object("scoring", given -> given.field("type", "bm25"));
-    }
-  }
-
-  private static void stopwords(FieldSchema.Stopwords stopwords, JsonObjectWriter members)
-      throws IOException {
-    if (stopwords.shortForm()) {
+    var stopwords = text.stopwords();
+    if (stopwords != null && stopwords.shortForm()) {
       members.field("stopwords", stopwords.languages().getFirst());
-      return;
+    } else {
+      members.optional(
+          "stopwords",
+          stopwords,
+          (words, given) ->
+              given
+                  .unlessEmpty("languages", words.languages())
+                  .unlessEmpty("custom", words.custom()));
     }
-    members.object(
-        "stopwords",
-        given -> {
-          words(given, "languages", stopwords.languages());
-          words(given, "custom", stopwords.custom());
-        });
-  }
-
-  private static void words(JsonObjectWriter members, String name, List<String> words)
-      throws IOException {
-    if (words.isEmpty()) {
-      return;
-    }
-    members.out().writeArrayFieldStart(name);
-    for (var word : words) {
-      members.out().writeString(word);
-    }
-    members.out().writeEndArray();
+    members
+        .optional("stemmer", text.stemmer())
+        .optional("scoring", text.ranks() ? Map.of("type", "bm25") : null);
   }
 }

@@ -1,13 +1,12 @@
 package io.sampo.http.json.response;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.sampo.cluster.api.cluster.ReshardingInfo;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Local;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Remote;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry.Shard;
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
-import io.sampo.http.json.JsonEnumNames;
-import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
@@ -26,23 +25,31 @@ final class CollectionTelemetryWriter {
   private static final int SHARDS_LEVEL = 3;
   private static final int SEGMENTS_LEVEL = 4;
 
+  private final int level;
   private final TelemetryAnonymizationMode anonymity;
 
-  CollectionTelemetryWriter(TelemetryAnonymizationMode anonymity) {
+  private record Resharding(String stage, @JsonUnwrapped ReshardingInfo operation) {}
+
+  CollectionTelemetryWriter(int level, TelemetryAnonymizationMode anonymity) {
+    this.level = level;
     this.anonymity = anonymity;
   }
 
   /** Writes one collection; below detail level 2, only a summary. */
-  void write(CollectionTelemetry collection, int level, JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          if (level < CONFIG_LEVEL) {
-            summary(collection, all);
-          } else {
-            whole(collection, level, all);
-          }
-        });
+  void write(CollectionTelemetry collection, JsonObjectWriter members) throws IOException {
+    if (level < CONFIG_LEVEL) {
+      summary(collection, members);
+    } else {
+      whole(collection, members);
+    }
+  }
+
+  void snapshots(CollectionTelemetry collection, JsonObjectWriter members) throws IOException {
+    members
+        .field("id", anonymity.name(collection.name()))
+        .field("running_snapshots", collection.snapshots().creating())
+        .field("running_snapshot_recovery", collection.snapshots().restoring())
+        .field("total_snapshot_creations", collection.snapshots().created());
   }
 
   private void summary(CollectionTelemetry collection, JsonObjectWriter members)
@@ -52,57 +59,34 @@ final class CollectionTelemetryWriter {
             .flatMap(local -> local.stats().vectorsByName().values().stream())
             .mapToLong(Long::longValue)
             .sum();
-    members.field("vectors", anonymity.count(vectors));
     var fault =
         collection.local().stream()
             .map(local -> local.info().optimizerError())
             .filter(error -> error != null)
             .findFirst();
-    optimizers("optimizers_status", fault.orElse(null), members);
-    members.object(
-        "params", params -> CollectionConfigWriter.params(config(collection).params(), params));
+    members
+        .field("vectors", anonymity.count(vectors))
+        .field("optimizers_status", CollectionInfoWriter.optimizerStatus(fault.orElse(null)))
+        .object("params", config(collection).params(), CollectionConfigWriter::params);
   }
 
-  private static void optimizers(String name, @Nullable String fault, JsonObjectWriter members)
-      throws IOException {
-    if (fault == null) {
-      members.field(name, "ok");
-    } else {
-      members.object(name, status -> status.field("error", fault));
-    }
-  }
-
-  private void whole(CollectionTelemetry collection, int level, JsonObjectWriter members)
-      throws IOException {
+  private void whole(CollectionTelemetry collection, JsonObjectWriter members) throws IOException {
     members
         .field("id", anonymity.name(collection.name()))
-        .optional("init_time_ms", collection.opening().map(time -> time.toMillis()).orElse(null));
-    var out = members.out();
-    out.writeFieldName("config");
-    CollectionConfigWriter.telemetry(config(collection), out);
+        .optional("init_time_ms", collection.opening().map(time -> time.toMillis()).orElse(null))
+        .object("config", config(collection), CollectionConfigWriter::telemetry);
     if (level < SHARDS_LEVEL) {
       return;
     }
-    out.writeArrayFieldStart("shards");
-    for (var shard : collection.shards()) {
-      JsonObjectWriter.object(out, one -> shard(collection, shard, level, one));
-    }
-    out.writeEndArray();
-    out.writeArrayFieldStart("transfers");
-    for (var transfer : collection.transfers()) {
-      JsonObjectWriter.object(out, one -> ClusterStatusWriter.transfer(transfer, one));
-    }
-    out.writeEndArray();
-    out.writeArrayFieldStart("resharding");
     var resharding = collection.resharding();
-    if (resharding != null && !resharding.rollsBack()) {
-      JsonObjectWriter.object(
-          out,
-          one ->
-              ClusterStatusWriter.resharding(
-                  resharding.operation(), one.field("stage", resharding.stage())));
-    }
-    out.writeEndArray();
+    members
+        .array("shards", collection.shards(), (shard, one) -> shard(collection, shard, one))
+        .field("transfers", collection.transfers())
+        .field(
+            "resharding",
+            resharding == null || resharding.rollsBack()
+                ? List.of()
+                : List.of(new Resharding(resharding.stage(), resharding.operation())));
   }
 
   /** Returns the collection's configuration, without user-defined names if anonymization is on. */
@@ -142,30 +126,17 @@ final class CollectionTelemetryWriter {
     return all;
   }
 
-  private void shard(
-      CollectionTelemetry collection, Shard shard, int level, JsonObjectWriter members)
+  private void shard(CollectionTelemetry collection, Shard shard, JsonObjectWriter members)
       throws IOException {
-    members.field("id", shard.id()).field("key", key(shard.key()));
-    if (shard.local().isPresent()) {
-      members.object(
-          "local", local -> local(collection, shard.id(), shard.local().get(), level, local));
-    } else {
-      members.field("local", null);
-    }
-    var out = members.out();
-    out.writeArrayFieldStart("remote");
-    for (var remote : shard.remote()) {
-      JsonObjectWriter.object(out, one -> remote(shard.id(), remote, level, one));
-    }
-    out.writeEndArray();
     members
+        .field("id", shard.id())
+        .field("key", key(shard.key()))
         .object(
-            "replicate_states",
-            states -> {
-              for (var state : shard.states().entrySet()) {
-                states.field(state.getKey().toString(), state.getValue().label());
-              }
-            })
+            "local",
+            shard.local().orElse(null),
+            (local, one) -> local(collection, shard.id(), local, one))
+        .array("remote", shard.remote(), (remote, one) -> remote(shard.id(), remote, one))
+        .field("replicate_states", shard.states())
         .object(
             "partial_snapshot",
             partial ->
@@ -181,25 +152,24 @@ final class CollectionTelemetryWriter {
         : anonymity.name(key.toString());
   }
 
-  private static void remote(int shard, Remote remote, int level, JsonObjectWriter members)
-      throws IOException {
+  private void remote(int shard, Remote remote, JsonObjectWriter members) throws IOException {
     members
         .field("shard_id", shard)
-        .field("peer_id", remote.peer().value())
+        .field("peer_id", remote.peer())
         .object(
             "searches", searches -> TelemetryWriter.durations(remote.searches(), level, searches))
         .object("updates", updates -> TelemetryWriter.durations(remote.updates(), level, updates));
   }
 
   private void local(
-      CollectionTelemetry collection, int shard, Local local, int level, JsonObjectWriter members)
+      CollectionTelemetry collection, int shard, Local local, JsonObjectWriter members)
       throws IOException {
     var info = local.info();
     ShardStats stats = local.stats();
     var byName = stats.vectorsByName();
     members
         .field("variant_name", "local shard")
-        .field("status", status(info.status()))
+        .field("status", info.status())
         .field("total_optimized_points", anonymity.count(stats.optimizations().points()))
         .field("vectors_size_bytes", anonymity.count(stats.vectorBytes()))
         .field("payloads_size_bytes", anonymity.count(stats.payloadBytes()))
@@ -209,18 +179,13 @@ final class CollectionTelemetryWriter {
             anonymity.count(byName.values().stream().mapToLong(Long::longValue).sum()))
         .object("num_vectors_by_name", names -> byName(collection, byName, names));
     if (level >= SEGMENTS_LEVEL) {
-      var out = members.out();
-      out.writeArrayFieldStart("segments");
-      var writer = new SegmentTelemetryWriter(anonymity);
-      for (var segment : stats.segments()) {
-        JsonObjectWriter.object(out, one -> writer.write(collection.name(), shard, segment, one));
-      }
-      out.writeEndArray();
+      var writer = new SegmentTelemetryWriter(collection.name(), shard, anonymity);
+      members.array("segments", stats.segments(), writer::write);
     }
-    members.object("optimizations", all -> optimizations(collection, shard, local, level, all));
+    members.object("optimizations", all -> optimizations(collection, shard, local, all));
     members.field("async_scorer", false);
     if (anonymity == TelemetryAnonymizationMode.NONE) {
-      ClusterStatusWriter.history(local.history(), members);
+      members.object("history", local.history(), ClusterStatusWriter::history);
     }
     if (level >= SEGMENTS_LEVEL) {
       members.object(
@@ -247,24 +212,19 @@ final class CollectionTelemetryWriter {
     }
   }
 
-  private static String status(CollectionInfo.Status status) {
-    return JsonEnumNames.of(status);
-  }
-
   private void optimizations(
-      CollectionTelemetry collection, int shard, Local local, int level, JsonObjectWriter members)
+      CollectionTelemetry collection, int shard, Local local, JsonObjectWriter members)
       throws IOException {
-    optimizers("status", local.info().optimizerError(), members);
+    members.field("status", CollectionInfoWriter.optimizerStatus(local.info().optimizerError()));
     var done = local.stats().optimizations();
     members.object(
         "optimizations",
         all ->
             all.field("count", done.count())
                 .field("total_duration_micros", done.total().toNanos() / 1000)
-                .optional("last_responded", done.last() == null ? null : done.last().toString()));
+                .optional("last_responded", done.last()));
     if (level >= SEGMENTS_LEVEL) {
-      OptimizerStatusJsonWriter.log(
-          collection.name(), shard, local.stats().optimizer(), members.out());
+      OptimizerStatusJsonWriter.log(collection.name(), shard, local.stats().optimizer(), members);
     }
   }
 

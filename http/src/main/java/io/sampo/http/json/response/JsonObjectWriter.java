@@ -1,12 +1,19 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.JsonEnumNames;
-import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.Distance;
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the fields of a JSON object, either omitting or keeping {@code null} values. */
+/**
+ * Writes a JSON object that no record describes, because its fields depend on the request or come
+ * from several records. The value of a field is anything that {@link ApiJson} binds.
+ */
 final class JsonObjectWriter {
   private final JsonGenerator out;
 
@@ -19,6 +26,12 @@ final class JsonObjectWriter {
     void write(JsonObjectWriter members) throws IOException;
   }
 
+  /** Writes the fields of the object that stands for an item. */
+  @FunctionalInterface
+  interface ItemWriter<T> {
+    void write(T item, JsonObjectWriter members) throws IOException;
+  }
+
   /** Writes a JSON object whose fields {@code writer} supplies. */
   static void object(JsonGenerator out, Writer writer) throws IOException {
     out.writeStartObject();
@@ -27,10 +40,16 @@ final class JsonObjectWriter {
   }
 
   JsonObjectWriter optional(String name, @Nullable Object value) throws IOException {
-    if (value != null) {
-      field(name, value);
-    }
-    return this;
+    return value == null ? this : field(name, value);
+  }
+
+  <T> JsonObjectWriter optional(String name, @Nullable T item, ItemWriter<T> writer)
+      throws IOException {
+    return item == null ? this : object(name, item, writer);
+  }
+
+  JsonObjectWriter unlessEmpty(String name, Collection<?> values) throws IOException {
+    return values.isEmpty() ? this : field(name, values);
   }
 
   /** Writes a field even if its value is {@code null}. */
@@ -39,28 +58,50 @@ final class JsonObjectWriter {
     switch (value) {
       case null -> out.writeNull();
       case String text -> out.writeString(text);
-      case Boolean bool -> out.writeBoolean(bool);
-      case Integer number -> out.writeNumber(number);
       case Long number -> out.writeNumber(number);
-      case Double number -> out.writeNumber(number);
-      case Float number -> out.writeNumber(number);
-      case ShardKey.Name(var word) -> out.writeString(word);
-      case ShardKey.Num(var number) -> PointJsonWriter.unsigned(number, out);
-      case Enum<?> word -> out.writeString(JsonEnumNames.of(word));
-      default -> throw new IllegalArgumentException("no member: " + value.getClass());
+      case Distance distance -> out.writeString(JsonEnumNames.of(distance));
+      default -> ApiJson.write(value, out);
     }
-    return this;
-  }
-
-  JsonObjectWriter integers(String name, int[] values) throws IOException {
-    out.writeFieldName(name);
-    out.writeArray(values, 0, values.length);
     return this;
   }
 
   JsonObjectWriter object(String name, Writer writer) throws IOException {
     out.writeFieldName(name);
     object(out, writer);
+    return this;
+  }
+
+  /** Writes the item as an object, or {@code null} if there is none. */
+  <T> JsonObjectWriter object(String name, @Nullable T item, ItemWriter<T> writer)
+      throws IOException {
+    return item == null ? field(name, null) : object(name, members -> writer.write(item, members));
+  }
+
+  /** Writes an array with an object for each item. */
+  <T> JsonObjectWriter array(String name, Collection<T> items, ItemWriter<T> writer)
+      throws IOException {
+    out.writeArrayFieldStart(name);
+    for (var item : items) {
+      object(out, members -> writer.write(item, members));
+    }
+    out.writeEndArray();
+    return this;
+  }
+
+  /** Writes an object that has an object for each entry, under the text of its key. */
+  <V> JsonObjectWriter map(String name, Map<?, V> entries, ItemWriter<V> writer)
+      throws IOException {
+    return map(name, entries, Object::toString, writer);
+  }
+
+  <K, V> JsonObjectWriter map(
+      String name, Map<K, V> entries, Function<K, String> key, ItemWriter<V> writer)
+      throws IOException {
+    out.writeObjectFieldStart(name);
+    for (var entry : entries.entrySet()) {
+      object(key.apply(entry.getKey()), entry.getValue(), writer);
+    }
+    out.writeEndObject();
     return this;
   }
 

@@ -19,7 +19,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +73,8 @@ public final class OptimizerStatusJsonWriter {
   /** An item of an optimizer report, with the shard that it belongs to. */
   private record ShardItem<T>(int shard, T what) {}
 
+  private record Segment(UUID uuid, long pointsCount) {}
+
   private <T> List<ShardItem<T>> each(Function<OptimizerReport, List<T>> list) {
     var items = new ArrayList<ShardItem<T>>();
     all.shards()
@@ -80,34 +84,23 @@ public final class OptimizerStatusJsonWriter {
   }
 
   public void write(JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(
-        out,
-        members -> {
-          members.object("summary", this::summary);
-          optimizations("running", each(OptimizerReport::running), out);
-          if (parts.contains(Part.QUEUED)) {
-            out.writeArrayFieldStart("queued");
-            for (var queued : each(OptimizerReport::queued)) {
-              JsonObjectWriter.object(
-                  out,
-                  one -> {
-                    one.field("optimizer", optimizer(queued.what().reason()));
-                    segments("segments", queued.shard(), queued.what().segments(), out);
-                  });
-            }
-            out.writeEndArray();
-          }
-          if (parts.contains(Part.COMPLETED)) {
-            optimizations("completed", completed(), out);
-          }
-          if (parts.contains(Part.IDLE_SEGMENTS)) {
-            out.writeArrayFieldStart("idle_segments");
-            for (var idle : each(OptimizerReport::idle)) {
-              segment(idle.shard(), idle.what(), out);
-            }
-            out.writeEndArray();
-          }
-        });
+    JsonObjectWriter.object(out, this::sections);
+  }
+
+  private void sections(JsonObjectWriter members) throws IOException {
+    members
+        .object("summary", this::summary)
+        .array("running", each(OptimizerReport::running), this::optimization);
+    if (parts.contains(Part.QUEUED)) {
+      members.array("queued", each(OptimizerReport::queued), this::queued);
+    }
+    if (parts.contains(Part.COMPLETED)) {
+      members.array("completed", completed(), this::optimization);
+    }
+    if (parts.contains(Part.IDLE_SEGMENTS)) {
+      var idle = each(OptimizerReport::idle).stream().map(one -> segment(one.shard(), one.what()));
+      members.field("idle_segments", idle.toList());
+    }
   }
 
   private void summary(JsonObjectWriter members) throws IOException {
@@ -132,77 +125,58 @@ public final class OptimizerStatusJsonWriter {
     return one.ended() == null ? Instant.MAX : one.ended();
   }
 
-  private void optimizations(String name, List<ShardItem<Optimization>> list, JsonGenerator out)
+  private void queued(ShardItem<OptimizerReport.Queued> item, JsonObjectWriter members)
       throws IOException {
-    out.writeArrayFieldStart(name);
-    for (var items : list) {
-      var one = items.what();
-      JsonObjectWriter.object(
-          out,
-          members -> {
-            members
-                .field("uuid", id(items.shard(), one.segment()))
-                .field("optimizer", optimizer(one.reason()));
-            status(one.outcome(), members);
-            segments("segments", items.shard(), one.segments(), out);
-            members.object(
-                "progress",
-                progress -> {
-                  times("Segment Optimizing", one.started(), one.ended(), progress);
-                  out.writeArrayFieldStart("children");
-                  for (var stage : one.stages()) {
-                    JsonObjectWriter.object(out, child -> stage(stage, child));
-                  }
-                  out.writeEndArray();
-                });
-          });
-    }
-    out.writeEndArray();
+    members
+        .field("optimizer", optimizer(item.what().reason()))
+        .field("segments", segments(item.shard(), item.what().segments()));
+  }
+
+  private void optimization(ShardItem<Optimization> item, JsonObjectWriter members)
+      throws IOException {
+    var one = item.what();
+    members
+        .field("uuid", SegmentTelemetryWriter.id(all.collection(), item.shard(), one.segment()))
+        .field("optimizer", optimizer(one.reason()))
+        .field("status", status(one.outcome()))
+        .field("segments", segments(item.shard(), one.segments()))
+        .object(
+            "progress",
+            progress -> {
+              times("Segment Optimizing", one.started(), one.ended(), progress);
+              progress.array("children", one.stages(), OptimizerStatusJsonWriter::stage);
+            });
   }
 
   /** Writes a shard's optimizations in the telemetry format, newest first. */
-  static void log(String collection, int shard, OptimizerReport report, JsonGenerator out)
+  static void log(String collection, int shard, OptimizerReport report, JsonObjectWriter members)
       throws IOException {
-    out.writeArrayFieldStart("log");
     var all = new ArrayList<>(report.running());
     all.addAll(report.completed());
-    for (var one : all) {
-      JsonObjectWriter.object(
-          out,
-          members -> {
-            members
-                .field("name", optimizer(one.reason()))
-                .field(
-                    "uuid", SegmentTelemetryWriter.id(collection, shard, one.segment()).toString());
-            out.writeArrayFieldStart("segment_ids");
-            for (var segment : one.segments()) {
-              out.writeNumber(segment.number());
-            }
-            out.writeEndArray();
-            out.writeArrayFieldStart("segment_uuids");
-            for (var segment : one.segments()) {
-              out.writeString(
-                  SegmentTelemetryWriter.id(collection, shard, segment.number()).toString());
-            }
-            out.writeEndArray();
-            status(one.outcome(), members);
-            members
-                .field("start_at", one.started().toString())
-                .optional("end_at", one.ended() == null ? null : one.ended().toString());
-          });
-    }
-    out.writeEndArray();
+    Function<Integer, UUID> uuid = number -> SegmentTelemetryWriter.id(collection, shard, number);
+    members.array(
+        "log",
+        all,
+        (one, entry) -> {
+          var numbers = one.segments().stream().map(SegmentSize::number).toList();
+          entry
+              .field("name", optimizer(one.reason()))
+              .field("uuid", uuid.apply(one.segment()))
+              .field("segment_ids", numbers)
+              .field("segment_uuids", numbers.stream().map(uuid).toList())
+              .field("status", status(one.outcome()))
+              .field("start_at", one.started())
+              .optional("end_at", one.ended());
+        });
   }
 
-  private static void status(Outcome outcome, JsonObjectWriter members) throws IOException {
-    switch (outcome) {
-      case Outcome.Running _ -> members.field("status", "optimizing");
-      case Outcome.Done _ -> members.field("status", "done");
-      case Outcome.Cancelled(var reason) ->
-          members.object("status", status -> status.field("cancelled", reason));
-      case Outcome.Failed(var error) ->
-          members.object("status", status -> status.field("error", error));
-    }
+  private static Object status(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Running _ -> "optimizing";
+      case Outcome.Done _ -> "done";
+      case Outcome.Cancelled(var reason) -> Map.of("cancelled", reason);
+      case Outcome.Failed(var error) -> Map.of("error", error);
+    };
   }
 
   private static void stage(Stage stage, JsonObjectWriter members) throws IOException {
@@ -215,32 +189,21 @@ public final class OptimizerStatusJsonWriter {
   private static void times(
       String name, Instant started, @Nullable Instant ended, JsonObjectWriter members)
       throws IOException {
-    members.field("name", name).field("started_at", started.toString());
+    members.field("name", name).field("started_at", started);
     if (ended != null) {
       members
-          .field("finished_at", ended.toString())
+          .field("finished_at", ended)
           .field("duration_sec", Duration.between(started, ended).toNanos() / 1e9);
     }
   }
 
-  private void segments(String name, int shard, List<SegmentSize> segments, JsonGenerator out)
-      throws IOException {
-    out.writeArrayFieldStart(name);
-    for (var segment : segments) {
-      segment(shard, segment, out);
-    }
-    out.writeEndArray();
+  private List<Segment> segments(int shard, List<SegmentSize> segments) {
+    return segments.stream().map(one -> segment(shard, one)).toList();
   }
 
-  private void segment(int shard, SegmentSize segment, JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(
-        out,
-        one ->
-            one.field("uuid", id(shard, segment.number())).field("points_count", segment.points()));
-  }
-
-  private String id(int shard, int segment) {
-    return SegmentTelemetryWriter.id(all.collection(), shard, segment).toString();
+  private Segment segment(int shard, SegmentSize segment) {
+    return new Segment(
+        SegmentTelemetryWriter.id(all.collection(), shard, segment.number()), segment.points());
   }
 
   private static String name(Work work) {

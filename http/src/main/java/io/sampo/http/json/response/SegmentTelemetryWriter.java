@@ -1,12 +1,14 @@
 package io.sampo.http.json.response;
 
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
-import io.sampo.http.json.JsonEnumNames;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.shard.ShardStats.FieldIndexStats;
 import io.sampo.storage.shard.ShardStats.GraphStats;
 import io.sampo.storage.shard.ShardStats.SegmentStats;
 import io.sampo.storage.shard.ShardStats.VectorStats;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -14,41 +16,39 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes the per-segment part of the telemetry. */
 final class SegmentTelemetryWriter {
+  private final String collection;
+  private final int shard;
   private final TelemetryAnonymizationMode anonymity;
 
-  SegmentTelemetryWriter(TelemetryAnonymizationMode anonymity) {
+  SegmentTelemetryWriter(String collection, int shard, TelemetryAnonymizationMode anonymity) {
+    this.collection = collection;
+    this.shard = shard;
     this.anonymity = anonymity;
   }
 
   /** Writes one segment of a local replica. */
-  void write(String collection, int shard, SegmentStats segment, JsonObjectWriter members)
-      throws IOException {
+  void write(SegmentStats segment, JsonObjectWriter members) throws IOException {
     members
-        .object("info", info -> info(id(collection, shard, segment.number()), segment, info))
-        .object("config", config -> config(segment, config));
-    var out = members.out();
-    out.writeArrayFieldStart("vector_index_searches");
-    out.writeEndArray();
-    out.writeArrayFieldStart("payload_field_indices");
-    for (var index : segment.fieldIndexes().entrySet()) {
-      JsonObjectWriter.object(
-          out,
-          one ->
-              one.field("field_name", anonymity.name(index.getKey().text()))
-                  .field("index_type", JsonEnumNames.of(index.getValue().schema().type()))
-                  .field("points_values_count", anonymity.count(index.getValue().points()))
-                  .field("points_count", anonymity.count(index.getValue().points())));
-    }
-    out.writeEndArray();
+        .object("info", segment, this::info)
+        .object("config", segment, this::config)
+        .field("vector_index_searches", List.of())
+        .array(
+            "payload_field_indices",
+            segment.fieldIndexes().entrySet(),
+            (index, one) ->
+                one.field("field_name", name(index.getKey()))
+                    .field("index_type", index.getValue().schema().type())
+                    .field("points_values_count", anonymity.count(index.getValue().points()))
+                    .field("points_count", anonymity.count(index.getValue().points())));
   }
 
-  private void info(UUID id, SegmentStats segment, JsonObjectWriter members) throws IOException {
+  private void info(SegmentStats segment, JsonObjectWriter members) throws IOException {
     long stored = segment.vectors().values().stream().mapToLong(each -> each.stored()).sum();
     long deleted = segment.vectors().values().stream().mapToLong(each -> each.deleted()).sum();
     long indexed = segment.vectors().values().stream().mapToLong(each -> each.indexed()).sum();
     long bytes = segment.vectors().values().stream().mapToLong(each -> each.bytes()).sum();
     members
-        .field("uuid", id.toString())
+        .field("uuid", id(collection, shard, segment.number()))
         .field("segment_type", indexed > 0 ? "indexed" : "plain")
         .field("num_vectors", anonymity.count(stored))
         .field("num_points", anonymity.count(segment.points()))
@@ -61,61 +61,48 @@ final class SegmentTelemetryWriter {
         .field("ram_usage_bytes", 0)
         .field("disk_usage_bytes", anonymity.count(segment.diskBytes()))
         .field("is_appendable", segment.appendable())
-        .object(
-            "index_schema",
-            schema -> {
-              for (var index : segment.fieldIndexes().entrySet()) {
-                schema.object(
-                    anonymity.name(index.getKey().text()),
-                    one ->
-                        one.field("data_type", JsonEnumNames.of(index.getValue().schema().type()))
-                            .field("points", anonymity.count(index.getValue().points())));
-              }
-            })
-        .object(
-            "vector_data",
-            names -> {
-              for (var vector : segment.vectors().entrySet()) {
-                names.object(
-                    anonymity.name(vector.getKey()),
-                    one ->
-                        one.field("num_vectors", anonymity.count(vector.getValue().stored()))
-                            .field(
-                                "num_indexed_vectors", anonymity.count(vector.getValue().indexed()))
-                            .field(
-                                "num_deleted_vectors",
-                                anonymity.count(vector.getValue().deleted())));
-              }
-            });
+        .map("index_schema", segment.fieldIndexes(), this::name, this::fieldIndex)
+        .map("vector_data", segment.vectors(), anonymity::name, this::counts);
+  }
+
+  private String name(JsonPath field) {
+    return anonymity.name(field.text());
+  }
+
+  private void fieldIndex(FieldIndexStats index, JsonObjectWriter members) throws IOException {
+    members
+        .field("data_type", index.schema().type())
+        .field("points", anonymity.count(index.points()));
+  }
+
+  private void counts(VectorStats vector, JsonObjectWriter members) throws IOException {
+    members
+        .field("num_vectors", anonymity.count(vector.stored()))
+        .field("num_indexed_vectors", anonymity.count(vector.indexed()))
+        .field("num_deleted_vectors", anonymity.count(vector.deleted()));
   }
 
   private void config(SegmentStats segment, JsonObjectWriter members) throws IOException {
-    members.object(
-        "vector_data",
-        names -> {
-          for (var vector : vectors(segment, false)) {
-            names.object(
-                anonymity.name(vector.getKey()),
-                one ->
-                    one.field("size", vector.getValue().size())
-                        .field("distance", vector.getValue().distance())
-                        .field("storage_type", "ChunkedMmap")
-                        .object("index", index -> index(vector.getValue().graph(), index))
-                        .field("quantization_config", null));
-          }
-        });
+    members.map(
+        "vector_data", vectors(segment, false), anonymity::name, SegmentTelemetryWriter::dense);
     var sparse = vectors(segment, true);
     if (!sparse.isEmpty()) {
-      members.object(
+      members.map(
           "sparse_vector_data",
-          names -> {
-            for (var vector : sparse) {
-              names.object(
-                  anonymity.name(vector.getKey()), one -> sparse(segment.appendable(), one));
-            }
-          });
+          sparse,
+          anonymity::name,
+          (_, one) -> sparse(segment.appendable(), one));
     }
-    members.object("payload_storage_type", type -> type.field("type", "mmap"));
+    members.field("payload_storage_type", Map.of("type", "mmap"));
+  }
+
+  private static void dense(VectorStats vector, JsonObjectWriter members) throws IOException {
+    members
+        .field("size", vector.size())
+        .field("distance", vector.distance())
+        .field("storage_type", "ChunkedMmap")
+        .object("index", index -> index(vector.graph(), index))
+        .field("quantization_config", null);
   }
 
   private static void sparse(boolean appendable, JsonObjectWriter members) throws IOException {
@@ -124,11 +111,10 @@ final class SegmentTelemetryWriter {
         .field("storage_type", "mmap");
   }
 
-  private static List<Map.Entry<String, VectorStats>> vectors(
-      SegmentStats segment, boolean sparse) {
-    return segment.vectors().entrySet().stream()
-        .filter(vector -> vector.getValue().isSparse() == sparse)
-        .toList();
+  private static Map<String, VectorStats> vectors(SegmentStats segment, boolean sparse) {
+    var vectors = new LinkedHashMap<>(segment.vectors());
+    vectors.values().removeIf(vector -> vector.isSparse() != sparse);
+    return vectors;
   }
 
   private static void index(@Nullable GraphStats graph, JsonObjectWriter members)

@@ -53,52 +53,46 @@ public final class TelemetryWriter {
       boolean perCollection,
       JsonGenerator out)
       throws IOException {
-    new TelemetryWriter(view, level, anonymity, perCollection).write(out);
+    JsonObjectWriter.object(
+        out, new TelemetryWriter(view, level, anonymity, perCollection)::everything);
   }
 
   /** Writes the telemetry for a client without global access: no peers, requests or memory. */
   public static void writeCollections(
       View view, int level, TelemetryAnonymizationMode anonymity, JsonGenerator out)
       throws IOException {
-    var writer = new TelemetryWriter(view, level, anonymity, false);
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          all.field("id", view.facts().id().toString())
-              .object("app", writer::app)
-              .object("collections", writer::collections);
-          if (level >= COLLECTIONS_LEVEL) {
-            all.object("hardware", writer::hardware);
-          }
-        });
+    JsonObjectWriter.object(out, new TelemetryWriter(view, level, anonymity, false)::restricted);
   }
 
-  private void write(JsonGenerator out) throws IOException {
-    JsonObjectWriter.object(
-        out,
-        all -> {
-          all.field("id", view.facts().id().toString())
-              .object("app", this::app)
-              .object("collections", this::collections)
-              .object("cluster", this::cluster)
-              .object(
-                  "requests",
-                  requests ->
-                      requests
-                          .object("rest", rest -> responses(view.rest(), rest))
-                          .object("grpc", grpc -> responses(view.grpc(), grpc)));
-          if (level >= COLLECTIONS_LEVEL) {
-            all.object("memory", this::memory)
-                .object("hardware", this::hardware)
-                .object(
-                    "search_pool",
-                    pool ->
-                        pool.field("mode", "high_cpu")
-                            .field("high_cpu_threads", setting(StorageKeys.SEARCH_THREADS))
-                            .field("high_io_threads", setting(StorageKeys.SEARCH_THREADS)));
-          }
-          all.object("quota", this::quota);
-        });
+  private void restricted(JsonObjectWriter all) throws IOException {
+    common(all);
+    if (level >= COLLECTIONS_LEVEL) {
+      all.object("hardware", this::hardware);
+    }
+  }
+
+  private void everything(JsonObjectWriter all) throws IOException {
+    common(all);
+    all.object("cluster", this::cluster).object("requests", this::requests);
+    if (level >= COLLECTIONS_LEVEL) {
+      all.object("memory", this::memory)
+          .object("hardware", this::hardware)
+          .object("search_pool", this::searchPool);
+    }
+    all.object("quota", this::quota);
+  }
+
+  private void common(JsonObjectWriter all) throws IOException {
+    all.field("id", view.facts().id())
+        .object("app", this::app)
+        .object("collections", this::collections);
+  }
+
+  private void searchPool(JsonObjectWriter pool) throws IOException {
+    var threads = setting(StorageKeys.SEARCH_THREADS);
+    pool.field("mode", "high_cpu")
+        .field("high_cpu_threads", threads)
+        .field("high_io_threads", threads);
   }
 
   private void app(JsonObjectWriter app) throws IOException {
@@ -124,7 +118,7 @@ public final class TelemetryWriter {
     if (setting(ServiceKeys.HIDE_JWT_DASHBOARD)) {
       app.field("hide_jwt_dashboard", true);
     }
-    app.field("startup", facts.startup().toString());
+    app.field("startup", facts.startup());
   }
 
   private void host(JsonObjectWriter members) throws IOException {
@@ -152,33 +146,21 @@ public final class TelemetryWriter {
     if (level < COLLECTIONS_LEVEL) {
       return;
     }
-    var writer = new CollectionTelemetryWriter(anonymity);
-    var out = members.out();
-    out.writeArrayFieldStart("collections");
-    for (var collection : view.collections()) {
-      writer.write(collection, level, out);
-    }
-    out.writeEndArray();
-    out.writeArrayFieldStart("snapshots");
-    for (var collection : view.collections()) {
-      JsonObjectWriter.object(
-          out,
-          one ->
-              one.field("id", anonymity.name(collection.name()))
-                  .field("running_snapshots", collection.snapshots().creating())
-                  .field("running_snapshot_recovery", collection.snapshots().restoring())
-                  .field("total_snapshot_creations", collection.snapshots().created()));
-    }
-    out.writeEndArray();
+    var writer = new CollectionTelemetryWriter(level, anonymity);
+    members
+        .array("collections", view.collections(), writer::write)
+        .array("snapshots", view.collections(), writer::snapshots);
   }
 
   private void cluster(JsonObjectWriter members) throws IOException {
     var cluster = view.cluster();
     members.field("enabled", cluster.isPresent());
     if (cluster.isPresent() && level >= COLLECTIONS_LEVEL) {
-      members.object("status", status -> status(cluster.get(), status));
+      members.object("status", cluster.get(), TelemetryWriter::status);
       if (level >= CONFIG_LEVEL) {
-        clusterConfig(members);
+        if (setting(ClusterKeys.ENABLED)) {
+          members.object("config", this::clusterConfig);
+        }
         peers(cluster.get(), members);
       }
     }
@@ -196,32 +178,23 @@ public final class TelemetryWriter {
         .field("pending_operations", raft.pendingOperations())
         .field("role", raft.role().map(Enum::name).orElse(null))
         .field("is_voter", raft.isVoter())
-        .field("peer_id", cluster.self().value())
-        .object(
-            "consensus_thread_status",
-            thread -> ClusterStatusWriter.thread(cluster.thread(), thread));
+        .field("peer_id", cluster.self())
+        .object("consensus_thread_status", cluster.thread(), ClusterStatusWriter::thread);
   }
 
   private void clusterConfig(JsonObjectWriter members) throws IOException {
-    if (!setting(ClusterKeys.ENABLED)) {
-      return;
-    }
-    members.object(
-        "config",
-        config ->
-            config
-                .field("grpc_timeout_ms", setting(ClusterKeys.GRPC_TIMEOUT).toMillis())
-                // Peers use one connection in each direction for all messages.
-                .object("p2p", p2p -> p2p.field("connection_pool_size", 1))
-                .object(
-                    "consensus",
-                    consensus ->
-                        consensus
-                            .field("max_message_queue_size", setting(ClusterKeys.MAX_MESSAGE_QUEUE))
-                            .field("tick_period_ms", setting(ClusterKeys.TICK_PERIOD).toMillis())
-                            .field(
-                                "bootstrap_timeout_sec",
-                                setting(ClusterKeys.BOOTSTRAP_TIMEOUT).toSeconds())));
+    members
+        .field("grpc_timeout_ms", setting(ClusterKeys.GRPC_TIMEOUT).toMillis())
+        // Peers use one connection in each direction for all messages.
+        .field("p2p", Map.of("connection_pool_size", 1))
+        .object("consensus", this::consensusConfig);
+  }
+
+  private void consensusConfig(JsonObjectWriter members) throws IOException {
+    members
+        .field("max_message_queue_size", setting(ClusterKeys.MAX_MESSAGE_QUEUE))
+        .field("tick_period_ms", setting(ClusterKeys.TICK_PERIOD).toMillis())
+        .field("bootstrap_timeout_sec", setting(ClusterKeys.BOOTSTRAP_TIMEOUT).toSeconds());
   }
 
   /**
@@ -232,24 +205,12 @@ public final class TelemetryWriter {
     if (anonymity == TelemetryAnonymizationMode.FULL) {
       return;
     }
-    members.object(
-        "peers",
-        peers -> {
-          for (var peer : cluster.peers().entrySet()) {
-            peers.object(peer.getKey().toString(), one -> one.field("uri", peer.getValue().uri()));
-          }
-        });
+    members.map("peers", cluster.peers(), (peer, one) -> one.field("uri", peer.uri()));
     if (level < PEERS_LEVEL) {
       return;
     }
-    members.object(
-        "peer_metadata",
-        peers -> {
-          for (var peer : cluster.peers().entrySet()) {
-            peers.object(
-                peer.getKey().toString(), one -> one.field("version", peer.getValue().version()));
-          }
-        });
+    members.map(
+        "peer_metadata", cluster.peers(), (peer, one) -> one.field("version", peer.version()));
     if (!view.metadata().isEmpty()) {
       members.object(
           "metadata",
@@ -262,18 +223,17 @@ public final class TelemetryWriter {
     }
   }
 
+  private void requests(JsonObjectWriter members) throws IOException {
+    members
+        .object("rest", view.rest(), this::responses)
+        .object("grpc", view.grpc(), this::responses);
+  }
+
   private void responses(ResponseStats responses, JsonObjectWriter members) throws IOException {
-    members.object("responses", all -> endpoints(responses.byEndpoint(), all));
+    members.object("responses", responses.byEndpoint(), this::endpoints);
     if (perCollection && !responses.byCollection().isEmpty()) {
-      members.object(
-          "per_collection_responses",
-          collections -> {
-            for (var collection : responses.byCollection().entrySet()) {
-              collections.object(
-                  anonymity.name(collection.getKey()),
-                  all -> endpoints(collection.getValue(), all));
-            }
-          });
+      members.map(
+          "per_collection_responses", responses.byCollection(), anonymity::name, this::endpoints);
     }
   }
 
@@ -281,14 +241,8 @@ public final class TelemetryWriter {
       SortedMap<String, SortedMap<Integer, LatencyStats>> byEndpoint, JsonObjectWriter members)
       throws IOException {
     for (var endpoint : byEndpoint.entrySet()) {
-      members.object(
-          endpoint.getKey(),
-          byStatus -> {
-            for (Map.Entry<Integer, LatencyStats> status : endpoint.getValue().entrySet()) {
-              byStatus.object(
-                  status.getKey().toString(), one -> durations(status.getValue(), level, one));
-            }
-          });
+      members.map(
+          endpoint.getKey(), endpoint.getValue(), (stats, one) -> durations(stats, level, one));
     }
   }
 
@@ -308,7 +262,7 @@ public final class TelemetryWriter {
           .field("min_duration_micros", (double) durations.minMicros())
           .field("max_duration_micros", (double) durations.maxMicros())
           .field("total_duration_micros", durations.totalMicros())
-          .optional("last_responded", durations.last().map(Object::toString).orElse(null));
+          .optional("last_responded", durations.last().orElse(null));
     }
   }
 
@@ -323,13 +277,12 @@ public final class TelemetryWriter {
   }
 
   private void hardware(JsonObjectWriter members) throws IOException {
-    var writer = new CollectionTelemetryWriter(anonymity);
+    var writer = new CollectionTelemetryWriter(level, anonymity);
     members.object(
         "collection_data",
         all -> {
           for (var collection : view.collections()) {
-            all.object(
-                anonymity.name(collection.name()), one -> writer.usage(collection.local(), one));
+            all.object(anonymity.name(collection.name()), collection.local(), writer::usage);
           }
         });
   }
@@ -338,7 +291,7 @@ public final class TelemetryWriter {
   private void quota(JsonObjectWriter members) throws IOException {
     var quotas = view.quotas();
     members
-        .object("config", config -> QuotaAndIssueJsonCodec.config(quotas.config(), config))
+        .object("config", quotas.config(), QuotaAndIssueJsonCodec::config)
         .object(
             "exceeded",
             exceeded ->

@@ -1,7 +1,7 @@
 /**
- * Writes points and the responses that have Qdrant's shapes. Sampo's own are records that {@link
- * io.sampo.cluster.api.json.ApiJson} binds. Must not know routes or the HTTP server. Start with
- * {@link PointJsonWriter}.
+ * Writes points, and the responses whose shape no record of the API has. {@link
+ * io.sampo.cluster.api.json.ApiJson} binds the others, and the records within these. Must not know
+ * routes or the HTTP server. Start with {@link PointJsonWriter}.
  */
 @NullMarked
 package io.sampo.http.json.response;

@@ -1,5 +1,7 @@
 package io.sampo.cluster.api.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.LocalDateTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +16,13 @@ import org.jspecify.annotations.Nullable;
  */
 public record SnapshotEntry(
     String name,
-    LocalDateTime created,
-    long sizeBytes,
+    @JsonProperty("creation_time") LocalDateTime created,
+    @JsonProperty("size") long sizeBytes,
     @Nullable String checksum,
-    List<OmittedShard> omitted) {
+    @JsonProperty("omitted_shards") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<OmittedShard> omitted) {
   /** A shard of which the snapshot's peer had no whole copy. */
-  public record OmittedShard(String collection, int shard) {}
+  public record OmittedShard(String collection, @JsonProperty("shard_id") int shard) {}
 
   public SnapshotEntry(
       String name, LocalDateTime created, long sizeBytes, @Nullable String checksum) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.cluster;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
@@ -30,8 +31,16 @@ public record CollectionClusterInfo(
         self, shardCount, local, remote, transfers, told, resharding, rollback);
   }
 
-  public record LocalShard(int shard, @Nullable ShardKey key, long points, ReplicaState state) {}
+  public record LocalShard(
+      @JsonProperty("shard_id") int shard,
+      @JsonProperty("shard_key") @Nullable ShardKey key,
+      @JsonProperty("points_count") long points,
+      ReplicaState state) {}
 
   /** A replica on another peer. */
-  public record RemoteShard(int shard, @Nullable ShardKey key, PeerId peer, ReplicaState state) {}
+  public record RemoteShard(
+      @JsonProperty("shard_id") int shard,
+      @JsonProperty("shard_key") @Nullable ShardKey key,
+      @JsonProperty("peer_id") PeerId peer,
+      ReplicaState state) {}
 }

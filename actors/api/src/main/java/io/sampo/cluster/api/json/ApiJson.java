@@ -22,22 +22,30 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
 import java.io.IOException;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /**
- * Binds the records of the API to the JSON of Sampo's own responses, for the server and the
- * commands alike. Thread-safe.
+ * Binds the records of the API to the JSON of responses, for the server and the commands alike.
+ * Thread-safe.
  *
  * <p>Fields are a record's components, in their order and in snake case. One that is {@code null}
- * is omitted, unless it has {@link JsonInclude}. Enum constants are in lower case. A reader may be
- * of another release than the writer, so it skips unknown fields, and reads a missing list as empty
- * and an unknown constant as {@code null}. A word that the commands print is therefore a {@code
- * String}.
+ * is omitted, unless it has {@link JsonInclude}. Enum constants are in lower case, except that a
+ * replica's state is written as Qdrant spells it. A reader may be of another release than the
+ * writer, so it skips unknown fields, and reads a missing list as empty and an unknown constant as
+ * {@code null}. A word that the commands print is therefore a {@code String}.
  */
 public final class ApiJson {
+  private static final DateTimeFormatter TO_SECONDS =
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
+
   private static final ObjectMapper MAPPER =
       JsonMappers.lenient()
           .propertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
@@ -53,6 +61,9 @@ public final class ApiJson {
           .addModule(
               new SimpleModule("api")
                   .addSerializer(Enum.class, new EnumSerializer())
+                  .addSerializer(ReplicaState.class, new ScalarSerializer<>(ReplicaState::label))
+                  .addSerializer(PeerId.class, new ScalarSerializer<>(PeerId::value))
+                  .addSerializer(LocalDateTime.class, new ScalarSerializer<>(TO_SECONDS::format))
                   .addSerializer(ShardKey.class, new ShardKeySerializer())
                   .addDeserializer(ShardKey.class, new ShardKeyDeserializer()))
           .build();
@@ -87,6 +98,21 @@ public final class ApiJson {
     public void serialize(Object constant, JsonGenerator out, SerializerProvider provider)
         throws IOException {
       out.writeString(((Enum<?>) constant).name().toLowerCase(Locale.ROOT));
+    }
+  }
+
+  /** Writes a value as the string or number that stands for it. */
+  private static final class ScalarSerializer<T> extends JsonSerializer<T> {
+    private final Function<T, Object> scalar;
+
+    ScalarSerializer(Function<T, Object> scalar) {
+      this.scalar = scalar;
+    }
+
+    @Override
+    public void serialize(T value, JsonGenerator out, SerializerProvider provider)
+        throws IOException {
+      provider.defaultSerializeValue(scalar.apply(value), out);
     }
   }
 

@@ -11,12 +11,16 @@ import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.backup.ShardManifest;
+import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.api.cluster.BalanceReport;
+import io.sampo.cluster.api.cluster.CollectionClusterInfo;
+import io.sampo.cluster.api.cluster.RaftSendFailureStats;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.ReshardingInfo;
 import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
+import io.sampo.cluster.api.collections.Alias;
 import io.sampo.cluster.api.monitoring.ClusterEvent;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
@@ -29,7 +33,9 @@ import io.sampo.cluster.api.standby.StandbyApi;
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
@@ -40,6 +46,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -224,6 +231,26 @@ class ApiJsonTest {
                     false)))
         .isEqualTo(
             "{'vector':'v','filtered':true,'recall':0.9877,'standard_error':0.0123,'samples':50,'beams':[{'max_limit':20,'hnsw_ef':64}]}");
+  }
+
+  @Test
+  void writesSnapshotsAliasesAndShardsAsQdrantDoes() throws IOException {
+    var snapshot = new SnapshotEntry("s", LocalDateTime.of(2026, 1, 2, 3, 4), 9, null);
+    assertThat(write(snapshot))
+        .isEqualTo("{'name':'s','creation_time':'2026-01-02T03:04:00','size':9}");
+    assertThat(write(snapshot.omitting(List.of(new SnapshotEntry.OmittedShard("c", 1)))))
+        .endsWith(",'omitted_shards':[{'collection':'c','shard_id':1}]}");
+    assertThat(write(new Alias("a", "c"))).isEqualTo("{'alias_name':'a','collection_name':'c'}");
+    assertThat(write(new CollectionClusterInfo.LocalShard(1, null, 5, ReplicaState.ACTIVE_READ)))
+        .isEqualTo("{'shard_id':1,'points_count':5,'state':'ActiveRead'}");
+    assertThat(
+            write(
+                new CollectionClusterInfo.RemoteShard(
+                    1, new ShardKey.Name("k"), new PeerId(7), ReplicaState.DEAD)))
+        .isEqualTo("{'shard_id':1,'shard_key':'k','peer_id':7,'state':'Dead'}");
+    assertThat(write(new RaftSendFailureStats(2, "down", TIME)))
+        .isEqualTo(
+            "{'count':2,'latest_error':'down','latest_error_timestamp':%s}".formatted(TIME_TEXT));
   }
 
   @Test
