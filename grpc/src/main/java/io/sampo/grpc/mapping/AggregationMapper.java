@@ -21,30 +21,7 @@ public final class AggregationMapper {
   private AggregationMapper() {}
 
   public static GroupRequest groups(Points.QueryPointGroups m) {
-    var query =
-        Points.QueryPoints.newBuilder()
-            .addAllPrefetch(m.getPrefetchList())
-            .setUsing(m.getUsing())
-            .setFilter(m.getFilter())
-            .setParams(m.getParams());
-    if (m.hasQuery()) {
-      query.setQuery(m.getQuery());
-    }
-    if (m.hasScoreThreshold()) {
-      query.setScoreThreshold(m.getScoreThreshold());
-    }
-    if (m.hasWithPayload()) {
-      query.setWithPayload(m.getWithPayload());
-    }
-    if (m.hasWithVectors()) {
-      query.setWithVectors(m.getWithVectors());
-    }
-    if (m.hasLookupFrom()) {
-      query.setLookupFrom(m.getLookupFrom());
-    }
-    if (m.hasShardKeySelector()) {
-      query.setShardKeySelector(m.getShardKeySelector());
-    }
+    var query = ProtoFields.copy(m, Points.QueryPoints.newBuilder()).setFilter(m.getFilter());
     return new GroupRequest(
         QueryMapper.query(query.build())
             .limitedTo(
@@ -60,27 +37,7 @@ public final class AggregationMapper {
 
   /** Maps a legacy {@code SearchGroups} request. */
   public static GroupRequest groups(Points.SearchPointGroups m) {
-    var search =
-        Points.SearchPoints.newBuilder()
-            .addAllVector(m.getVectorList())
-            .setVectorName(m.getVectorName())
-            .setFilter(m.getFilter())
-            .setParams(m.getParams());
-    if (m.hasSparseIndices()) {
-      search.setSparseIndices(m.getSparseIndices());
-    }
-    if (m.hasScoreThreshold()) {
-      search.setScoreThreshold(m.getScoreThreshold());
-    }
-    if (m.hasWithPayload()) {
-      search.setWithPayload(m.getWithPayload());
-    }
-    if (m.hasWithVectors()) {
-      search.setWithVectors(m.getWithVectors());
-    }
-    if (m.hasShardKeySelector()) {
-      search.setShardKeySelector(m.getShardKeySelector());
-    }
+    var search = ProtoFields.copy(m, Points.SearchPoints.newBuilder()).setFilter(m.getFilter());
     return legacyGroups(
         QueryMapper.search(search.build()),
         m.getLimit(),
@@ -92,30 +49,7 @@ public final class AggregationMapper {
   /** Maps a legacy {@code RecommendGroups} request. */
   public static GroupRequest groups(Points.RecommendPointGroups m) {
     var recommend =
-        Points.RecommendPoints.newBuilder()
-            .addAllPositive(m.getPositiveList())
-            .addAllNegative(m.getNegativeList())
-            .addAllPositiveVectors(m.getPositiveVectorsList())
-            .addAllNegativeVectors(m.getNegativeVectorsList())
-            .setStrategyValue(m.getStrategyValue())
-            .setUsing(m.getUsing())
-            .setFilter(m.getFilter())
-            .setParams(m.getParams());
-    if (m.hasScoreThreshold()) {
-      recommend.setScoreThreshold(m.getScoreThreshold());
-    }
-    if (m.hasWithPayload()) {
-      recommend.setWithPayload(m.getWithPayload());
-    }
-    if (m.hasWithVectors()) {
-      recommend.setWithVectors(m.getWithVectors());
-    }
-    if (m.hasLookupFrom()) {
-      recommend.setLookupFrom(m.getLookupFrom());
-    }
-    if (m.hasShardKeySelector()) {
-      recommend.setShardKeySelector(m.getShardKeySelector());
-    }
+        ProtoFields.copy(m, Points.RecommendPoints.newBuilder()).setFilter(m.getFilter());
     return legacyGroups(
         LegacyQueryMapper.recommend(recommend.build()),
         m.getLimit(),

@@ -19,11 +19,11 @@ public final class CollectionInfoMapper {
   public static Collections.CollectionInfo info(CollectionInfo info) {
     var result =
         Collections.CollectionInfo.newBuilder()
-            .setStatus(status(info.status()))
             .setSegmentsCount(info.segmentsCount())
             .setPointsCount(info.pointsCount())
             .setIndexedVectorsCount(info.indexedVectorsCount())
             .setConfig(config(info.config()));
+    ProtoFields.put(result, "status", info.status());
     var optimizer = result.getOptimizerStatusBuilder();
     if (info.optimizerError() == null) {
       optimizer.setOk(true);
@@ -48,20 +48,9 @@ public final class CollectionInfoMapper {
         .build();
   }
 
-  private static Collections.CollectionStatus status(CollectionInfo.Status status) {
-    return switch (status) {
-      case GREEN -> Collections.CollectionStatus.Green;
-      case YELLOW -> Collections.CollectionStatus.Yellow;
-      case GREY -> Collections.CollectionStatus.Grey;
-      case RED -> Collections.CollectionStatus.Red;
-    };
-  }
-
   private static Collections.PayloadSchemaInfo index(CollectionInfo.IndexInfo index) {
-    var result =
-        Collections.PayloadSchemaInfo.newBuilder()
-            .setDataType(PayloadIndexMapper.type(index.schema().type()))
-            .setPoints(index.points());
+    var result = Collections.PayloadSchemaInfo.newBuilder().setPoints(index.points());
+    ProtoFields.put(result, "data_type", index.schema().type());
     if (index.schema().withParams()) {
       result.setParams(PayloadIndexMapper.params(index.schema()));
     }
@@ -72,16 +61,14 @@ public final class CollectionInfoMapper {
     var result =
         Collections.CollectionConfig.newBuilder()
             .setParams(params(config.params()))
-            .setHnswConfig(IndexConfigMapper.hnsw(config.hnsw()))
-            .setOptimizerConfig(IndexConfigMapper.optimizers(config.optimizers()))
-            .setWalConfig(IndexConfigMapper.wal(config.wal()));
+            .setOptimizerConfig(OptimizersConfigMapper.config(config.optimizers()));
+    ProtoFields.put(result, "hnsw_config", config.hnsw());
+    ProtoFields.put(result, "wal_config", config.wal());
     set(
         config.quantization(),
         quantization -> result.setQuantizationConfig(QuantizationMapper.config(quantization)));
     set(config.strictMode(), strict -> result.setStrictModeConfig(StrictModeMapper.config(strict)));
-    set(
-        config.rescoring(),
-        strategy -> result.setRescoringStrategy(IndexConfigMapper.rescoring(strategy)));
+    ProtoFields.put(result, "rescoring_strategy", config.rescoring());
     set(
         config.metadata(),
         metadata ->
@@ -100,20 +87,16 @@ public final class CollectionInfoMapper {
             .setVectorsConfig(VectorConfigMapper.vectors(params.vectors()));
     set(params.readFanOutFactor(), result::setReadFanOutFactor);
     set(params.readFanOutDelayMs(), result::setReadFanOutDelayMs);
-    switch (params.shardingMethod()) {
-      case AUTO -> result.setShardingMethod(Collections.ShardingMethod.Auto);
-      case CUSTOM -> result.setShardingMethod(Collections.ShardingMethod.Custom);
-      case null -> {
-        // An unset option stays unset in the response.
-      }
-    }
+    ProtoFields.put(result, "sharding_method", params.shardingMethod());
     if (!params.sparseVectors().isEmpty()) {
       result.setSparseVectorsConfig(VectorConfigMapper.sparse(params.sparseVectors()));
     }
-    MemoryResidencySettingMapper.set(
-        params.payloadMemory(), memory -> result.getPayloadBuilder().setMemory(memory));
-    MemoryResidencySettingMapper.set(
-        params.idTracker(), memory -> result.getIdTrackerBuilder().setMemory(memory));
+    set(
+        params.payloadMemory(),
+        memory -> ProtoFields.put(result.getPayloadBuilder(), "memory", memory));
+    set(
+        params.idTracker(),
+        memory -> ProtoFields.put(result.getIdTrackerBuilder(), "memory", memory));
     return result.build();
   }
 

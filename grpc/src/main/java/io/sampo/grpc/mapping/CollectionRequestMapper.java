@@ -1,14 +1,17 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
-
+import com.google.protobuf.Message;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.JsonWithInt;
 import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.WalConfig;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -24,66 +27,41 @@ public final class CollectionRequestMapper {
     return new NewCollection(
         VectorConfigMapper.vectors(create.getVectorsConfig()),
         VectorConfigMapper.sparse(create.getSparseVectorsConfig()),
-        count(create.hasShardNumber(), create.getShardNumber()),
-        create.hasShardingMethod() ? sharding(create) : null,
-        count(create.hasReplicationFactor(), create.getReplicationFactor()),
-        count(create.hasWriteConsistencyFactor(), create.getWriteConsistencyFactor()),
-        bool(create.hasOnDiskPayload(), create.getOnDiskPayload()),
-        MemoryResidencySettingMapper.memory(create.getPayload()),
-        IndexConfigMapper.hnsw(create.getHnswConfig()),
-        IndexConfigMapper.optimizers(create.getOptimizersConfig()),
-        IndexConfigMapper.wal(create.getWalConfig()),
+        ProtoFields.get(create, "shard_number", Integer.class),
+        ProtoFields.get(create, "sharding_method", ShardingMethod.class),
+        ProtoFields.get(create, "replication_factor", Integer.class),
+        ProtoFields.get(create, "write_consistency_factor", Integer.class),
+        ProtoFields.get(create, "on_disk_payload", Boolean.class),
+        memory(create.getPayload()),
+        ProtoFields.read(create.getHnswConfig(), HnswConfig.class),
+        OptimizersConfigMapper.config(create.getOptimizersConfig()),
+        ProtoFields.read(create.getWalConfig(), WalConfig.class),
         create.hasQuantizationConfig()
             ? QuantizationMapper.config(create.getQuantizationConfig())
             : null,
         create.hasStrictModeConfig() ? StrictModeMapper.config(create.getStrictModeConfig()) : null,
         metadata(create.getMetadataMap()),
-        MemoryResidencySettingMapper.memory(create.getIdTracker()),
-        create.hasRescoringStrategy()
-            ? IndexConfigMapper.rescoring(create.getRescoringStrategy())
-            : null);
-  }
-
-  private static ShardingMethod sharding(Collections.CreateCollection create) {
-    return switch (create.getShardingMethod()) {
-      case Auto -> ShardingMethod.AUTO;
-      case Custom -> ShardingMethod.CUSTOM;
-      case UNRECOGNIZED ->
-          throw new InvalidArgumentException(
-              "Malformed sharding method: " + create.getShardingMethodValue());
-    };
+        memory(create.getIdTracker()),
+        ProtoFields.get(create, "rescoring_strategy", RescoringStrategy.class));
   }
 
   public static CollectionDiff update(Collections.UpdateCollection update) {
-    var params = update.getParams();
     return new CollectionDiff(
         update.hasVectorsConfig() ? VectorConfigMapper.diff(update.getVectorsConfig()) : null,
         update.hasSparseVectorsConfig()
             ? VectorConfigMapper.sparse(update.getSparseVectorsConfig())
             : null,
-        update.hasHnswConfig() ? IndexConfigMapper.hnsw(update.getHnswConfig()) : null,
+        ProtoFields.get(update, "hnsw_config", HnswConfig.class),
         update.hasOptimizersConfig()
-            ? IndexConfigMapper.optimizers(update.getOptimizersConfig())
+            ? OptimizersConfigMapper.config(update.getOptimizersConfig())
             : null,
-        update.hasParams()
-            ? new CollectionDiff.ParamsDiff(
-                count(params.hasReplicationFactor(), params.getReplicationFactor()),
-                count(params.hasWriteConsistencyFactor(), params.getWriteConsistencyFactor()),
-                count(params.hasReadFanOutFactor(), params.getReadFanOutFactor()),
-                OptionalProtoFieldMapper.number(
-                    params.hasReadFanOutDelayMs(), params.getReadFanOutDelayMs()),
-                bool(params.hasOnDiskPayload(), params.getOnDiskPayload()),
-                MemoryResidencySettingMapper.memory(params.getPayload()),
-                MemoryResidencySettingMapper.memory(params.getIdTracker()))
-            : null,
+        update.hasParams() ? params(update.getParams()) : null,
         update.hasQuantizationConfig()
             ? QuantizationMapper.diff(update.getQuantizationConfig())
             : null,
         update.hasStrictModeConfig() ? StrictModeMapper.config(update.getStrictModeConfig()) : null,
         metadata(update.getMetadataMap()),
-        update.hasRescoringStrategy()
-            ? IndexConfigMapper.rescoring(update.getRescoringStrategy())
-            : null);
+        ProtoFields.get(update, "rescoring_strategy", RescoringStrategy.class));
   }
 
   public static List<AliasAction> aliases(Collections.ChangeAliases change) {
@@ -110,7 +88,18 @@ public final class CollectionRequestMapper {
     return metadata.isEmpty() ? null : JsonValueMapper.toJava(metadata);
   }
 
-  private static @Nullable Integer count(boolean given, int unsigned) {
-    return given ? RequestOptionsMapper.count(Integer.toUnsignedLong(unsigned)) : null;
+  private static CollectionDiff.ParamsDiff params(Collections.CollectionParamsDiff params) {
+    return ProtoFields.read(
+        params,
+        CollectionDiff.ParamsDiff.class,
+        Map.of(
+            "payloadMemory",
+            () -> memory(params.getPayload()),
+            "idTracker",
+            () -> memory(params.getIdTracker())));
+  }
+
+  private static @Nullable Memory memory(Message component) {
+    return ProtoFields.get(component, "memory", Memory.class);
   }
 }

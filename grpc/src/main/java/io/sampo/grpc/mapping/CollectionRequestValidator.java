@@ -4,6 +4,7 @@ import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
+import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Memory;
 
 /** Checks collection and index requests against Qdrant's limits before they are mapped. */
@@ -111,7 +112,7 @@ public final class CollectionRequestValidator {
 
   private static void sparse(ValidationErrors v, Collections.SparseVectorConfig sparse) {
     for (var params : sparse.getMapMap().values()) {
-      var datatype = VectorConfigMapper.datatype(params.getIndex().getDatatypeValue());
+      var datatype = ProtoFields.get(params.getIndex(), "datatype", Datatype.class);
       if (datatype != null) {
         RequestValidationLimits.SPARSE_DATATYPE.check(
             v, "sparse_vectors_config.map.?.index.datatype", datatype);

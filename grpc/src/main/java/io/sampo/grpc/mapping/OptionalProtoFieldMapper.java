@@ -14,18 +14,6 @@ final class OptionalProtoFieldMapper {
     }
   }
 
-  /** Calls the setter of a uint32 field with the value, capped to fit, unless it is null. */
-  static void setInt(@Nullable Long value, Consumer<Integer> setter) {
-    if (value != null) {
-      setter.accept((int) Math.min(value, 0xFFFF_FFFFL));
-    }
-  }
-
-  /** Reads an optional uint32 field. */
-  static @Nullable Long unsigned(boolean given, int value) {
-    return given ? Integer.toUnsignedLong(value) : null;
-  }
-
   /** Reads an optional uint64 field, capped at {@code Long.MAX_VALUE}; {@code null} if absent. */
   static @Nullable Long number(boolean given, long value) {
     return given ? saturated(value) : null;
@@ -34,9 +22,5 @@ final class OptionalProtoFieldMapper {
   /** Caps a uint64 at {@code Long.MAX_VALUE}, as the REST API does. */
   static long saturated(long unsigned) {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;
-  }
-
-  static @Nullable Boolean bool(boolean given, boolean value) {
-    return given ? value : null;
   }
 }

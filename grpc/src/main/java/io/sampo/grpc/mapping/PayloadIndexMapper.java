@@ -1,7 +1,5 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.bool;
-import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.number;
 import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
@@ -17,7 +15,7 @@ import io.sampo.storage.schema.FieldSchema.Params;
 import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
-import io.sampo.storage.schema.FieldSchema.Tokenizer;
+import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.HashMap;
 import java.util.Locale;
@@ -35,24 +33,10 @@ public final class PayloadIndexMapper {
     if (!create.hasFieldType()) {
       throw new InvalidArgumentException("cannot convert field_type");
     }
-    var type = type(create);
+    var type = ProtoFields.require(create, "field_type", FieldType.class);
     return create.hasFieldIndexParams()
         ? new FieldSchema(type, true, params(type, create.getFieldIndexParams()))
         : FieldSchema.of(type);
-  }
-
-  private static FieldType type(Points.CreateFieldIndexCollection create) {
-    return switch (create.getFieldType()) {
-      case FieldTypeKeyword -> FieldType.KEYWORD;
-      case FieldTypeInteger -> FieldType.INTEGER;
-      case FieldTypeFloat -> FieldType.FLOAT;
-      case FieldTypeGeo -> FieldType.GEO;
-      case FieldTypeText -> FieldType.TEXT;
-      case FieldTypeBool -> FieldType.BOOL;
-      case FieldTypeDatetime -> FieldType.DATETIME;
-      case FieldTypeUuid -> FieldType.UUID;
-      case UNRECOGNIZED -> throw new InvalidArgumentException("cannot convert field_type");
-    };
   }
 
   private static Params params(FieldType type, Collections.PayloadIndexParams params) {
@@ -70,7 +54,7 @@ public final class PayloadIndexMapper {
     return new Params(
         (Boolean) given.get("on_disk"),
         given.get("memory") instanceof EnumValueDescriptor memory
-            ? MemoryResidencySettingMapper.memory(true, memory.getNumber())
+            ? ProtoEnums.constant(memory, Memory.class)
             : null,
         (Boolean) given.get("enable_hnsw"),
         (Boolean) given.get("is_tenant"),
@@ -91,34 +75,20 @@ public final class PayloadIndexMapper {
   }
 
   private static TextParams text(Collections.TextIndexParams p) {
-    return new TextParams(
-        tokenizer(p),
-        number(p.hasMinTokenLen(), p.getMinTokenLen()),
-        number(p.hasMaxTokenLen(), p.getMaxTokenLen()),
-        bool(p.hasLowercase(), p.getLowercase()),
-        bool(p.hasAsciiFolding(), p.getAsciiFolding()),
-        bool(p.hasPhraseMatching(), p.getPhraseMatching()),
-        p.hasStopwords()
-            ? new Stopwords(
-                false,
-                p.getStopwords().getLanguagesList().stream()
-                    .map(name -> language(name, TextIndexLanguages.STOPWORDS))
-                    .toList(),
-                p.getStopwords().getCustomList())
-            : null,
-        p.hasStemmer() ? stemmer(p.getStemmer()) : null,
-        p.hasScoring() ? true : null);
+    return ProtoFields.read(
+        p,
+        TextParams.class,
+        Map.of(
+            "stopwords", () -> p.hasStopwords() ? stopwords(p.getStopwords()) : null,
+            "stemmer", () -> p.hasStemmer() ? stemmer(p.getStemmer()) : null,
+            "scoring", () -> p.hasScoring() ? true : null));
   }
 
-  private static Tokenizer tokenizer(Collections.TextIndexParams p) {
-    return switch (p.getTokenizer()) {
-      case Prefix -> Tokenizer.PREFIX;
-      case Whitespace -> Tokenizer.WHITESPACE;
-      case Word -> Tokenizer.WORD;
-      case Multilingual -> Tokenizer.MULTILINGUAL;
-      case Code -> Tokenizer.CODE;
-      case Unknown, UNRECOGNIZED -> throw new InvalidArgumentException("unknown tokenizer type");
-    };
+  private static Stopwords stopwords(Collections.StopwordsSet stopwords) {
+    var languages =
+        stopwords.getLanguagesList().stream()
+            .map(name -> language(name, TextIndexLanguages.STOPWORDS));
+    return new Stopwords(false, languages.toList(), stopwords.getCustomList());
   }
 
   private static Stemmer stemmer(Collections.StemmingAlgorithm stemmer) {
@@ -140,19 +110,6 @@ public final class PayloadIndexMapper {
     return name;
   }
 
-  static Collections.PayloadSchemaType type(FieldType type) {
-    return switch (type) {
-      case KEYWORD -> Collections.PayloadSchemaType.Keyword;
-      case INTEGER -> Collections.PayloadSchemaType.Integer;
-      case FLOAT -> Collections.PayloadSchemaType.Float;
-      case GEO -> Collections.PayloadSchemaType.Geo;
-      case TEXT -> Collections.PayloadSchemaType.Text;
-      case BOOL -> Collections.PayloadSchemaType.Bool;
-      case DATETIME -> Collections.PayloadSchemaType.Datetime;
-      case UUID -> Collections.PayloadSchemaType.Uuid;
-    };
-  }
-
   /** Maps an index's parameters to their message. Unset parameters stay unset. */
   static Collections.PayloadIndexParams params(FieldSchema schema) {
     var params = schema.params();
@@ -165,44 +122,26 @@ public final class PayloadIndexMapper {
     put(typed, "range", params.range());
     put(typed, "is_principal", params.isPrincipal());
     put(typed, "nested", params.nested());
-    MemoryResidencySettingMapper.set(
-        params.memory(), memory -> put(typed, "memory", memory.getValueDescriptor()));
+    put(typed, "memory", params.memory());
     if (Boolean.TRUE.equals(params.prefix())) {
       put(typed, "prefix", Collections.KeywordPrefixParams.getDefaultInstance());
     }
     if (typed instanceof Collections.TextIndexParams.Builder text) {
-      text(params.text(), text);
+      text(schema.text(), text);
     }
     return result.setField(field(schema.type()), typed.build()).build();
   }
 
   /** Sets a parameter, unless it is unset or this type of index does not have it. */
   private static void put(Message.Builder typed, String name, @Nullable Object value) {
-    var field = typed.getDescriptorForType().findFieldByName(name);
-    if (field != null && value != null) {
-      typed.setField(field, value);
+    if (typed.getDescriptorForType().findFieldByName(name) != null) {
+      ProtoFields.put(typed, name, value);
     }
   }
 
-  private static void text(@Nullable TextParams text, Collections.TextIndexParams.Builder p) {
-    if (text == null) {
-      p.setTokenizer(Collections.TokenizerType.Word);
-      return;
-    }
-    p.setTokenizer(
-        switch (text.tokenizer()) {
-          case PREFIX -> Collections.TokenizerType.Prefix;
-          case WHITESPACE -> Collections.TokenizerType.Whitespace;
-          case MULTILINGUAL -> Collections.TokenizerType.Multilingual;
-          case CODE -> Collections.TokenizerType.Code;
-          case WORD -> Collections.TokenizerType.Word;
-          case null -> Collections.TokenizerType.Word;
-        });
-    set(text.lowercase(), p::setLowercase);
-    set(text.minTokenLen(), p::setMinTokenLen);
-    set(text.maxTokenLen(), p::setMaxTokenLen);
-    set(text.phraseMatching(), p::setPhraseMatching);
-    set(text.asciiFolding(), p::setAsciiFolding);
+  private static void text(TextParams text, Collections.TextIndexParams.Builder p) {
+    p.setTokenizer(Collections.TokenizerType.Word);
+    ProtoFields.write(text, p, "stopwords", "stemmer", "scoring");
     set(
         text.stopwords(),
         stopwords ->

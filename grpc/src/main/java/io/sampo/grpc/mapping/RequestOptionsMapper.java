@@ -1,6 +1,5 @@
 package io.sampo.grpc.mapping;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
@@ -11,7 +10,6 @@ import io.sampo.proto.Points;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.model.WriteOptions.Ordering;
 import java.time.Duration;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +29,7 @@ public final class RequestOptionsMapper {
     var deadline = call.timeout();
     var shorter =
         limit == null || (deadline != null && deadline.compareTo(limit) < 0) ? deadline : limit;
-    var consistency = field(request, "read_consistency");
+    var consistency = ProtoFields.field(request, "read_consistency");
     return call.context()
         .beginRead(
             request.hasField(consistency)
@@ -70,10 +68,10 @@ public final class RequestOptionsMapper {
 
   public static WriteOptions write(Call<? extends Message> call) {
     var request = call.message();
-    var ordering = (Points.WriteOrdering) request.getField(field(request, "ordering"));
+    var ordering = (Points.WriteOrdering) request.getField(ProtoFields.field(request, "ordering"));
     return call.context()
         .beginWrite(
-            (boolean) request.getField(field(request, "wait")),
+            (boolean) request.getField(ProtoFields.field(request, "wait")),
             switch (ordering.getType()) {
               case Weak -> Ordering.WEAK;
               case Medium -> Ordering.MEDIUM;
@@ -86,12 +84,8 @@ public final class RequestOptionsMapper {
   }
 
   private static @Nullable Duration timeout(Message request) {
-    var timeout = field(request, "timeout");
+    var timeout = ProtoFields.field(request, "timeout");
     return seconds(request.hasField(timeout), (long) request.getField(timeout));
-  }
-
-  private static FieldDescriptor field(Message request, String name) {
-    return Objects.requireNonNull(request.getDescriptorForType().findFieldByName(name), name);
   }
 
   /** Maps an optional timeout in unsigned seconds; returns {@code null} if it is absent. */

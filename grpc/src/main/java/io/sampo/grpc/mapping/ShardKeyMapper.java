@@ -40,38 +40,19 @@ public final class ShardKeyMapper {
   public static NewShardKey newShardKey(Collections.CreateShardKey create) {
     return new NewShardKey(
         key(create.getShardKey()),
-        atLeastOne("shards_number", create.hasShardsNumber(), create.getShardsNumber()),
-        atLeastOne(
-            "replication_factor", create.hasReplicationFactor(), create.getReplicationFactor()),
+        atLeastOne(create, "shards_number"),
+        atLeastOne(create, "replication_factor"),
         create.getPlacementCount() == 0
             ? null
             : create.getPlacementList().stream().map(PeerId::new).toList(),
-        create.hasInitialState() ? state(create) : null);
+        ProtoFields.get(create, "initial_state", ReplicaState.class));
   }
 
-  private static @Nullable Integer atLeastOne(String name, boolean given, int unsigned) {
-    if (given && unsigned == 0) {
+  private static @Nullable Integer atLeastOne(Collections.CreateShardKey create, String name) {
+    var count = ProtoFields.get(create, name, Integer.class);
+    if (count != null && count == 0) {
       throw new InvalidArgumentException("`" + name + "` cannot be zero");
     }
-    return given ? RequestOptionsMapper.count(Integer.toUnsignedLong(unsigned)) : null;
-  }
-
-  private static ReplicaState state(Collections.CreateShardKey create) {
-    return switch (create.getInitialState()) {
-      case Active -> ReplicaState.ACTIVE;
-      case Dead -> ReplicaState.DEAD;
-      case Partial -> ReplicaState.PARTIAL;
-      case Initializing -> ReplicaState.INITIALIZING;
-      case Listener -> ReplicaState.LISTENER;
-      case PartialSnapshot -> ReplicaState.PARTIAL_SNAPSHOT;
-      case Recovery -> ReplicaState.RECOVERY;
-      case Resharding -> ReplicaState.RESHARDING;
-      case ReshardingScaleDown -> ReplicaState.RESHARDING_SCALE_DOWN;
-      case ActiveRead -> ReplicaState.ACTIVE_READ;
-      case ManualRecovery -> ReplicaState.MANUAL_RECOVERY;
-      case UNRECOGNIZED ->
-          throw new InvalidArgumentException(
-              "Malformed replica state: " + create.getInitialStateValue());
-    };
+    return count;
   }
 }

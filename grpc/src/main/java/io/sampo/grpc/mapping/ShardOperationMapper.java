@@ -1,14 +1,12 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest.TransferRoute;
-import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
-import io.sampo.proto.Collections.ShardTransferMethod;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.TransferMethod;
-import org.jspecify.annotations.Nullable;
 
 /** Maps cluster operations on shards: move, replicate, abort, restart and drop. */
 public final class ShardOperationMapper {
@@ -16,43 +14,21 @@ public final class ShardOperationMapper {
 
   public static ReplicaChangeRequest move(Collections.MoveShard move) {
     return new ReplicaChangeRequest.Transfer(
-        route(
-            move.getShardId(),
-            move.hasToShardId() ? move.getToShardId() : null,
-            move.getFromPeerId(),
-            move.getToPeerId()),
-        false,
-        move.hasMethod() ? method(move.getMethod()) : null);
+        route(move), false, ProtoFields.get(move, "method", TransferMethod.class));
   }
 
   public static ReplicaChangeRequest replicate(Collections.ReplicateShard replicate) {
     return new ReplicaChangeRequest.Transfer(
-        route(
-            replicate.getShardId(),
-            replicate.hasToShardId() ? replicate.getToShardId() : null,
-            replicate.getFromPeerId(),
-            replicate.getToPeerId()),
-        true,
-        replicate.hasMethod() ? method(replicate.getMethod()) : null);
+        route(replicate), true, ProtoFields.get(replicate, "method", TransferMethod.class));
   }
 
   public static ReplicaChangeRequest abort(Collections.AbortShardTransfer abort) {
-    return new ReplicaChangeRequest.Abort(
-        route(
-            abort.getShardId(),
-            abort.hasToShardId() ? abort.getToShardId() : null,
-            abort.getFromPeerId(),
-            abort.getToPeerId()));
+    return new ReplicaChangeRequest.Abort(route(abort));
   }
 
   public static ReplicaChangeRequest restart(Collections.RestartTransfer restart) {
     return new ReplicaChangeRequest.Restart(
-        route(
-            restart.getShardId(),
-            restart.hasToShardId() ? restart.getToShardId() : null,
-            restart.getFromPeerId(),
-            restart.getToPeerId()),
-        method(restart.getMethod()));
+        route(restart), ProtoFields.require(restart, "method", TransferMethod.class));
   }
 
   public static ReplicaChangeRequest drop(Collections.Replica replica) {
@@ -73,28 +49,20 @@ public final class ShardOperationMapper {
     return copy;
   }
 
-  private static TransferRoute route(int shard, @Nullable Integer toShard, long from, long to) {
+  /** Reads the fields that the operations on a transfer share with {@code AbortShardTransfer}. */
+  private static TransferRoute route(Message operation) {
+    var ends = ProtoFields.copy(operation, Collections.AbortShardTransfer.newBuilder());
     var route =
         new TransferRoute(
-            new ShardId(shard),
-            toShard == null ? null : new ShardId(toShard),
-            new PeerId(from),
-            new PeerId(to));
+            new ShardId(ends.getShardId()),
+            ends.hasToShardId() ? new ShardId(ends.getToShardId()) : null,
+            new PeerId(ends.getFromPeerId()),
+            new PeerId(ends.getToPeerId()));
     route
         .validationError()
         .ifPresent(fault -> {
           throw PointRequestValidator.violation("operation.to_peer_id", fault);
         });
     return route;
-  }
-
-  private static TransferMethod method(ShardTransferMethod method) {
-    return switch (method) {
-      case StreamRecords -> TransferMethod.STREAM_RECORDS;
-      case Snapshot -> TransferMethod.SNAPSHOT;
-      case WalDelta -> TransferMethod.WAL_DELTA;
-      case ReshardingStreamRecords -> TransferMethod.RESHARDING_STREAM_RECORDS;
-      case UNRECOGNIZED -> throw new InvalidArgumentException("Malformed shard transfer method");
-    };
   }
 }

@@ -3,6 +3,7 @@ package io.sampo.grpc.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.proto.Collections;
+import io.sampo.storage.schema.HnswConfig;
 import org.junit.jupiter.api.Test;
 
 class LargestSettingsTest {
@@ -13,7 +14,7 @@ class LargestSettingsTest {
     var hnsw = Collections.HnswConfigDiff.newBuilder().setEfConstruct(MAX_UINT64).build();
     var strict = Collections.StrictModeConfig.newBuilder().setMaxPointsCount(MAX_UINT64).build();
 
-    assertThat(IndexConfigMapper.hnsw(hnsw).efConstruct()).isEqualTo(Long.MAX_VALUE);
+    assertThat(ProtoFields.read(hnsw, HnswConfig.class).efConstruct()).isEqualTo(Long.MAX_VALUE);
     assertThat(StrictModeMapper.config(strict).maxPointsCount()).isEqualTo(Long.MAX_VALUE);
   }
 }

@@ -1,0 +1,144 @@
+package io.sampo.grpc.mapping;
+
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageOrBuilder;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the fields of protobuf messages by name, and binds whole records that way: a
+ * component is the field of its name in snake case. Points and hits are too hot for it.
+ *
+ * <p>An unset field is {@code null}. Integers are unsigned in protobuf, and are capped at the
+ * largest value that fits the other side. {@link ProtoEnums} pairs the enums.
+ */
+final class ProtoFields {
+  private static final long MAX_UINT32 = 0xFFFF_FFFFL;
+
+  private ProtoFields() {}
+
+  static <R> R read(Message message, Class<R> record) {
+    return read(message, record, Map.of());
+  }
+
+  /**
+   * Reads a record. Its components are read in their order, which is therefore that of the errors.
+   *
+   * @param irregular supplies the components that differ from their field in name or shape
+   */
+  static <R> R read(
+      Message message, Class<R> record, Map<String, Supplier<@Nullable Object>> irregular) {
+    var components = record.getRecordComponents();
+    var types = new Class<?>[components.length];
+    @Nullable Object[] values = new Object[components.length];
+    for (int i = 0; i < components.length; i++) {
+      types[i] = components[i].getType();
+      var supplier = irregular.get(components[i].getName());
+      values[i] = supplier != null ? supplier.get() : value(message, name(components[i]), types[i]);
+    }
+    try {
+      return record.getConstructor(types).newInstance(values);
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException("cannot create " + record, e);
+    }
+  }
+
+  /** Writes a record, except for the {@code irregular} components, which the caller writes. */
+  static <B extends Message.Builder> B write(Record record, B builder, String... irregular) {
+    for (var component : record.getClass().getRecordComponents()) {
+      if (!List.of(irregular).contains(component.getName())) {
+        try {
+          put(builder, name(component), component.getAccessor().invoke(record));
+        } catch (ReflectiveOperationException e) {
+          throw new IllegalStateException("cannot read " + component, e);
+        }
+      }
+    }
+    return builder;
+  }
+
+  /** Reads a field as a boxed number, a flag, an enum constant or a record. */
+  static <T> @Nullable T get(Message message, String name, Class<T> type) {
+    return type.cast(value(message, name, type));
+  }
+
+  /** Reads a field that cannot be unset. */
+  static <T> T require(Message message, String name, Class<T> type) {
+    return Objects.requireNonNull(get(message, name, type), name);
+  }
+
+  private static @Nullable Object value(Message message, String name, Class<?> type) {
+    var field = field(message, name);
+    if (field.hasPresence() && !message.hasField(field)) {
+      return null;
+    }
+    return switch (message.getField(field)) {
+      case Integer number -> capped(Integer.toUnsignedLong(number), type);
+      case Long number -> capped(number, type);
+      case Float number when type == Double.class -> number.doubleValue();
+      case EnumValueDescriptor value -> ProtoEnums.constant(value, type);
+      case Message nested -> read(nested, type);
+      case Object same -> same;
+    };
+  }
+
+  private static Number capped(long unsigned, Class<?> type) {
+    if (type == Long.class) {
+      return OptionalProtoFieldMapper.saturated(unsigned);
+    }
+    return RequestOptionsMapper.count(unsigned);
+  }
+
+  /** Sets a field, unless the value is {@code null}. */
+  static <B extends Message.Builder> B put(B builder, String name, @Nullable Object value) {
+    var field = field(builder, name);
+    if (value != null) {
+      builder.setField(
+          field,
+          switch (value) {
+            case Enum<?> constant -> ProtoEnums.value(constant, field.getEnumType());
+            case Record nested -> write(nested, builder.newBuilderForField(field)).build();
+            case Number number -> converted(number, field);
+            default -> value;
+          });
+    }
+    return builder;
+  }
+
+  private static Number converted(Number number, FieldDescriptor field) {
+    return switch (field.getJavaType()) {
+      case INT -> (int) Math.min(number.longValue(), MAX_UINT32);
+      case LONG -> number.longValue();
+      case FLOAT -> number.floatValue();
+      default -> number;
+    };
+  }
+
+  /** Copies the fields that the builder has under the same name and of the same type. */
+  static <B extends Message.Builder> B copy(Message message, B builder) {
+    message
+        .getAllFields()
+        .forEach((field, value) -> {
+          var target = builder.getDescriptorForType().findFieldByName(field.getName());
+          if (target != null && target.getType() == field.getType()) {
+            builder.setField(target, value);
+          }
+        });
+    return builder;
+  }
+
+  static FieldDescriptor field(MessageOrBuilder message, String name) {
+    return Objects.requireNonNull(message.getDescriptorForType().findFieldByName(name), name);
+  }
+
+  private static String name(RecordComponent component) {
+    return component.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT);
+  }
+}
