@@ -1,7 +1,9 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationErrors;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.schema.Datatype;
@@ -16,16 +18,11 @@ public final class CollectionRequestValidator {
     var v = new ValidationErrors();
     v.newCollectionName("collection_name", create.getCollectionName());
     hnsw(v, "hnsw_config", create.getHnswConfig());
-    wal(v, "wal_config", create.getWalConfig());
-    optimizers(v, "optimizers_config", create.getOptimizersConfig());
-    positive(v, "shard_number", create.hasShardNumber(), create.getShardNumber());
+    positive(v, "wal_config.", create.getWalConfig(), "wal_capacity_mb", "wal_retain_closed");
+    optimizers(v, create.getOptimizersConfig());
+    positive(v, "", create, "shard_number");
     vectors(v, create.getVectorsConfig());
-    positive(v, "replication_factor", create.hasReplicationFactor(), create.getReplicationFactor());
-    positive(
-        v,
-        "write_consistency_factor",
-        create.hasWriteConsistencyFactor(),
-        create.getWriteConsistencyFactor());
+    positive(v, "", create, "replication_factor", "write_consistency_factor");
     quantization(v, "quantization_config.quantization", create.getQuantizationConfig());
     sparse(v, create.getSparseVectorsConfig());
     strictMode(v, create.getStrictModeConfig());
@@ -38,21 +35,9 @@ public final class CollectionRequestValidator {
   public static void update(Collections.UpdateCollection update) {
     var v = new ValidationErrors();
     v.collectionName("collection_name", update.getCollectionName());
-    if (update.hasTimeout()) {
-      v.atLeast("timeout", update.getTimeout(), 1);
-    }
-    optimizers(v, "optimizers_config", update.getOptimizersConfig());
-    var params = update.getParams();
-    positive(
-        v,
-        "params.replication_factor",
-        params.hasReplicationFactor(),
-        params.getReplicationFactor());
-    positive(
-        v,
-        "params.write_consistency_factor",
-        params.hasWriteConsistencyFactor(),
-        params.getWriteConsistencyFactor());
+    positive(v, "", update, "timeout");
+    optimizers(v, update.getOptimizersConfig());
+    positive(v, "params.", update.getParams(), "replication_factor", "write_consistency_factor");
     hnsw(v, "hnsw_config", update.getHnswConfig());
     strictMode(v, update.getStrictModeConfig());
     sparse(v, update.getSparseVectorsConfig());
@@ -80,15 +65,19 @@ public final class CollectionRequestValidator {
     PointRequestValidator.enforce(v);
   }
 
-  private static void positive(ValidationErrors v, String path, boolean given, int value) {
-    if (given) {
-      v.atLeast(path, Integer.toUnsignedLong(value), 1);
+  private static void positive(
+      ValidationErrors v, String prefix, Message message, String... names) {
+    for (var name : names) {
+      check(v, prefix, message, name, ValidationRule.atLeast(1L));
     }
   }
 
-  private static void positive(ValidationErrors v, String path, boolean given, long value) {
-    if (given) {
-      v.atLeast(path, value, 1);
+  /** Checks an integer field, if it is set. */
+  private static void check(
+      ValidationErrors v, String prefix, Message message, String name, ValidationRule<Long> rule) {
+    var field = ProtoFields.field(message, name);
+    if (message.hasField(field)) {
+      rule.check(v, prefix + name, ProtoFields.unsigned((Number) message.getField(field)));
     }
   }
 
@@ -121,35 +110,19 @@ public final class CollectionRequestValidator {
   }
 
   private static void hnsw(ValidationErrors v, String path, Collections.HnswConfigDiff hnsw) {
-    if (hnsw.hasEfConstruct()) {
-      RequestValidationLimits.EF_CONSTRUCT.check(v, path + ".ef_construct", hnsw.getEfConstruct());
-    }
-    if (hnsw.hasFullScanThreshold()) {
-      RequestValidationLimits.FULL_SCAN_THRESHOLD_KB.check(
-          v, path + ".full_scan_threshold", hnsw.getFullScanThreshold());
-    }
+    check(v, path + ".", hnsw, "ef_construct", RequestValidationLimits.EF_CONSTRUCT);
+    check(
+        v, path + ".", hnsw, "full_scan_threshold", RequestValidationLimits.FULL_SCAN_THRESHOLD_KB);
   }
 
-  private static void wal(ValidationErrors v, String path, Collections.WalConfigDiff wal) {
-    positive(v, path + ".wal_capacity_mb", wal.hasWalCapacityMb(), wal.getWalCapacityMb());
-    positive(v, path + ".wal_retain_closed", wal.hasWalRetainClosed(), wal.getWalRetainClosed());
-  }
-
-  private static void optimizers(
-      ValidationErrors v, String path, Collections.OptimizersConfigDiff optimizers) {
-    if (optimizers.hasDeletedThreshold()) {
+  private static void optimizers(ValidationErrors v, Collections.OptimizersConfigDiff config) {
+    String path = "optimizers_config.";
+    if (config.hasDeletedThreshold()) {
       RequestValidationLimits.FRACTION.check(
-          v, path + ".deleted_threshold", optimizers.getDeletedThreshold());
+          v, path + "deleted_threshold", config.getDeletedThreshold());
     }
-    if (optimizers.hasVacuumMinVectorNumber()) {
-      RequestValidationLimits.VACUUM_MIN_VECTORS.check(
-          v, path + ".vacuum_min_vector_number", optimizers.getVacuumMinVectorNumber());
-    }
-    positive(
-        v,
-        path + ".max_segment_size",
-        optimizers.hasMaxSegmentSize(),
-        optimizers.getMaxSegmentSize());
+    check(v, path, config, "vacuum_min_vector_number", RequestValidationLimits.VACUUM_MIN_VECTORS);
+    positive(v, path, config, "max_segment_size");
   }
 
   private static void quantization(
@@ -162,30 +135,14 @@ public final class CollectionRequestValidator {
 
   private static void strictMode(ValidationErrors v, Collections.StrictModeConfig strict) {
     String path = "strict_mode_config.";
-    positive(v, path + "max_query_limit", strict.hasMaxQueryLimit(), strict.getMaxQueryLimit());
-    positive(v, path + "max_timeout", strict.hasMaxTimeout(), strict.getMaxTimeout());
-    positive(v, path + "read_rate_limit", strict.hasReadRateLimit(), strict.getReadRateLimit());
-    positive(v, path + "write_rate_limit", strict.hasWriteRateLimit(), strict.getWriteRateLimit());
-    positive(v, path + "max_points_count", strict.hasMaxPointsCount(), strict.getMaxPointsCount());
-    if (strict.hasMaxResidentMemoryPercent()) {
-      RequestValidationLimits.PERCENT.check(
-          v,
-          path + "max_resident_memory_percent",
-          Integer.toUnsignedLong(strict.getMaxResidentMemoryPercent()));
-    }
+    positive(v, path, strict, "max_query_limit", "max_timeout");
+    positive(v, path, strict, "read_rate_limit", "write_rate_limit", "max_points_count");
+    check(v, path, strict, "max_resident_memory_percent", RequestValidationLimits.PERCENT);
     for (var multi : strict.getMultivectorConfig().getMultivectorConfigMap().values()) {
-      positive(
-          v,
-          path + "multivector_config.multivector_config.?.max_vectors",
-          multi.hasMaxVectors(),
-          multi.getMaxVectors());
+      positive(v, path + "multivector_config.multivector_config.?.", multi, "max_vectors");
     }
     for (var sparse : strict.getSparseConfig().getSparseConfigMap().values()) {
-      positive(
-          v,
-          path + "sparse_config.sparse_config.?.max_length",
-          sparse.hasMaxLength(),
-          sparse.getMaxLength());
+      positive(v, path + "sparse_config.sparse_config.?.", sparse, "max_length");
     }
   }
 }

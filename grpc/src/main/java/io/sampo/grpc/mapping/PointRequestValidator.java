@@ -1,17 +1,43 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Validates point requests before they are mapped, and reports all violations together. Error paths
  * use the protobuf field names.
  */
 public final class PointRequestValidator {
+
+  /** The fields that a read may have and that have a limit, in the order of their errors. */
+  private static final List<String> READ_FIELDS =
+      List.of(
+          "prefetch",
+          "query",
+          "sample",
+          "limit",
+          "group_size",
+          "timeout",
+          "filter",
+          "params",
+          "search_points",
+          "query_points",
+          "recommend_points",
+          "discover_points");
+
+  /** Those of the fields that each type of request has, because looking up a name is slow. */
+  private static final Map<Descriptor, List<FieldDescriptor>> FIELDS_BY_TYPE =
+      new ConcurrentHashMap<>();
 
   private PointRequestValidator() {}
 
@@ -33,7 +59,7 @@ public final class PointRequestValidator {
     enforce(of(collection));
   }
 
-  static ValidationErrors of(String collection) {
+  private static ValidationErrors of(String collection) {
     var violations = new ValidationErrors();
     violations.collectionName("collection_name", collection);
     return violations;
@@ -122,96 +148,45 @@ public final class PointRequestValidator {
     }
   }
 
-  public static void get(Points.GetPoints get) {
-    var v = of(get.getCollectionName());
-    readTimeout(v, "timeout", get.hasTimeout(), get.getTimeout());
+  /** Validates any read of points: a get, scroll, count, search, query, facet or matrix. */
+  public static void read(Message request) {
+    var v = of(ProtoFields.require(request, "collection_name", String.class));
+    read(v, "", request);
     enforce(v);
   }
 
-  public static void scroll(Points.ScrollPoints scroll) {
-    var v = of(scroll.getCollectionName());
-    if (scroll.hasLimit()) {
-      v.atLeast("limit", Integer.toUnsignedLong(scroll.getLimit()), 1);
-    }
-    readTimeout(v, "timeout", scroll.hasTimeout(), scroll.getTimeout());
-    filter(v, "filter", scroll.getFilter());
-    enforce(v);
-  }
-
-  public static void count(Points.CountPoints count) {
-    var v = of(count.getCollectionName());
-    readTimeout(v, "timeout", count.hasTimeout(), count.getTimeout());
-    filter(v, "filter", count.getFilter());
-    enforce(v);
-  }
-
-  public static void search(Points.SearchPoints search) {
-    var v = of(search.getCollectionName());
-    search(v, "", search);
-    enforce(v);
-  }
-
-  public static void searchBatch(Points.SearchBatchPoints batch) {
-    var v = of(batch.getCollectionName());
-    readTimeout(v, "timeout", batch.hasTimeout(), batch.getTimeout());
-    for (int i = 0; i < batch.getSearchPointsCount(); i++) {
-      search(v, "search_points[" + i + "].", batch.getSearchPoints(i));
-    }
-    enforce(v);
-  }
-
-  private static void search(ValidationErrors v, String prefix, Points.SearchPoints search) {
-    v.atLeast(prefix + "limit", search.getLimit(), 1);
-    readTimeout(v, prefix + "timeout", search.hasTimeout(), search.getTimeout());
-    filter(v, prefix + "filter", search.getFilter());
-    params(v, prefix + "params", search.getParams());
-  }
-
-  public static void query(Points.QueryPoints query) {
-    var v = of(query.getCollectionName());
-    query(v, "", query);
-    enforce(v);
-  }
-
-  public static void queryBatch(Points.QueryBatchPoints batch) {
-    var v = of(batch.getCollectionName());
-    readTimeout(v, "timeout", batch.hasTimeout(), batch.getTimeout());
-    for (int i = 0; i < batch.getQueryPointsCount(); i++) {
-      query(v, "query_points[" + i + "].", batch.getQueryPoints(i));
-    }
-    enforce(v);
-  }
-
-  private static void query(ValidationErrors v, String prefix, Points.QueryPoints query) {
-    prefetches(v, prefix, query.getPrefetchList());
-    if (query.hasQuery()) {
-      query(v, prefix + "query.variant", query.getQuery());
-    }
-    if (query.hasLimit()) {
-      v.atLeast(prefix + "limit", query.getLimit(), 1);
-    }
-    readTimeout(v, prefix + "timeout", query.hasTimeout(), query.getTimeout());
-    filter(v, prefix + "filter", query.getFilter());
-    params(v, prefix + "params", query.getParams());
-  }
-
-  static void prefetches(ValidationErrors v, String prefix, List<Points.PrefetchQuery> prefetches) {
-    for (int i = 0; i < prefetches.size(); i++) {
-      var prefetch = prefetches.get(i);
-      String inner = prefix + "prefetch[" + i + "].";
-      prefetches(v, inner, prefetch.getPrefetchList());
-      if (prefetch.hasQuery()) {
-        query(v, inner + "query.variant", prefetch.getQuery());
+  /** Validates a request, a prefetch or one search of a batch. */
+  private static void read(ValidationErrors v, String prefix, Message request) {
+    var type = request.getDescriptorForType();
+    for (var field : FIELDS_BY_TYPE.computeIfAbsent(type, PointRequestValidator::readFields)) {
+      if (field.hasPresence() && !request.hasField(field)) {
+        continue;
       }
-      if (prefetch.hasLimit()) {
-        v.atLeast(inner + "limit", prefetch.getLimit(), 1);
+      var path = prefix + field.getName();
+      switch (request.getField(field)) {
+        case Points.Query query -> query(v, path + ".variant", query);
+        case Common.Filter filter -> filter(v, path, filter);
+        case Points.SearchParams params -> params(v, path, params);
+        case Number count ->
+            v.atLeast(
+                path,
+                ProtoFields.unsigned(count),
+                field.getName().equals("sample") ? RequestValidationLimits.MIN_MATRIX_SAMPLE : 1);
+        case List<?> parts -> {
+          for (int i = 0; i < parts.size(); i++) {
+            read(v, path + "[" + i + "].", (Message) parts.get(i));
+          }
+        }
+        default -> throw new IllegalStateException("no rule for " + field);
       }
-      filter(v, inner + "filter", prefetch.getFilter());
-      params(v, inner + "params", prefetch.getParams());
     }
   }
 
-  static void query(ValidationErrors v, String path, Points.Query query) {
+  private static List<FieldDescriptor> readFields(Descriptor type) {
+    return READ_FIELDS.stream().map(type::findFieldByName).filter(Objects::nonNull).toList();
+  }
+
+  private static void query(ValidationErrors v, String path, Points.Query query) {
     switch (query.getVariantCase()) {
       case NEAREST_WITH_MMR -> {
         var mmr = query.getNearestWithMmr().getMmr();
@@ -254,7 +229,7 @@ public final class PointRequestValidator {
     }
   }
 
-  static void params(ValidationErrors v, String path, Points.SearchParams params) {
+  private static void params(ValidationErrors v, String path, Points.SearchParams params) {
     if (params.hasHnswEf()) {
       v.atLeast(path + ".hnsw_ef", params.getHnswEf(), 1);
     }
@@ -274,15 +249,8 @@ public final class PointRequestValidator {
     }
   }
 
-  /** Records a violation for the field {@code path} if the request sets a timeout of zero. */
-  static void readTimeout(ValidationErrors v, String path, boolean given, long seconds) {
-    if (given) {
-      v.atLeast(path, seconds, 1);
-    }
-  }
-
   /** Validates a filter. An absent filter reads as an empty one, which is valid. */
-  static void filter(ValidationErrors v, String path, Common.Filter filter) {
+  private static void filter(ValidationErrors v, String path, Common.Filter filter) {
     conditions(v, path + ".should", filter.getShouldList());
     conditions(v, path + ".must", filter.getMustList());
     conditions(v, path + ".must_not", filter.getMustNotList());

@@ -64,7 +64,7 @@ final class ProtoFields {
     return builder;
   }
 
-  /** Reads a field as a boxed number, a flag, an enum constant or a record. */
+  /** Reads a field as a boxed primitive, a string, an enum constant or a record. */
   static <T> @Nullable T get(Message message, String name, Class<T> type) {
     return type.cast(value(message, name, type));
   }
@@ -80,13 +80,18 @@ final class ProtoFields {
       return null;
     }
     return switch (message.getField(field)) {
-      case Integer number -> capped(Integer.toUnsignedLong(number), type);
+      case Integer number -> capped(unsigned(number), type);
       case Long number -> capped(number, type);
       case Float number when type == Double.class -> number.doubleValue();
       case EnumValueDescriptor value -> ProtoEnums.constant(value, type);
       case Message nested -> read(nested, type);
       case Object same -> same;
     };
+  }
+
+  /** Returns the value of a uint32 or uint64 field as an unsigned {@code long}. */
+  static long unsigned(Number value) {
+    return value instanceof Integer narrow ? Integer.toUnsignedLong(narrow) : value.longValue();
   }
 
   private static Number capped(long unsigned, Class<?> type) {

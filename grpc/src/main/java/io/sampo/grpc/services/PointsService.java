@@ -235,7 +235,7 @@ public final class PointsService {
 
   private CompletionStage<Points.GetResponse> get(Call<Points.GetPoints> call) {
     var m = call.message();
-    PointRequestValidator.get(m);
+    PointRequestValidator.read(m);
     return points
         .read(m.getCollectionName(), ReadRequestMapper.retrieve(m), RequestOptionsMapper.read(call))
         .thenApply(records ->
@@ -251,7 +251,7 @@ public final class PointsService {
 
   private CompletionStage<Points.ScrollResponse> scroll(Call<Points.ScrollPoints> call) {
     var m = call.message();
-    PointRequestValidator.scroll(m);
+    PointRequestValidator.read(m);
     return points
         .read(m.getCollectionName(), ReadRequestMapper.scroll(m), RequestOptionsMapper.read(call))
         .thenApply(page ->
@@ -263,7 +263,7 @@ public final class PointsService {
 
   private CompletionStage<Points.CountResponse> count(Call<Points.CountPoints> call) {
     var m = call.message();
-    PointRequestValidator.count(m);
+    PointRequestValidator.read(m);
     return points
         .read(m.getCollectionName(), ReadRequestMapper.count(m), RequestOptionsMapper.read(call))
         .thenApply(count ->

@@ -21,7 +21,6 @@ import io.sampo.grpc.mapping.QueryMapper;
 import io.sampo.grpc.mapping.RequestOptionsMapper;
 import io.sampo.grpc.mapping.ResponseHeapEstimator;
 import io.sampo.grpc.mapping.ResultMapper;
-import io.sampo.grpc.mapping.SearchRequestValidator;
 import io.sampo.grpc.mapping.VectorOutputFormat;
 import io.sampo.proto.Points;
 import io.sampo.proto.PointsGrpc;
@@ -84,7 +83,7 @@ public final class QueryService {
 
   private CompletionStage<Points.QueryResponse> query(Call<Points.QueryPoints> call) {
     var m = call.message();
-    PointRequestValidator.query(m);
+    PointRequestValidator.read(m);
     return hits(
         call,
         m.getCollectionName(),
@@ -95,7 +94,7 @@ public final class QueryService {
 
   private CompletionStage<Points.SearchResponse> search(Call<Points.SearchPoints> call) {
     var m = call.message();
-    PointRequestValidator.search(m);
+    PointRequestValidator.read(m);
     return hits(
         call,
         m.getCollectionName(),
@@ -106,7 +105,7 @@ public final class QueryService {
 
   private CompletionStage<Points.RecommendResponse> recommend(Call<Points.RecommendPoints> call) {
     var m = call.message();
-    SearchRequestValidator.recommend(m);
+    PointRequestValidator.read(m);
     return hits(
         call,
         m.getCollectionName(),
@@ -120,7 +119,7 @@ public final class QueryService {
 
   private CompletionStage<Points.DiscoverResponse> discover(Call<Points.DiscoverPoints> call) {
     var m = call.message();
-    SearchRequestValidator.discover(m);
+    PointRequestValidator.read(m);
     return hits(
         call,
         m.getCollectionName(),
@@ -149,7 +148,7 @@ public final class QueryService {
   private CompletionStage<Points.QueryBatchResponse> queryBatch(
       Call<Points.QueryBatchPoints> call) {
     var m = call.message();
-    PointRequestValidator.queryBatch(m);
+    PointRequestValidator.read(m);
     return batch(
         call,
         m.getCollectionName(),
@@ -164,7 +163,7 @@ public final class QueryService {
   private CompletionStage<Points.SearchBatchResponse> searchBatch(
       Call<Points.SearchBatchPoints> call) {
     var m = call.message();
-    PointRequestValidator.searchBatch(m);
+    PointRequestValidator.read(m);
     return batch(
         call,
         m.getCollectionName(),
@@ -179,7 +178,7 @@ public final class QueryService {
   private CompletionStage<Points.RecommendBatchResponse> recommendBatch(
       Call<Points.RecommendBatchPoints> call) {
     var m = call.message();
-    SearchRequestValidator.recommendBatch(m);
+    PointRequestValidator.read(m);
     return batch(
         call,
         m.getCollectionName(),
@@ -197,7 +196,7 @@ public final class QueryService {
   private CompletionStage<Points.DiscoverBatchResponse> discoverBatch(
       Call<Points.DiscoverBatchPoints> call) {
     var m = call.message();
-    SearchRequestValidator.discoverBatch(m);
+    PointRequestValidator.read(m);
     return batch(
         call,
         m.getCollectionName(),
@@ -231,7 +230,7 @@ public final class QueryService {
   private CompletionStage<Points.QueryGroupsResponse> queryGroups(
       Call<Points.QueryPointGroups> call) {
     var m = call.message();
-    SearchRequestValidator.queryGroups(m);
+    PointRequestValidator.read(m);
     return groups(
         call,
         m.getCollectionName(),
@@ -246,7 +245,7 @@ public final class QueryService {
   private CompletionStage<Points.SearchGroupsResponse> searchGroups(
       Call<Points.SearchPointGroups> call) {
     var m = call.message();
-    SearchRequestValidator.searchGroups(m);
+    PointRequestValidator.read(m);
     return groups(
         call,
         m.getCollectionName(),
@@ -261,7 +260,7 @@ public final class QueryService {
   private CompletionStage<Points.RecommendGroupsResponse> recommendGroups(
       Call<Points.RecommendPointGroups> call) {
     var m = call.message();
-    SearchRequestValidator.recommendGroups(m);
+    PointRequestValidator.read(m);
     return groups(
         call,
         m.getCollectionName(),
@@ -294,7 +293,7 @@ public final class QueryService {
 
   private CompletionStage<Points.FacetResponse> facet(Call<Points.FacetCounts> call) {
     var m = call.message();
-    SearchRequestValidator.facet(m);
+    PointRequestValidator.read(m);
     return points
         .read(m.getCollectionName(), AggregationMapper.facet(m), RequestOptionsMapper.read(call))
         .thenApply(hits -> ResponseHeapEstimator.reserveFacet(call.memory(), hits))
@@ -329,7 +328,7 @@ public final class QueryService {
 
   private CompletionStage<DistanceMatrix> matrix(Call<Points.SearchMatrixPoints> call) {
     var m = call.message();
-    SearchRequestValidator.matrix(m);
+    PointRequestValidator.read(m);
     return points.read(
         m.getCollectionName(), AggregationMapper.matrix(m), RequestOptionsMapper.read(call));
   }

@@ -34,7 +34,7 @@ class RequestMappingTest {
             }
             """,
             Points.ScrollPoints.class);
-    PointRequestValidator.scroll(scroll);
+    PointRequestValidator.read(scroll);
     assertThat(ReadRequestMapper.scroll(scroll).filter())
         .isEqualTo(
             Filter.must(
@@ -92,7 +92,7 @@ class RequestMappingTest {
         TextFormat.parse(
             "collection_name: 'c' filter { must { slice { total: 4 index: 4 } } }",
             Points.ScrollPoints.class);
-    assertThatThrownBy(() -> PointRequestValidator.scroll(scroll))
+    assertThatThrownBy(() -> PointRequestValidator.read(scroll))
         .isInstanceOf(InvalidArgumentException.class)
         .hasMessageContaining("Slice index must be less than the total number of slices");
   }
