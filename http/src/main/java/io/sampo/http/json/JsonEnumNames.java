@@ -1,5 +1,6 @@
 package io.sampo.http.json;
 
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.schema.Distance;
 import java.util.Arrays;
 import java.util.Locale;
@@ -9,7 +10,10 @@ import java.util.stream.Collectors;
 public final class JsonEnumNames {
   private JsonEnumNames() {}
 
-  /** Returns the JSON name of a constant: its name in lower case, except for distances. */
+  /**
+   * Returns the JSON name of a constant: its name in lower case, except for distances and replica
+   * states.
+   */
   public static String of(Enum<?> constant) {
     return switch (constant) {
       case Distance distance ->
@@ -19,6 +23,7 @@ public final class JsonEnumNames {
             case DOT -> "Dot";
             case MANHATTAN -> "Manhattan";
           };
+      case ReplicaState state -> state.label();
       default -> constant.name().toLowerCase(Locale.ROOT);
     };
   }

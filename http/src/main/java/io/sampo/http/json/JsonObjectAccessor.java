@@ -54,6 +54,16 @@ public final class JsonObjectAccessor {
     return read(name, value, reader);
   }
 
+  /** Reads a required field that names an enum constant. */
+  public <E extends Enum<E>> E required(String name, Class<E> words) {
+    return required(name, word -> JsonValueConverters.enumValue(word, words));
+  }
+
+  /** Reads a field that names an enum constant, and may be absent or {@code null}. */
+  public <E extends Enum<E>> @Nullable E optional(String name, Class<E> words) {
+    return optional(name, word -> JsonValueConverters.enumValue(word, words));
+  }
+
   /** Reads a field that may be absent or {@code null}. */
   public <T> @Nullable T optional(String name, JsonValueConverters.Converter<T> reader) {
     var value = members.get(name);

@@ -17,14 +17,12 @@ import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.transfer.model.TransferMethod;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
-import java.util.stream.Collectors;
 
 /** Reads cluster operations on shards and shard keys. */
 public final class ClusterOperationReader {
@@ -126,7 +124,7 @@ public final class ClusterOperationReader {
                 at,
                 (one, place) ->
                     new ReplicaChangeRequest.Restart(
-                        route(one, place), one.required("method", ClusterOperationReader::method)));
+                        route(one, place), one.required("method", TransferMethod.class)));
           }
           if (fields.has("replicate_points")) {
             return change(fields, "replicate_points", at, ClusterOperationReader::copy);
@@ -167,7 +165,7 @@ public final class ClusterOperationReader {
               return new ReplicaChangeRequest.Transfer(
                   route(one, at.member(name)),
                   keepsSource,
-                  one.optional("method", ClusterOperationReader::method));
+                  one.optional("method", TransferMethod.class));
             });
     var to = change.route().toShard();
     return to != null && change.method() == TransferMethod.RESHARDING_STREAM_RECORDS
@@ -216,10 +214,6 @@ public final class ClusterOperationReader {
     return route;
   }
 
-  private static TransferMethod method(Json json) {
-    return JsonValueConverters.enumValue(json, TransferMethod.class);
-  }
-
   public static NewShardKey newKey(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "CreateShardingKey");
     return new NewShardKey(
@@ -228,7 +222,7 @@ public final class ClusterOperationReader {
         fields.optional("replication_factor", JsonValueConverters::nonZeroU32),
         fields.optional(
             "placement", peers -> JsonValueConverters.list(peers, ClusterOperationReader::peer)),
-        fields.optional("initial_state", ClusterOperationReader::state));
+        fields.optional("initial_state", ReplicaState.class));
   }
 
   /** Reads a request to delete a shard key. */
@@ -265,36 +259,12 @@ public final class ClusterOperationReader {
     };
   }
 
-  private static ReplicaState state(Json json) {
-    var text = JsonValueConverters.text(json);
-    for (var state : ReplicaState.values()) {
-      if (state.label().equals(text)) {
-        return state;
-      }
-    }
-    throw new JsonFormatException(
-        "unknown variant `"
-            + text
-            + "`, expected "
-            + Arrays.stream(ReplicaState.values())
-                .map(state -> "`" + state.label() + "`")
-                .collect(Collectors.joining(", ", "one of ", "")));
-  }
-
   /** Reads the shard balancer's mode; empty means that each peer uses its configured default. */
   public static Optional<BalanceMode> balanceMode(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Balance").only("auto");
     if (!fields.has("auto")) {
       throw new JsonFormatException("missing field `auto`");
     }
-    return Optional.ofNullable(
-        fields.optional("auto", value -> mode(JsonValueConverters.text(value))));
-  }
-
-  private static BalanceMode mode(String text) {
-    return BalanceMode.of(text)
-        .orElseThrow(() ->
-            new JsonFormatException(
-                "unknown variant `" + text + "`, expected one of `off`, `plan`, `on`"));
+    return Optional.ofNullable(fields.optional("auto", BalanceMode.class));
   }
 }

@@ -45,8 +45,7 @@ public final class CollectionRequestReader {
                 "sparse_vectors", s -> VectorConfigReader.sparse(s, at.member("sparse_vectors"))),
             Map.of()),
         fields.optional("shard_number", JsonValueConverters::u32, at, ValidationRule.atLeast(1)),
-        fields.optional(
-            "sharding_method", word -> JsonValueConverters.enumValue(word, ShardingMethod.class)),
+        fields.optional("sharding_method", ShardingMethod.class),
         fields.optional(
             "replication_factor", JsonValueConverters::u32, at, ValidationRule.atLeast(1)),
         fields.optional(
@@ -91,8 +90,7 @@ public final class CollectionRequestReader {
   }
 
   private static @Nullable RescoringStrategy rescoring(JsonObjectAccessor fields) {
-    return fields.optional(
-        "rescoring_strategy", word -> JsonValueConverters.enumValue(word, RescoringStrategy.class));
+    return fields.optional("rescoring_strategy", RescoringStrategy.class);
   }
 
   public static NewVector newVector(Json json, FieldValidationContext at) {
@@ -242,7 +240,7 @@ public final class CollectionRequestReader {
   private static @Nullable Memory idTracker(JsonObjectAccessor fields) {
     var tracker =
         fields.optional("id_tracker", json -> JsonObjectAccessor.of(json, "IdTrackerParams"));
-    return tracker == null ? null : tracker.optional("memory", VectorConfigReader::memory);
+    return tracker == null ? null : tracker.optional("memory", Memory.class);
   }
 
   private static @Nullable StrictModeConfig strictMode(

@@ -55,10 +55,7 @@ public final class DiagnosticsRequestReader {
   private static UnaryOperator<RuntimeLoggingConfigurator.Output> outputChange(
       JsonObjectAccessor fields) {
     var filter = fields.optional("log_level", DiagnosticsRequestReader::logFilter);
-    var format =
-        fields.optional(
-            "format",
-            json -> JsonValueConverters.enumValue(json, RuntimeLoggingConfigurator.Format.class));
+    var format = fields.optional("format", RuntimeLoggingConfigurator.Format.class);
     return old ->
         new RuntimeLoggingConfigurator.Output(
             Objects.requireNonNullElse(filter, old.filter()),

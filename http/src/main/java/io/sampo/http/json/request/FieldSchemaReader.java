@@ -14,6 +14,7 @@ import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
+import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.List;
 import java.util.Map;
@@ -47,8 +48,7 @@ public final class FieldSchemaReader {
       return FieldSchema.of(JsonValueConverters.enumValue(json, FieldType.class));
     }
     var fields = JsonObjectAccessor.of(json, "PayloadSchemaParams");
-    var type =
-        fields.required("type", word -> JsonValueConverters.enumValue(word, FieldType.class));
+    var type = fields.required("type", FieldType.class);
     boolean tenant =
         switch (type) {
           case KEYWORD, UUID -> true;
@@ -70,7 +70,7 @@ public final class FieldSchemaReader {
         true,
         new Params(
             fields.optional("on_disk", JsonValueConverters::bool),
-            fields.optional("memory", VectorConfigReader::memory),
+            fields.optional("memory", Memory.class),
             fields.optional("enable_hnsw", JsonValueConverters::bool),
             optional(tenant, fields, "is_tenant", JsonValueConverters::bool),
             optional(type == FieldType.KEYWORD, fields, "prefix", JsonValueConverters::bool),
@@ -91,7 +91,7 @@ public final class FieldSchemaReader {
 
   private static TextParams text(JsonObjectAccessor fields) {
     return new TextParams(
-        fields.optional("tokenizer", word -> JsonValueConverters.enumValue(word, Tokenizer.class)),
+        fields.optional("tokenizer", Tokenizer.class),
         fields.optional("min_token_len", JsonValueConverters::count),
         fields.optional("max_token_len", JsonValueConverters::count),
         fields.optional("lowercase", JsonValueConverters::bool),

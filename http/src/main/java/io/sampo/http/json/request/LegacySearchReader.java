@@ -47,8 +47,7 @@ public final class LegacySearchReader {
   static Query recommendation(JsonObjectAccessor fields, FieldValidationContext place) {
     var positive = QueryClauseReader.inputs(fields, "positive", place);
     var negative = QueryClauseReader.inputs(fields, "negative", place);
-    var given =
-        fields.optional("strategy", word -> JsonValueConverters.enumValue(word, Strategy.class));
+    var given = fields.optional("strategy", Strategy.class);
     var strategy = Objects.requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
     return new Query.Recommend(positive, negative, strategy);
   }

@@ -6,6 +6,7 @@ import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
+import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.QuantizationConfig.Binary;
 import io.sampo.storage.schema.QuantizationConfig.Bits;
@@ -58,7 +59,7 @@ final class QuantizationConfigReader {
 
   private static QuantizationConfig scalar(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "ScalarQuantizationConfig");
-    fields.required("type", type -> JsonValueConverters.enumValue(type, ScalarType.class));
+    fields.required("type", ScalarType.class);
     var quantile = fields.optional("quantile", JsonValueConverters::f32);
     if (quantile != null) {
       at.check(quantile.doubleValue(), "quantile", RequestValidationLimits.QUANTILE);
@@ -66,33 +67,31 @@ final class QuantizationConfigReader {
     return new Scalar(
         quantile,
         fields.optional("always_ram", JsonValueConverters::bool),
-        fields.optional("memory", VectorConfigReader::memory));
+        fields.optional("memory", Memory.class));
   }
 
   private static QuantizationConfig product(Json json) {
     var fields = JsonObjectAccessor.of(json, "ProductQuantizationConfig");
     return new Product(
-        fields.required(
-            "compression", word -> JsonValueConverters.enumValue(word, Compression.class)),
+        fields.required("compression", Compression.class),
         fields.optional("always_ram", JsonValueConverters::bool),
-        fields.optional("memory", VectorConfigReader::memory));
+        fields.optional("memory", Memory.class));
   }
 
   private static QuantizationConfig binary(Json json) {
     var fields = JsonObjectAccessor.of(json, "BinaryQuantizationConfig");
     return new Binary(
         fields.optional("always_ram", JsonValueConverters::bool),
-        fields.optional("memory", VectorConfigReader::memory),
-        fields.optional("encoding", word -> JsonValueConverters.enumValue(word, Encoding.class)),
-        fields.optional(
-            "query_encoding", word -> JsonValueConverters.enumValue(word, QueryEncoding.class)));
+        fields.optional("memory", Memory.class),
+        fields.optional("encoding", Encoding.class),
+        fields.optional("query_encoding", QueryEncoding.class));
   }
 
   private static QuantizationConfig turbo(Json json) {
     var fields = JsonObjectAccessor.of(json, "TurboQuantizationConfig");
     return new Turbo(
-        fields.optional("bits", word -> JsonValueConverters.enumValue(word, Bits.class)),
+        fields.optional("bits", Bits.class),
         fields.optional("always_ram", JsonValueConverters::bool),
-        fields.optional("memory", VectorConfigReader::memory));
+        fields.optional("memory", Memory.class));
   }
 }

@@ -62,8 +62,7 @@ final class QueryClauseReader {
       return new Query.Ordered(fields.required("order_by", QueryReader::orderBy));
     }
     if (fields.has("fusion")) {
-      return new Query.Fuse(
-          fields.required("fusion", word -> JsonValueConverters.enumValue(word, Fusion.class)));
+      return new Query.Fuse(fields.required("fusion", Fusion.class));
     }
     if (fields.has("rrf")) {
       return fields.required("rrf", rrf -> rrf(rrf, at.member("rrf")));
@@ -83,7 +82,7 @@ final class QueryClauseReader {
       return fields.required("text", text -> text(text, at.member("text")));
     }
     if (fields.has("sample")) {
-      fields.required("sample", word -> JsonValueConverters.enumValue(word, Sampling.class));
+      fields.required("sample", Sampling.class);
       return new Query.Sample();
     }
     return fields.required(
@@ -137,8 +136,7 @@ final class QueryClauseReader {
     var fields = JsonObjectAccessor.of(json, "RecommendInput");
     var positive = inputs(fields, "positive", at);
     var negative = inputs(fields, "negative", at);
-    var strategy =
-        fields.optional("strategy", word -> JsonValueConverters.enumValue(word, Strategy.class));
+    var strategy = fields.optional("strategy", Strategy.class);
     if (positive.isEmpty() && negative.isEmpty()) {
       at.member("positives, negatives")
           .reportCustom("At least one positive or negative vector/id must be provided");

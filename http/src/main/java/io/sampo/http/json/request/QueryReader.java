@@ -36,10 +36,7 @@ public final class QueryReader {
   public static QueryBatchRequest batch(Json json, FieldValidationContext at) {
     var queries = searches(json, at, QueryReader::query);
     var onError =
-        JsonObjectAccessor.of(json, "Batch")
-            .optional(
-                "on_error",
-                word -> JsonValueConverters.enumValue(word, QueryBatchRequest.OnError.class));
+        JsonObjectAccessor.of(json, "Batch").optional("on_error", QueryBatchRequest.OnError.class);
     return onError == null
         ? new QueryBatchRequest(queries)
         : new QueryBatchRequest(queries, onError);
@@ -197,10 +194,7 @@ public final class QueryReader {
             return new OrderBy(PayloadPathParser.path(value), OrderBy.Direction.ASC, null);
           }
           var fields = JsonObjectAccessor.of(value, "OrderBy");
-          var direction =
-              fields.optional(
-                  "direction",
-                  word -> JsonValueConverters.enumValue(word, OrderBy.Direction.class));
+          var direction = fields.optional("direction", OrderBy.Direction.class);
           return new OrderBy(
               fields.required("key", PayloadPathParser::path),
               Objects.requireNonNullElse(direction, OrderBy.Direction.ASC),

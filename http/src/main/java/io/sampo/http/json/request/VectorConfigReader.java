@@ -50,8 +50,7 @@ final class VectorConfigReader {
     at.check(Integer.toUnsignedLong(size), "size", RequestValidationLimits.VECTOR_SIZE);
     return new VectorParams(
         size,
-        fields.required(
-            "distance", distance -> JsonValueConverters.enumValue(distance, Distance.class)),
+        fields.required("distance", Distance.class),
         fields.optional("hnsw_config", hnsw -> hnsw(hnsw, at.member("hnsw_config"))),
         fields
             .alias("quantization_config", "quantization")
@@ -61,7 +60,7 @@ final class VectorConfigReader {
                     QuantizationConfigReader.config(config, at.member("quantization_config"))),
         fields.optional("on_disk", JsonValueConverters::bool),
         denseMemory(fields, at),
-        fields.optional("datatype", type -> JsonValueConverters.enumValue(type, Datatype.class)),
+        fields.optional("datatype", Datatype.class),
         fields.optional("multivector_config", VectorConfigReader::multivector) != null);
   }
 
@@ -76,7 +75,7 @@ final class VectorConfigReader {
 
   private static Comparator multivector(Json json) {
     return JsonObjectAccessor.of(json, "MultiVectorConfig")
-        .required("comparator", word -> JsonValueConverters.enumValue(word, Comparator.class));
+        .required("comparator", Comparator.class);
   }
 
   static @Nullable Memory denseMemory(JsonObjectAccessor fields, FieldValidationContext at) {
@@ -106,13 +105,9 @@ final class VectorConfigReader {
         fields.optional("on_disk", JsonValueConverters::bool),
         fields.optional("payload_m", JsonValueConverters::count),
         fields.optional("inline_storage", JsonValueConverters::bool),
-        fields.optional("memory", VectorConfigReader::memory),
-        fields.optional(
-            "indexing_algorithm",
-            word -> JsonValueConverters.enumValue(word, HnswConfig.Algorithm.class)),
-        fields.optional(
-            "indexing_effort",
-            word -> JsonValueConverters.enumValue(word, HnswConfig.Effort.class)));
+        fields.optional("memory", Memory.class),
+        fields.optional("indexing_algorithm", HnswConfig.Algorithm.class),
+        fields.optional("indexing_effort", HnswConfig.Effort.class));
   }
 
   static Map<String, SparseVectorParams> sparse(Json json, FieldValidationContext at) {
@@ -126,8 +121,7 @@ final class VectorConfigReader {
     var fields = JsonObjectAccessor.of(json, "SparseVectorParams");
     return new SparseVectorParams(
         fields.optional("index", index -> sparseIndex(index, at.member("index"))),
-        fields.optional(
-            "modifier", modifier -> JsonValueConverters.enumValue(modifier, Modifier.class)));
+        fields.optional("modifier", Modifier.class));
   }
 
   private static SparseVectorParams.Index sparseIndex(Json json, FieldValidationContext at) {
@@ -135,7 +129,7 @@ final class VectorConfigReader {
     return new SparseVectorParams.Index(
         fields.optional("full_scan_threshold", JsonValueConverters::count),
         fields.optional("on_disk", JsonValueConverters::bool),
-        fields.optional("memory", VectorConfigReader::memory),
+        fields.optional("memory", Memory.class),
         sparseDatatype(fields, at));
   }
 
@@ -167,17 +161,14 @@ final class VectorConfigReader {
     at.check(Integer.toUnsignedLong(size), "size", RequestValidationLimits.VECTOR_SIZE);
     return new NewVector.Dense(
         size,
-        fields.required(
-            "distance", distance -> JsonValueConverters.enumValue(distance, Distance.class)),
+        fields.required("distance", Distance.class),
         fields.optional("multivector_config", VectorConfigReader::multivector) != null,
-        fields.optional("datatype", type -> JsonValueConverters.enumValue(type, Datatype.class)));
+        fields.optional("datatype", Datatype.class));
   }
 
   private static NewVector addedSparse(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SparseVectorNameConfig");
     return new NewVector.Sparse(
-        fields.optional(
-            "modifier", modifier -> JsonValueConverters.enumValue(modifier, Modifier.class)),
-        sparseDatatype(fields, at));
+        fields.optional("modifier", Modifier.class), sparseDatatype(fields, at));
   }
 }
