@@ -3,6 +3,7 @@ package io.sampo.cluster.standby.remote;
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.digest.DigestBuilder;
 import io.sampo.storage.model.PointId;
@@ -38,27 +39,22 @@ public sealed interface SourceRequest<R> {
   /** The maximum number of points that a request lists or asks for. */
   int MAX_PAGE_POINTS = 2_048;
 
-  Class<R> responseType();
+  /** Returns the class that this kind of request gives for {@code R}. */
+  @SuppressWarnings("unchecked") // every request declares R as a class without type parameters
+  default Class<R> responseType() {
+    var type = TypeFactory.defaultInstance().constructType(getClass());
+    return (Class<R>) type.findTypeParameters(SourceRequest.class)[0].getRawClass();
+  }
 
   /** A request that changes the source, and so needs full access. */
   sealed interface Control<R> extends SourceRequest<R> {}
 
   /** Lists the collections and aliases, unless the catalog is still at {@code knownIndex}. */
-  record ListCollections(long knownIndex) implements SourceRequest<Listing> {
-    @Override
-    public Class<Listing> responseType() {
-      return Listing.class;
-    }
-  }
+  record ListCollections(long knownIndex) implements SourceRequest<Listing> {}
 
   record Describe(UUID collection) implements SourceRequest<Definition> {
     public Describe {
       Objects.requireNonNull(collection);
-    }
-
-    @Override
-    public Class<Definition> responseType() {
-      return Definition.class;
     }
   }
 
@@ -66,11 +62,6 @@ public sealed interface SourceRequest<R> {
   record Open(UUID collection) implements SourceRequest<SourceResponse.Head> {
     public Open {
       Objects.requireNonNull(collection);
-    }
-
-    @Override
-    public Class<SourceResponse.Head> responseType() {
-      return SourceResponse.Head.class;
     }
   }
 
@@ -101,11 +92,6 @@ public sealed interface SourceRequest<R> {
         throw new IllegalArgumentException("the standby is too old");
       }
     }
-
-    @Override
-    public Class<SourceResponse.Next> responseType() {
-      return SourceResponse.Next.class;
-    }
   }
 
   record Fetch(Known known, @Nullable ShardKey key, List<PointId> ids)
@@ -114,11 +100,6 @@ public sealed interface SourceRequest<R> {
       Objects.requireNonNull(known);
       ids = List.copyOf(ids);
       checkPage(ids.size());
-    }
-
-    @Override
-    public Class<SourceResponse.Points> responseType() {
-      return SourceResponse.Points.class;
     }
   }
 
@@ -143,11 +124,6 @@ public sealed interface SourceRequest<R> {
       points = List.copyOf(points);
       checkPage(limit);
     }
-
-    @Override
-    public Class<SourceResponse.Points> responseType() {
-      return SourceResponse.Points.class;
-    }
   }
 
   /** A point's id, and the hash of its content that a {@link Digest} also uses. */
@@ -167,22 +143,12 @@ public sealed interface SourceRequest<R> {
     public GetDigest {
       Objects.requireNonNull(collection);
     }
-
-    @Override
-    public Class<Digest> responseType() {
-      return Digest.class;
-    }
   }
 
   /** Asks for the number of stored points, which is negative while it is not known. */
   record Count(UUID collection) implements SourceRequest<Long> {
     public Count {
       Objects.requireNonNull(collection);
-    }
-
-    @Override
-    public Class<Long> responseType() {
-      return Long.class;
     }
   }
 
@@ -191,22 +157,12 @@ public sealed interface SourceRequest<R> {
     public GetHistory {
       Objects.requireNonNull(collection);
     }
-
-    @Override
-    public Class<SourceResponse.History> responseType() {
-      return SourceResponse.History.class;
-    }
   }
 
   /** Sets {@code sampo_changes} on a collection that lacks it. */
   record Retain(UUID collection) implements Control<Boolean> {
     public Retain {
       Objects.requireNonNull(collection);
-    }
-
-    @Override
-    public Class<Boolean> responseType() {
-      return Boolean.class;
     }
   }
 
@@ -231,11 +187,6 @@ public sealed interface SourceRequest<R> {
       collections = List.copyOf(collections);
       copies = Map.copyOf(copies);
       names = List.copyOf(names);
-    }
-
-    @Override
-    public Class<Listing> responseType() {
-      return Listing.class;
     }
   }
 
