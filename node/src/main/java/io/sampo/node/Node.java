@@ -40,7 +40,6 @@ import io.sampo.node.warmup.Warmup;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.keyvalue.LostStoreException;
 import java.net.BindException;
 import java.time.Duration;
@@ -69,8 +68,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Node {
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
-  private static final String RESTORE_ADVICE =
-      "Restore %s from a copy, or move it away to start empty";
 
   /** Grace period for in-flight requests at shutdown, after which their connections are closed. */
   private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(5);
@@ -391,15 +388,13 @@ final class Node {
         failure != null
             ? failure.failure().describe()
             : Objects.requireNonNullElse(cause.getMessage(), cause.toString());
-    var advice =
-        switch (failure == null ? null : failure.failure()) {
-          case StorageFailure.DiskFull _ ->
-              "Free a few megabytes on the volume of %s, and start again";
-          case StorageFailure.Unavailable _ ->
-              "This does not mean that %s is damaged. Remove the cause, and start again";
-          case StorageFailure.Corrupt _, StorageFailure.Lost _ -> RESTORE_ADVICE;
-          case null -> RESTORE_ADVICE;
-        };
+    var advice = "Restore %s from a copy, or move it away to start empty";
+    if (failure != null && !failure.isDamage()) {
+      advice =
+          failure.isDiskFull()
+              ? "Free a few megabytes on the volume of %s, and start again"
+              : "This does not mean that %s is damaged. Remove the cause, and start again";
+    }
     return new StartFailure(
         "%s. Nothing was changed. %s"
             .formatted(reason.replaceAll("\\R\\s*", " "), advice.formatted(settings.storagePath())),

@@ -28,9 +28,7 @@ record ScratchNode(Path storage) {
 
   /** Deletes what a killed process has left. The caller must hold the storage folder's lock. */
   void delete() {
-    if (LocalDisk.INSTANCE.exists(folder())) {
-      LocalDisk.INSTANCE.delete(folder());
-    }
+    LocalDisk.INSTANCE.delete(folder());
   }
 
   /** Returns true if the heap and the disk can spare the room. */

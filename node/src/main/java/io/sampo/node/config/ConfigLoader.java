@@ -102,15 +102,11 @@ public final class ConfigLoader {
     return new ConfigLoadResult.Valid(settings, notes, warnings, errors);
   }
 
-  private static boolean mayBeFolder(Path path) {
-    return !Files.notExists(path) && !Files.isRegularFile(path);
-  }
-
   /** Goes on using the data that an earlier release put into a folder named ~, and warns of it. */
   private static List<String> keepFormerFolders(MergedConfig merged, Path workingFolder) {
     var warnings = new ArrayList<String>();
     for (var key : List.<ConfigKey<?>>of(StorageKeys.STORAGE_PATH, StorageKeys.SNAPSHOTS_PATH)) {
-      var name = merged.formerText(key).filter(it -> mayBeFolder(workingFolder.resolve(it)));
+      var name = merged.formerText(key).filter(it -> !Files.notExists(workingFolder.resolve(it)));
       if (name.isPresent()) {
         merged.set(key, name.get());
         warnings.add(

@@ -1,8 +1,6 @@
 package io.sampo.node.config;
 
 import io.sampo.node.config.ConfigEntry.RawValue;
-import io.sampo.storage.io.ImmutableFileOperations;
-import io.sampo.storage.io.StorageException;
 import io.sampo.storage.payload.Utf8;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,19 +132,11 @@ final class YamlFile {
   static Optional<Path> find(Path file) {
     for (var ending : List.of("", ".yaml", ".yml")) {
       var candidate = file.resolveSibling(file.getFileName() + ending);
-      if (mayBeFile(candidate)) {
+      // In doubt the file is read, which reports the error, so that no setting is left out.
+      if (!Files.notExists(candidate) && !Files.isDirectory(candidate)) {
         return Optional.of(candidate);
       }
     }
     return Optional.empty();
-  }
-
-  /** In doubt the file is read, which reports the error, so that no setting is left out. */
-  private static boolean mayBeFile(Path file) {
-    try {
-      return ImmutableFileOperations.isFile(file);
-    } catch (StorageException _) {
-      return true;
-    }
   }
 }

@@ -55,6 +55,11 @@ record Outage(Damage.Layout layout, Moment moment, FileCall call) implements Com
   }
 
   @Override
+  public int lanes() {
+    return layout == Damage.Layout.SINGLE ? 1 : 2;
+  }
+
+  @Override
   public void run(Path folder, Context context) throws IOException {
     int peers = layout == Damage.Layout.SINGLE ? 1 : 3;
     var template =

@@ -219,6 +219,11 @@ public final class LocalReplica implements ReplicaHandle {
     mailbox.ended();
   }
 
+  /** Fails the queued updates, but takes later ones. */
+  public void failWaiting(Rejection cause) {
+    queue.failAll(cause);
+  }
+
   /** Rejects further updates and fails the queued ones. */
   public void close(Rejection cause) {
     status.close();

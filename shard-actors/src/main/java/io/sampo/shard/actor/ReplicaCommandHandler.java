@@ -385,11 +385,6 @@ public final class ReplicaCommandHandler {
     updates.abort(rejection);
   }
 
-  /** Fails the updates that are still queued. Their leader marks the replica Dead if it must. */
-  void failWaiting(Rejection rejection) {
-    replica.queue().failAll(rejection);
-  }
-
   /** Pekko does not tell an actor why its write failed. */
   private boolean isDiskFull(long bytes) {
     try {

@@ -7,7 +7,6 @@ import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -155,6 +154,7 @@ public final class ShardReplica
   private static final Duration MAX_BACKOFF = Duration.ofSeconds(10);
 
   private final ActorContext<Command> context;
+  private final LocalReplica replica;
   private final ReplicaCommandHandler logic;
   private final boolean mayRestartEmpty;
   private final Consumer<Throwable> onReplayFailed;
@@ -199,6 +199,7 @@ public final class ShardReplica
         PersistenceId.ofUniqueId(replica.id().persistenceId()),
         SupervisorStrategy.restartWithBackoff(MIN_BACKOFF, MAX_BACKOFF, 0.2));
     this.context = context;
+    this.replica = replica;
     this.mayRestartEmpty = mayRestartEmpty;
     this.onReplayFailed = onReplayFailed;
     var self = context.getSelf();
@@ -262,13 +263,12 @@ public final class ShardReplica
    * wait for a WAL that keeps failing.
    */
   private void onRecoveryFailed(Throwable cause) {
-    boolean isDamage =
-        cause instanceof StorageException e && e.failure() instanceof StorageFailure.Corrupt;
+    boolean isDamage = cause instanceof StorageException e && e.isCorrupt();
     boolean isTimeout = cause instanceof RecoveryTimedOut || cause instanceof TimeoutException;
     if (isDamage || !(logic.isLive() || isTimeout)) {
       onReplayFailed.accept(Futures.cause(cause));
     } else if (Futures.cause(cause) instanceof StorageException failure) {
-      logic.failWaiting(failure.failure().rejection());
+      replica.failWaiting(failure.failure().rejection());
     }
   }
 

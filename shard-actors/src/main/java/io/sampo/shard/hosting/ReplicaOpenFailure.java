@@ -2,17 +2,12 @@ package io.sampo.shard.hosting;
 
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.util.Objects;
 
 /** Why a replica's files cannot be opened or its WAL cannot be replayed. */
 record ReplicaOpenFailure(Throwable cause) {
   static final String SUPERSEDED =
       "its data predates a restore, a promotion or a re-creation of the shard, and will be replaced from another replica";
-
-  boolean isDiskFull() {
-    return cause instanceof StorageException e && e.isDiskFull();
-  }
 
   /** Returns true if the failure says nothing about the replica's files. */
   boolean isBlocked() {
@@ -21,8 +16,7 @@ record ReplicaOpenFailure(Throwable cause) {
 
   /** Returns true if the failure may pass, as a lost file does when its volume comes back. */
   boolean mayBeTransient() {
-    return isBlocked()
-        || (cause instanceof StorageException e && e.failure() instanceof StorageFailure.Lost);
+    return cause instanceof StorageException e ? !e.isCorrupt() : isBlocked();
   }
 
   /** Returns the cause as one line. */

@@ -304,11 +304,6 @@ public final class ReplicaRegistry {
     return removed;
   }
 
-  boolean hasServed(ReplicaId id) {
-    var open = replicas.get(id);
-    return open != null && open.hasServed();
-  }
-
   /** Announces that the replica has replayed its WAL, and clears its mark as damaged. */
   private void announceOpened(ReplicaId id) {
     leftOut.remove(id);

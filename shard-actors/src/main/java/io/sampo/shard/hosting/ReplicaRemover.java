@@ -4,6 +4,7 @@ import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.hosting.LocalReplicaManager.Event;
 import io.sampo.shard.hosting.ReplicaLifecycleState.Stage;
 import io.sampo.shard.residency.ResidencyScheduler;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Rejection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,7 +34,12 @@ record ReplicaRemover(
     var failure = new ReplicaOpenFailure(cause);
     context.getLog().debug("cannot open {}", replica.desired().folder(), cause);
     replica.failure(cause);
-    if (failure.isDiskFull() && setup.registry().hasServed(id)) {
+    var local = setup.registry().local(id);
+    if (cause instanceof StorageException full
+        && full.isDiskFull()
+        && local != null
+        && local.hasServed()) {
+      local.failWaiting(full.failure().rejection());
       context.getLog().warn("cannot reopen {}: {}", replica.desired().folder(), failure.reason());
       retryLater(replica);
     } else {

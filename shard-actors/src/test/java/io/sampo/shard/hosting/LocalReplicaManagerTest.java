@@ -870,6 +870,21 @@ class LocalReplicaManagerTest {
   }
 
   @Test
+  void aReplicaThatAFullDiskKeepsFromReopeningServesReadsAndRejectsUpdates() {
+    want(true);
+    openFails = new StorageFailure.DiskFull(Path.of("rows"), 0);
+    engines.getLast().broken = true;
+    await(submit(upsert(1)).here().logged().toCompletableFuture());
+
+    eventually(() -> {
+      var update = submit(upsert(2)).here().logged().toCompletableFuture();
+      return await(update.handle((_, failure) -> String.valueOf(failure)))
+          .contains("no space left");
+    });
+    assertThat(handle().reads().view()).isPresent();
+  }
+
+  @Test
   void aFullDiskNeverCostsAReplicaItsFiles() {
     openFails = new StorageFailure.DiskFull(Path.of("rows"), 0);
     await(wantIn(ReplicaState.RECOVERY));

@@ -2,7 +2,6 @@ package io.sampo.storage.engine;
 
 import io.sampo.runtime.Backoff;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.search.ShardSearcher;
@@ -143,7 +142,7 @@ final class BackgroundIndexFileMaintainer {
         files.complete(budget);
       }
     } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Corrupt) {
+      if (e.isCorrupt()) {
         throw e;
       }
       LOG.warn("Cannot write an index file, will retry: {}", e.failure().describe());

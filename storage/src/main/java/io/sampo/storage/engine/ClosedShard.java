@@ -83,7 +83,7 @@ public record ClosedShard(Disk disk, Path folder) {
       return manifest;
     }
     if (needsRepair(manifest)) {
-      throw ValidatedShardSnapshot.corrupt(folder, "its sparse vectors need a repair");
+      throw StorageException.corrupt(folder, 0, "its sparse vectors need a repair");
     }
     for (var segment : manifest.allSegments()) {
       manifest = manifest.withFiles(segment.number(), segment.files().identified(ids));

@@ -18,13 +18,10 @@ import java.util.Optional;
 record DamagedIndexFiles(Disk disk, Path folder) {
   /** Returns the index file that caused a failure by being damaged or missing, if one did. */
   Optional<Path> causeOf(StorageFailure failure) {
-    Optional<Path> cause =
-        switch (failure) {
-          case StorageFailure.Corrupt corrupt -> Optional.of(corrupt.file());
-          case StorageFailure.Lost lost -> Optional.of(lost.file()).filter(this::isMissing);
-          case StorageFailure.DiskFull _, StorageFailure.Unavailable _ -> Optional.empty();
-        };
-    return cause.filter(file -> SegmentFiles.isDerived(name(file)));
+    boolean isGone = failure instanceof StorageFailure.Lost && isMissing(failure.file());
+    return Optional.of(failure.file())
+        .filter(_ -> isGone || failure instanceof StorageFailure.Corrupt)
+        .filter(file -> SegmentFiles.isDerived(name(file)));
   }
 
   boolean isMissing(Path file) {

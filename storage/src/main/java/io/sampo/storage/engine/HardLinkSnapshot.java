@@ -36,7 +36,7 @@ final class HardLinkSnapshot {
             throw e;
           }
           if (!SegmentFiles.isDerived(name)) {
-            throw ValidatedShardSnapshot.corrupt(from.resolve(name), "the file is missing");
+            throw StorageException.corrupt(from.resolve(name), 0, "the file is missing");
           }
         }
       }

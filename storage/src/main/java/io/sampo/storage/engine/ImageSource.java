@@ -1,7 +1,6 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -50,7 +49,7 @@ public interface ImageSource {
         try {
           copy(remainder, open, sink);
         } catch (StorageException e) {
-          if (!(e.failure() instanceof StorageFailure.Corrupt)) {
+          if (!e.isCorrupt()) {
             throw e;
           }
         }

@@ -2,7 +2,6 @@ package io.sampo.storage.engine;
 
 import io.sampo.storage.index.field.SegmentPayloadIndexes;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.operation.LoggedOperation;
@@ -83,7 +82,7 @@ final class IndexBacklog {
       writer.points().roll();
     } catch (StorageException e) {
       // On a full disk the segment stays appendable, and the operation indexes it.
-      if (!(e.failure() instanceof StorageFailure.DiskFull)) {
+      if (!e.isDiskFull()) {
         throw e;
       }
     }

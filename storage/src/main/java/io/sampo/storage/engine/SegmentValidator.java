@@ -5,6 +5,7 @@ import static io.sampo.storage.segment.ManifestValidator.require;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.ReadOnlyDisk;
 import io.sampo.storage.io.SealedFileVerifier;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.segment.EngineSettings;
@@ -149,7 +150,7 @@ record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, Segmen
   private void checkPresent(String name, long lengthBytes) {
     var file = folder().resolve(name);
     if (!ImmutableFileOperations.isFile(file) || ImmutableFileOperations.size(file) < lengthBytes) {
-      throw ValidatedShardSnapshot.corrupt(file, "the file is missing or too short");
+      throw StorageException.corrupt(file, 0, "the file is missing or too short");
     }
   }
 

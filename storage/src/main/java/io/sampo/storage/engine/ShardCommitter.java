@@ -3,7 +3,6 @@ package io.sampo.storage.engine;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
@@ -66,9 +65,7 @@ final class ShardCommitter implements ShardFlusher.Owner {
   }
 
   private void reportIfDamaged(@Nullable Throwable failure) {
-    if (failure != null
-        && Futures.cause(failure) instanceof StorageException e
-        && e.failure() instanceof StorageFailure.Corrupt) {
+    if (failure != null && Futures.cause(failure) instanceof StorageException e && e.isCorrupt()) {
       damageHandler.report(e);
     }
   }

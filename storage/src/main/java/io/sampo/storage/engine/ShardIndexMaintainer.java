@@ -1,7 +1,6 @@
 package io.sampo.storage.engine;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.write.WritableSegmentSet;
@@ -126,7 +125,7 @@ final class ShardIndexMaintainer implements ShardSpiller.Owner {
         }
       } catch (StorageException e) {
         // A full disk is harmless here: no new segment was created, and the current one is intact.
-        if (!(e.failure() instanceof StorageFailure.DiskFull)) {
+        if (!e.isDiskFull()) {
           damageHandler.fail(e);
         }
       }

@@ -32,8 +32,7 @@ final class ShardOpener {
     try {
       return openOrCreate(folder, config, settings);
     } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Corrupt
-          || e.getCause() instanceof NoSuchFileException) {
+      if (e.isCorrupt() || e.getCause() instanceof NoSuchFileException) {
         settings.damage().accept(e.failure());
       }
       throw e;
@@ -130,7 +129,7 @@ final class ShardOpener {
         flush.writeNow(
             writer.manifest(stored.operation(), stored.replicaState()), writer.segments());
       } catch (StorageException e) {
-        if (hasOtherFiles || !(e.failure() instanceof StorageFailure.DiskFull)) {
+        if (hasOtherFiles || !e.isDiskFull()) {
           throw e;
         }
       }

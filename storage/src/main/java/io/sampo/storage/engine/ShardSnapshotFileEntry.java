@@ -5,7 +5,6 @@ import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.IncrementalFsync;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
@@ -126,7 +125,7 @@ public record ShardSnapshotFileEntry(
       verify(file);
       return true;
     } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Corrupt) {
+      if (e.isCorrupt()) {
         return false;
       }
       throw e;

@@ -5,7 +5,6 @@ import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ReadOnlyDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.segment.Manifest;
@@ -35,7 +34,7 @@ public final class ValidatedShardSnapshot {
   public static ValidatedShardSnapshot of(Path frozen) {
     var file = frozen.resolve(Manifest.NAME);
     if (!ImmutableFileOperations.isFile(file)) {
-      throw corrupt(file, "the file is missing");
+      throw StorageException.corrupt(file, 0, "the file is missing");
     }
     return of(frozen, ManifestCodec.decodeCopy(file, LocalDisk.INSTANCE.read(file)));
   }
@@ -54,10 +53,6 @@ public final class ValidatedShardSnapshot {
       }
     }
     return new ValidatedShardSnapshot(manifest);
-  }
-
-  static StorageException corrupt(Path file, String detail) {
-    return new StorageException(new StorageFailure.Corrupt(file, 0, detail));
   }
 
   /** Returns the replica's opaque replication state; empty in snapshots of the first release. */

@@ -1,9 +1,7 @@
 package io.sampo.storage.io;
 
-import java.io.InputStream;
-
 /** An input stream over a prefix of an append-only file. */
-public final class AppendFileInputStream extends InputStream {
+public final class AppendFileInputStream extends BulkInputStream {
   private final AppendFile file;
   private final long lengthBytes;
   private long at;
@@ -11,12 +9,6 @@ public final class AppendFileInputStream extends InputStream {
   public AppendFileInputStream(AppendFile file, long lengthBytes) {
     this.file = file;
     this.lengthBytes = lengthBytes;
-  }
-
-  @Override
-  public int read() {
-    var one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
   }
 
   @Override

@@ -39,7 +39,7 @@ public record CheckedFile(Disk disk, Path path) {
     if (isOldForm.test(content)) {
       return Optional.of(content);
     }
-    throw new StorageException(new StorageFailure.Corrupt(path, 0, "its checksum does not match"));
+    throw StorageException.corrupt(path, 0, "its checksum does not match");
   }
 
   /** Atomically and durably replaces the text. */

@@ -58,9 +58,8 @@ final class Checksums {
 
   static void requireLength(DiskFile file, long length) {
     if (file.size() < length) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(
-              file.path(), file.size(), "the file should have " + length + " bytes"));
+      throw StorageException.corrupt(
+          file.path(), file.size(), "the file should have " + length + " bytes");
     }
   }
 

@@ -44,8 +44,7 @@ final class DirectIoReader {
     try {
       while (buffer.position() < wanted) {
         if (channel.size() < at + wanted || channel.read(buffer, at + buffer.position()) < 0) {
-          throw new StorageException(
-              new StorageFailure.Corrupt(file, channel.size(), "the file ends early"));
+          throw StorageException.corrupt(file, channel.size(), "the file ends early");
         }
       }
     } catch (IOException e) {

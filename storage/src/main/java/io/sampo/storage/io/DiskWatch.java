@@ -147,7 +147,7 @@ public final class DiskWatch {
     try {
       probe.run();
     } catch (StorageException e) {
-      error = e.failure() instanceof StorageFailure.DiskFull ? null : e.getMessage();
+      error = e.isDiskFull() ? null : e.getMessage();
     } finally {
       endProbe(error);
     }

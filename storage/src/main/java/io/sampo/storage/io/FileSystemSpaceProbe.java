@@ -5,15 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Queries the free space of a directory's file system, with one system call per query. */
-final class FileSystemSpaceProbe implements DiskBudget.Volume {
-  private final Path folder;
-  private final FileStore store;
-
-  private FileSystemSpaceProbe(Path folder, FileStore store) {
-    this.folder = folder;
-    this.store = store;
-  }
-
+record FileSystemSpaceProbe(Path folder, FileStore store) implements DiskBudget.Volume {
   /** Creates a free space probe for the file system of an existing directory. */
   static FileSystemSpaceProbe of(Path folder) {
     return FileCalls.get(

@@ -1,5 +1,9 @@
 package io.sampo.storage.io;
 
+import static java.nio.file.StandardOpenOption.CREATE_NEW;
+import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -33,8 +36,7 @@ public final class ImmutableFileOperations {
 
   /** Opens an input stream that deletes the file when it is closed. */
   public static InputStream readAndDelete(Path file) {
-    return FileCalls.get(
-        file, () -> Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE));
+    return FileCalls.get(file, () -> Files.newInputStream(file, DELETE_ON_CLOSE));
   }
 
   /** Opens a stream over a range, which must be within the file. */
@@ -48,11 +50,7 @@ public final class ImmutableFileOperations {
       in.skipNBytes(offsetBytes);
       return BoundedInputStream.builder().setInputStream(in).setMaxCount(lengthBytes).get();
     } catch (IOException e) {
-      try {
-        in.close();
-      } catch (IOException also) {
-        e.addSuppressed(also);
-      }
+      FileCalls.run(file, in::close);
       throw StorageException.of(file, e);
     }
   }
@@ -73,9 +71,7 @@ public final class ImmutableFileOperations {
 
   /** Creates a file and returns an unbuffered stream. Fails if the file exists. */
   public static OutputStream write(Path file) {
-    return FileCalls.get(
-        file,
-        () -> Files.newOutputStream(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
+    return FileCalls.get(file, () -> Files.newOutputStream(file, CREATE_NEW, WRITE));
   }
 
   /**
@@ -83,11 +79,7 @@ public final class ImmutableFileOperations {
    * zeros no full disk would stop.
    */
   public static OutputStream writeWithHoles(Path file) {
-    return FileCalls.get(
-        file,
-        () ->
-            FileHoles.stream(
-                FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)));
+    return FileCalls.get(file, () -> FileHoles.stream(FileChannel.open(file, CREATE_NEW, WRITE)));
   }
 
   /** Hard-links {@code file} as {@code name}, or copies it if the file system cannot link. */
@@ -109,9 +101,8 @@ public final class ImmutableFileOperations {
         var out = writeWithHoles(to)) {
       long copied = in.transferTo(out);
       if (copied < lengthBytes) {
-        throw new StorageException(
-            new StorageFailure.Corrupt(
-                file, copied, "the file ends " + (lengthBytes - copied) + " bytes early"));
+        throw StorageException.corrupt(
+            file, copied, "the file ends " + (lengthBytes - copied) + " bytes early");
       }
     } catch (IOException e) {
       throw StorageException.of(to, e);
@@ -138,13 +129,9 @@ public final class ImmutableFileOperations {
    * Returns true if all names in a directory match. It stops reading at the first that does not.
    */
   public static boolean containsOnly(Path folder, Predicate<String> names) {
+    Predicate<Path> matches = child -> names.test(PortableFileNames.name(child));
     return FileCalls.get(
-        folder,
-        () -> {
-          try (var children = Files.list(folder)) {
-            return children.map(PortableFileNames::name).allMatch(names);
-          }
-        });
+        folder, () -> PortableFileNames.list(folder, all -> all.allMatch(matches)));
   }
 
   /** Deletes a directory unless it has entries, which another thread may be adding. */
@@ -164,10 +151,16 @@ public final class ImmutableFileOperations {
 
   /** Returns true if a file has further hard links. */
   public static boolean isLinked(Path file) {
+    return isLinked(file, false);
+  }
+
+  static boolean isLinked(Path file, boolean ifUncounted) {
     try {
       return (int) Files.getAttribute(file, "unix:nlink") > 1;
-    } catch (NoSuchFileException | UnsupportedOperationException _) {
+    } catch (NoSuchFileException _) {
       return false;
+    } catch (UnsupportedOperationException _) {
+      return ifUncounted; // the file system does not count links
     } catch (IOException e) {
       throw StorageException.of(file, e);
     }
@@ -193,7 +186,7 @@ public final class ImmutableFileOperations {
 
   /** Returns the canonical path of an existing file, with symbolic links resolved. */
   public static Path real(Path path) {
-    return FileCalls.get(path, () -> path.toRealPath());
+    return FileCalls.get(path, path::toRealPath);
   }
 
   public static long size(Path file) {

@@ -2,7 +2,6 @@ package io.sampo.storage.io;
 
 import io.sampo.storage.memory.HugePageAllocator;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -13,13 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 public final class LocalDisk implements Disk {
@@ -64,7 +62,7 @@ public final class LocalDisk implements Disk {
 
   @Override
   public void unshare(Path file, long lengthBytes) {
-    if (isShared(file)) {
+    if (ImmutableFileOperations.isLinked(file, true)) {
       var copy = temporary(file);
       deleteFile(copy);
       try {
@@ -79,16 +77,6 @@ public final class LocalDisk implements Disk {
 
   private static void deleteFile(Path file) {
     FileCalls.run(file, () -> Files.deleteIfExists(file));
-  }
-
-  private static boolean isShared(Path file) {
-    try {
-      return (int) Files.getAttribute(file, "unix:nlink") > 1;
-    } catch (UnsupportedOperationException _) {
-      return true; // the file system does not count links
-    } catch (IOException e) {
-      throw StorageException.of(file, e);
-    }
   }
 
   /**
@@ -143,14 +131,7 @@ public final class LocalDisk implements Disk {
         to.force();
       }
     }
-    FileCalls.run(
-        file,
-        () ->
-            Files.move(
-                temporary,
-                file,
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING));
+    ImmutableFileOperations.rename(temporary, file);
   }
 
   private static Path temporary(Path file) {
@@ -267,9 +248,8 @@ public final class LocalDisk implements Disk {
         while (into.hasRemaining()) {
           var read = channel.read(into, at);
           if (read < 0) {
-            throw new StorageException(
-                new StorageFailure.Corrupt(
-                    path, at, "the file ends " + into.remaining() + " bytes early"));
+            throw StorageException.corrupt(
+                path, at, "the file ends " + into.remaining() + " bytes early");
           }
           at += read;
         }
@@ -285,11 +265,13 @@ public final class LocalDisk implements Disk {
 
     @Override
     public void fetch(long offsetBytes, long lengthBytes) {
+      withMapping(offsetBytes, lengthBytes, HugePageAllocator::fetch);
+    }
+
+    private void withMapping(long offsetBytes, long lengthBytes, Consumer<MemorySegment> use) {
       try (var arena = Arena.ofConfined()) {
-        HugePageAllocator.fetch(
-            channel.map(FileChannel.MapMode.READ_ONLY, offsetBytes, lengthBytes, arena));
-      } catch (IOException e) {
-        throw StorageException.of(path, e);
+        var mode = FileChannel.MapMode.READ_ONLY;
+        FileCalls.run(path, () -> use.accept(channel.map(mode, offsetBytes, lengthBytes, arena)));
       }
     }
 
@@ -300,13 +282,7 @@ public final class LocalDisk implements Disk {
 
     @Override
     public void force(long offsetBytes, long lengthBytes) {
-      try (var arena = Arena.ofConfined()) {
-        channel.map(FileChannel.MapMode.READ_ONLY, offsetBytes, lengthBytes, arena).force();
-      } catch (UncheckedIOException e) {
-        throw StorageException.of(path, Objects.requireNonNull(e.getCause()));
-      } catch (IOException e) {
-        throw StorageException.of(path, e);
-      }
+      withMapping(offsetBytes, lengthBytes, MemorySegment::force);
     }
 
     @Override

@@ -26,7 +26,7 @@ public final class LockFile {
         }
       }
       if (!isLocked) {
-        throw new StorageException(new StorageFailure.Unavailable(file, "it is locked"));
+        throw StorageException.unavailable(file, "its folder is in use");
       }
       return channel;
     } catch (IOException e) {

@@ -8,19 +8,13 @@ import java.nio.file.Path;
  * A file's stream whose read errors are {@link StorageException}s that name it. Code that copies
  * from a plain stream cannot tell those from the errors of its target.
  */
-public final class NamedInputStream extends InputStream {
+public final class NamedInputStream extends BulkInputStream {
   private final Path file;
   private final InputStream in;
 
   public NamedInputStream(Path file, InputStream in) {
     this.file = file;
     this.in = in;
-  }
-
-  @Override
-  public int read() {
-    var one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
   }
 
   @Override

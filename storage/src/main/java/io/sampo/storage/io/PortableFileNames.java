@@ -1,6 +1,7 @@
 package io.sampo.storage.io;
 
 import io.sampo.storage.hash.Sha256;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -8,7 +9,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Derives file names from user-chosen names.
@@ -85,13 +88,13 @@ public final class PortableFileNames {
 
   /** Returns the sorted entries of a directory. */
   public static List<Path> children(Path folder) {
-    return FileCalls.get(
-        folder,
-        () -> {
-          try (var entries = Files.list(folder)) {
-            return entries.sorted().toList();
-          }
-        });
+    return FileCalls.get(folder, () -> list(folder, entries -> entries.sorted().toList()));
+  }
+
+  static <T> T list(Path folder, Function<Stream<Path>, T> reader) throws IOException {
+    try (var entries = Files.list(folder)) {
+      return reader.apply(entries);
+    }
   }
 
   /** Returns true if two existing paths are the same file, as on case-insensitive file systems. */

@@ -121,7 +121,7 @@ public final class ResumableDownload implements AutoCloseable {
   }
 
   private StorageException damaged(String detail) {
-    return new StorageException(new StorageFailure.Corrupt(path, lengthBytes, detail));
+    return StorageException.corrupt(path, lengthBytes, detail);
   }
 
   /** Closes the file. Received data remains on disk for a later attempt. */

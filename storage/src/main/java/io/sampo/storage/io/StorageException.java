@@ -24,6 +24,14 @@ public final class StorageException extends RuntimeException {
     this.failure = failure;
   }
 
+  public static StorageException corrupt(Path file, long offsetBytes, String detail) {
+    return new StorageException(new StorageFailure.Corrupt(file, offsetBytes, detail));
+  }
+
+  public static StorageException unavailable(Path file, String detail) {
+    return new StorageException(new StorageFailure.Unavailable(file, detail));
+  }
+
   /** Classifies an I/O error on {@code file}. One that is not known to mean damage is none. */
   public static StorageException of(Path file, IOException cause) {
     return of(file, cause, SystemError.OTHER);
@@ -84,9 +92,12 @@ public final class StorageException extends RuntimeException {
     return failure instanceof StorageFailure.DiskFull;
   }
 
-  /** See {@link StorageFailure#isDamage}. */
+  public boolean isCorrupt() {
+    return failure instanceof StorageFailure.Corrupt;
+  }
+
   public boolean isDamage() {
-    return failure.isDamage();
+    return isCorrupt() || failure instanceof StorageFailure.Lost;
   }
 
   /** Throws this unless it is damage. Call it before going on as if the file were lost. */

@@ -4,9 +4,9 @@ import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 
 /**
- * Why a file call has failed. Only {@linkplain #isDamage damage} may lead to a repair, or count as
- * an absent or empty file. Any other failure leaves the file's state unknown, so the caller fails
- * too, or tries again later.
+ * Why a file call has failed. Only <i>damage</i>, which is {@link Corrupt} or {@link Lost}, may
+ * lead to a repair, or count as an absent or empty file. Any other failure leaves the file's state
+ * unknown, so the caller fails too, or tries again later.
  */
 public sealed interface StorageFailure {
   /**
@@ -34,13 +34,6 @@ public sealed interface StorageFailure {
   record Unavailable(Path file, String detail) implements StorageFailure {}
 
   Path file();
-
-  default boolean isDamage() {
-    return switch (this) {
-      case Corrupt _, Lost _ -> true;
-      case DiskFull _, Unavailable _ -> false;
-    };
-  }
 
   /** Returns the error for a client whose request has met this failure. */
   default Rejection rejection() {

@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,26 +24,14 @@ import org.jspecify.annotations.Nullable;
  * error's text, which depends on the C library and the locale, so that library supplies the texts.
  */
 enum SystemError {
-  /** ENOENT, EIO, ENOTDIR and EISDIR; on Linux also ENODATA, EBADMSG, EILSEQ and EUCLEAN. */
-  LOST(LibcFunction.IS_LINUX ? Set.of(2, 5, 20, 21, 61, 74, 84, 117) : Set.of(2, 5, 20, 21)),
-  /** ENOSPC and EDQUOT. */
-  DISK_FULL(Set.of(28, LibcFunction.IS_LINUX ? 122 : 69)),
-  /** ENAMETOOLONG. */
-  NAME_TOO_LONG(Set.of(LibcFunction.IS_LINUX ? 36 : 63)),
-  OTHER(Set.of());
+  LOST,
+  DISK_FULL,
+  NAME_TOO_LONG,
+  OTHER;
 
-  /** The highest error number of Linux, which has more than macOS. */
-  private static final int MAX_NUMBER = 133;
-
+  private static final int MAX_NUMBER = 133; // that of Linux, which has more than macOS
   private static final int MAX_TEXT_BYTES = 1024;
   private static final Map<String, SystemError> BY_TEXT = readTexts();
-
-  @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
-  private final Set<Integer> numbers;
-
-  SystemError(Set<Integer> numbers) {
-    this.numbers = numbers;
-  }
 
   /** Finds the error among the causes of an exception. Returns empty if the OS has no part. */
   static Optional<SystemError> behind(@Nullable Throwable error) {
@@ -85,11 +72,16 @@ enum SystemError {
   }
 
   private static SystemError of(int number) {
-    for (var error : values()) {
-      if (error.numbers.contains(number)) {
-        return error;
-      }
-    }
-    return OTHER;
+    boolean isLinux = LibcFunction.IS_LINUX;
+    return switch (number) {
+      case 2, 5, 20, 21 -> LOST; // ENOENT, EIO, ENOTDIR, EISDIR
+      case 61, 74, 84, 117 -> isLinux ? LOST : OTHER; // ENODATA, EBADMSG, EILSEQ, EUCLEAN
+      case 28 -> DISK_FULL; // ENOSPC
+      case 122 -> isLinux ? DISK_FULL : OTHER; // EDQUOT
+      case 36 -> isLinux ? NAME_TOO_LONG : OTHER; // ENAMETOOLONG
+      case 69 -> isLinux ? OTHER : DISK_FULL; // EDQUOT of macOS
+      case 63 -> isLinux ? OTHER : NAME_TOO_LONG; // ENAMETOOLONG of macOS
+      default -> OTHER;
+    };
   }
 }

@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  * must publish nothing before it has read the last byte. A local file that is missing, short or
  * unreadable counts as damaged too. Not thread-safe.
  */
-public final class VerifyingInputStream extends InputStream {
+public final class VerifyingInputStream extends BulkInputStream {
   private static final int BLOCK = FileLengthAndChecksums.BLOCK;
 
   private final InputStream in;
@@ -78,12 +78,6 @@ public final class VerifyingInputStream extends InputStream {
   }
 
   @Override
-  public int read() {
-    var one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-  }
-
-  @Override
   public int read(byte[] to, int offset, int length) {
     long end = blockEnd();
     if (length == 0 || offsetBytes == end) {
@@ -93,7 +87,7 @@ public final class VerifyingInputStream extends InputStream {
     int read = readUnverified(to, offset, (int) Math.min(length, end - offsetBytes));
     if (read < 0) {
       var detail = "the file should have " + extent.lengthBytes() + " bytes";
-      throw new StorageException(new StorageFailure.Corrupt(file, offsetBytes, detail));
+      throw StorageException.corrupt(file, offsetBytes, detail);
     }
     crc.update(to, offset, read);
     offsetBytes += read;

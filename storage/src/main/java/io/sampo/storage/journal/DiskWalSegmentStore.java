@@ -2,15 +2,14 @@ package io.sampo.storage.journal;
 
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.io.LockFile;
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -31,10 +30,10 @@ final class DiskWalSegmentStore implements WalSegmentStore {
   private static final int CHUNK_BYTES = 1 << 20;
 
   private final Path folder;
-  private final FileChannel lock;
+  private final Closeable lock;
   private final DiskBudget budget;
 
-  private DiskWalSegmentStore(Path folder, FileChannel lock, DiskBudget budget) {
+  private DiskWalSegmentStore(Path folder, Closeable lock, DiskBudget budget) {
     this.folder = folder;
     this.lock = lock;
     this.budget = budget;
@@ -43,22 +42,8 @@ final class DiskWalSegmentStore implements WalSegmentStore {
   /** Locks the directory, creating it if needed. */
   static DiskWalSegmentStore open(Path folder) {
     LocalDisk.INSTANCE.createFolder(folder);
-    try {
-      var lockFile = folder.resolve("lock");
-      var channel = FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-      try {
-        if (channel.tryLock() == null) {
-          throw new OverlappingFileLockException();
-        }
-      } catch (OverlappingFileLockException e) {
-        channel.close();
-        throw new StorageException(
-            new StorageFailure.Unavailable(lockFile, "another journal has this folder open"), e);
-      }
-      return new DiskWalSegmentStore(folder, channel, DiskBudget.of(folder));
-    } catch (IOException e) {
-      throw StorageException.of(folder, e);
-    }
+    return new DiskWalSegmentStore(
+        folder, LockFile.acquire(folder.resolve("lock")), DiskBudget.of(folder));
   }
 
   @Override

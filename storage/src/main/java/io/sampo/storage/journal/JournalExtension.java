@@ -223,9 +223,10 @@ public final class JournalExtension implements Extension {
     }
   }
 
-  void succeeded(Journal journal) {
+  CompletableFuture<Journal> succeeded(Journal journal) {
     started.complete(journal);
     started = CompletableFuture.completedFuture(journal); // an earlier attempt may have failed
+    return started;
   }
 
   void failed(Throwable failure) {

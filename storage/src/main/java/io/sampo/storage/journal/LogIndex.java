@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.keyvalue.LevelDb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -527,7 +526,7 @@ final class LogIndex implements AutoCloseable {
     guard.readLock().lock();
     try {
       if (closed) {
-        throw new StorageException(new StorageFailure.Unavailable(folder, "the index is closed"));
+        throw StorageException.unavailable(folder, "the index is closed");
       }
       return call.get();
     } catch (StorageException e) {

@@ -32,23 +32,16 @@ import scala.jdk.javaapi.FutureConverters;
  * {@code sampo.journal}. Pekko instantiates it; other code uses {@link JournalExtension}.
  *
  * <p>If recovery fails, every request fails with the reason, so that persistent actors fail
- * immediately rather than by timeout. Unless that is damage, the next replay tries it again.
+ * immediately rather than by timeout. The next replay tries it again.
  */
 public final class ReplicaJournal extends AsyncWriteJournal {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaJournal.class);
 
   private final ExtendedActorSystem system;
   private final Serialization serialization;
-  private final Supplier<Started> opener;
-  private volatile Started started;
+  private final Supplier<CompletableFuture<Journal>> opener;
+  private volatile CompletableFuture<Journal> started;
   private final ExecutorService replays;
-
-  private sealed interface Started {
-    record Open(Journal journal) implements Started {}
-
-    /** Recovery failed, so the log is unusable. */
-    record Failed(StorageException failure) implements Started {}
-  }
 
   /** Recovers the log; called by Pekko on the plug-in's own thread. */
   public ReplicaJournal(Config config) {
@@ -74,34 +67,32 @@ public final class ReplicaJournal extends AsyncWriteJournal {
     }
   }
 
-  private static Started start(JournalSettings settings, HistoryHolds holds, JournalExtension log) {
+  private static CompletableFuture<Journal> start(
+      JournalSettings settings, HistoryHolds holds, JournalExtension log) {
     try {
-      var journal = Journal.open(settings, log.listener(), System::nanoTime, holds, log.owner());
-      log.succeeded(journal);
-      return new Started.Open(journal);
+      return log.succeeded(
+          Journal.open(settings, log.listener(), System::nanoTime, holds, log.owner()));
     } catch (StorageException e) {
       LOG.error("failed to open the WAL: {}", e.getMessage());
       log.failed(e);
-      return new Started.Failed(e);
+      return CompletableFuture.failedFuture(e);
     }
   }
 
   @Override
   public void postStop() throws Exception {
     replays.shutdownNow();
-    switch (started) {
-      case Started.Open(var journal) -> journal.close();
-      case Started.Failed _ -> LOG.debug("the WAL was never opened");
+    if (!started.isCompletedExceptionally()) {
+      started.join().close();
     }
     super.postStop();
   }
 
   private <T> Future<T> with(Function<Journal, CompletableFuture<T>> call) {
     return FutureConverters.asScala(
-        switch (started) {
-          case Started.Open(var journal) -> call.apply(journal);
-          case Started.Failed(var failure) -> CompletableFuture.<T>failedFuture(failure);
-        });
+        started.isCompletedExceptionally()
+            ? CompletableFuture.<T>failedFuture(started.exceptionNow())
+            : call.apply(started.join()));
   }
 
   @Override
@@ -129,7 +120,7 @@ public final class ReplicaJournal extends AsyncWriteJournal {
 
   @Override
   public Future<Long> doAsyncReadHighestSequenceNr(String persistenceId, long fromSequenceNr) {
-    if (started instanceof Started.Failed(var failure) && !failure.isDamage()) {
+    if (started.isCompletedExceptionally()) {
       started = opener.get();
     }
     return with(journal -> journal.highest(persistenceId));

@@ -482,8 +482,7 @@ final class WalGroupCommitLoop {
     if (nanoTime.getAsLong() - restoreAgainNanos < 0) {
       throw indexLacksRoom
           ? diskFull(0)
-          : new StorageException(
-              new StorageFailure.Unavailable(settings.folder(), "the index of the WAL is closed"));
+          : StorageException.unavailable(settings.folder(), "the index of the WAL is closed");
     }
     restoreAgainNanos = nanoTime.getAsLong() + RESTORE_PAUSE_NANOS;
     log.force();

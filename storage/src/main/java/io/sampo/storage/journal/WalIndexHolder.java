@@ -1,7 +1,6 @@
 package io.sampo.storage.journal;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -59,9 +58,8 @@ final class WalIndexHolder implements AutoCloseable {
     current = recovered.index();
     current.apply(List.of(), recovered.end(), true);
     if (!recovered.end().indexed().equals(end)) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(
-              files.path(end.segment()), end.offset(), "the WAL was modified while it was open"));
+      throw StorageException.corrupt(
+          files.path(end.segment()), end.offset(), "the WAL was modified while it was open");
     }
     return recovered.holes();
   }

@@ -170,7 +170,7 @@ final class WalRecovery {
       var header = files.read(segment, 0, SegmentHeader.BYTES);
       var problem = SegmentHeader.problem(header, segment);
       if (problem != null && SegmentHeader.isOfUnknownFormat(header)) {
-        throw new StorageException(new StorageFailure.Corrupt(files.path(segment), 0, problem));
+        throw StorageException.corrupt(files.path(segment), 0, problem);
       }
       return Optional.ofNullable(problem);
     } catch (IOException e) {

@@ -101,8 +101,7 @@ final class Database implements AutoCloseable {
       throw StorageException.ofLevelDb(folder, e);
     }
     if (value == null || !isExpected.test(value)) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(folder, 0, "an entry does not match its checksum"));
+      throw StorageException.corrupt(folder, 0, "an entry does not match its checksum");
     }
     return value;
   }

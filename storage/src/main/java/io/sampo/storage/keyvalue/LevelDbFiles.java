@@ -7,7 +7,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.PortableFileNames;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,7 +95,7 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
     var listing = new Listing();
     var end = readLog(manifest, listing::apply);
     if (end.offsetBytes() == 0) {
-      throw damage(manifest, "it has no intact record");
+      throw StorageException.corrupt(manifest, 0, "it has no intact record");
     }
     var files = new HashMap<Long, Path>();
     disk.list(folder).stream()
@@ -120,7 +119,7 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
     }
     // A manifest lists a log before that gets its first write.
     if (listing.firstLog == 0 && (end.offsetBytes() > 0 || files.size() > logs().size())) {
-      throw damage(manifest, "it lists no log");
+      throw StorageException.corrupt(manifest, 0, "it lists no log");
     }
     return end;
   }
@@ -129,11 +128,11 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
     var current = folder.resolve(LevelDb.CURRENT);
     var name = new String(UncachedInput.readAll(disk, current), UTF_8);
     if (!name.matches("MANIFEST-\\d+\n")) {
-      throw damage(current, "it names no manifest");
+      throw StorageException.corrupt(current, 0, "it names no manifest");
     }
     var manifest = folder.resolve(name.strip());
     if (!disk.exists(manifest)) {
-      throw damage(manifest, "CURRENT names the file, but it is missing");
+      throw StorageException.corrupt(manifest, 0, "CURRENT names the file, but it is missing");
     }
     return manifest;
   }
@@ -163,12 +162,9 @@ record LevelDbFiles(Disk disk, Path folder, boolean isNative) implements StoreCo
   }
 
   private StorageException missing(Path manifest, long number, String suffix) {
-    return damage(
+    return StorageException.corrupt(
         folder.resolve(String.format(Locale.ROOT, "%06d%s", number, suffix)),
+        0,
         manifest.getFileName() + " lists the file, but it is missing");
-  }
-
-  private static StorageException damage(Path file, String detail) {
-    return new StorageException(new StorageFailure.Corrupt(file, 0, detail));
   }
 }

@@ -1,7 +1,6 @@
 package io.sampo.storage.keyvalue;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,8 +37,7 @@ final class LevelDbLog {
     var log = new LevelDbLog(content);
     int end = log.visit(records);
     if (log.hasRecordAfter(end)) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(file, end, "a record does not match its checksum"));
+      throw StorageException.corrupt(file, end, "a record does not match its checksum");
     }
     return end;
   }

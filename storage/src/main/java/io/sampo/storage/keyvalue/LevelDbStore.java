@@ -235,8 +235,7 @@ public final class LevelDbStore implements KeyValueStore {
 
   private Database database() {
     if (database == null) {
-      throw new StorageException(
-          new StorageFailure.Unavailable(folder.path(), "the store is closed"));
+      throw StorageException.unavailable(folder.path(), "the store is closed");
     }
     return database;
   }

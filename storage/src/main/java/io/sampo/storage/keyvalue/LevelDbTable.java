@@ -3,7 +3,6 @@ package io.sampo.storage.keyvalue;
 import static io.sampo.storage.keyvalue.LevelDbCoding.varint;
 
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -33,7 +32,7 @@ final class LevelDbTable {
   void read(ObjLongConsumer<KeyValueBatch.Change> changes) {
     int size = table.limit();
     if (size < FOOTER_BYTES || table.getLong(size - Long.BYTES) != MAGIC) {
-      throw damage(size, "the table has no footer");
+      throw StorageException.corrupt(file, size, "the table has no footer");
     }
     var footer = table.slice(size - FOOTER_BYTES, FOOTER_BYTES);
     readBlock(footer, (_, _) -> {}); // the index of filters, of which there are none
@@ -69,18 +68,15 @@ final class LevelDbTable {
   /** Returns a block without the list of restart points at its end. */
   private ByteBuffer verifiedEntries(long offset, long length) {
     if (offset < 0 || length < Integer.BYTES || length > table.limit() - TRAILER_BYTES - offset) {
-      throw damage(table.limit() - FOOTER_BYTES, "the footer points to no block");
+      throw StorageException.corrupt(
+          file, table.limit() - FOOTER_BYTES, "the footer points to no block");
     }
     int start = (int) offset;
     int end = (int) (offset + length);
     if (LevelDbCoding.checksum(content, start, end + 1 - start) != table.getInt(end + 1)) {
-      throw damage(offset, "a block does not match its checksum");
+      throw StorageException.corrupt(file, offset, "a block does not match its checksum");
     }
     int restarts = table.getInt(end - Integer.BYTES);
     return table.slice(start, end - start - (restarts + 1) * Integer.BYTES);
-  }
-
-  private StorageException damage(long offsetBytes, String detail) {
-    return new StorageException(new StorageFailure.Corrupt(file, offsetBytes, detail));
   }
 }

@@ -3,7 +3,6 @@ package io.sampo.storage.keyvalue;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -20,7 +19,7 @@ final class UncachedInput {
 
   UncachedInput(Disk disk, Path file) {
     if (!disk.exists(file)) {
-      throw new StorageException(new StorageFailure.Corrupt(file, 0, "the file is missing"));
+      throw StorageException.corrupt(file, 0, "the file is missing");
     }
     this.disk = disk;
     this.file = file;

@@ -3,7 +3,6 @@ package io.sampo.storage.keyvalue;
 import io.sampo.storage.io.CheckedFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -15,8 +14,7 @@ record Witness(Disk disk, Path file) {
     return new CheckedFile(disk, file)
         .read()
         .map(text -> HexFormat.fromHexDigitsToLong(text.strip()))
-        .orElseThrow(
-            () -> new StorageException(new StorageFailure.Corrupt(file, 0, "the file is missing")));
+        .orElseThrow(() -> StorageException.corrupt(file, 0, "the file is missing"));
   }
 
   /** Atomically and durably replaces the file. */

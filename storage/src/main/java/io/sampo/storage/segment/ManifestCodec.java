@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.operation.OperationCodec;
 import io.sampo.storage.payload.Payloads;
@@ -191,11 +190,11 @@ public final class ManifestCodec {
   public static Manifest decode(Path file, byte[] content) {
     var end = content.length - AFTER_BODY.length();
     if (end < BODY_AT) {
-      throw corrupt(file, content.length, "it ends early");
+      throw StorageException.corrupt(file, content.length, "it ends early");
     }
     var body = Arrays.copyOfRange(content, BODY_AT, end);
     if (!Arrays.equals(before(body), Arrays.copyOf(content, BODY_AT))) {
-      throw corrupt(file, 0, "the checksum differs");
+      throw StorageException.corrupt(file, 0, "the checksum differs");
     }
     return parse(file, body);
   }
@@ -205,7 +204,7 @@ public final class ManifestCodec {
       parser.nextToken();
       return manifest(Members.of(Payloads.valueFromJson(parser)));
     } catch (IOException | RuntimeException e) {
-      throw corrupt(file, BODY_AT, e.toString());
+      throw StorageException.corrupt(file, BODY_AT, e.toString());
     }
   }
 
@@ -243,13 +242,9 @@ public final class ManifestCodec {
     try {
       ManifestValidator.check(manifest);
     } catch (IllegalArgumentException e) {
-      throw corrupt(file, BODY_AT, String.valueOf(e.getMessage()));
+      throw StorageException.corrupt(file, BODY_AT, String.valueOf(e.getMessage()));
     }
     return manifest;
-  }
-
-  private static StorageException corrupt(Path file, long offset, String detail) {
-    return new StorageException(new StorageFailure.Corrupt(file, offset, detail));
   }
 
   private static Manifest manifest(Members members) {

@@ -4,7 +4,6 @@ import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedRows;
@@ -232,9 +231,8 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
         AppendFile.openSealed(io.disk(), io.file(name), io.vectorChunkBytes(), files.extent(name));
     quantized =
         QuantizedVectorFile.read(file, field().distance(), field().size(), first(store.count()))
-            .orElseThrow(() ->
-                new StorageException(
-                    new StorageFailure.Corrupt(io.file(name), 0, "it does not match the vectors")));
+            .orElseThrow(
+                () -> StorageException.corrupt(io.file(name), 0, "it does not match the vectors"));
   }
 
   private VectorRows rows(AppendFile file) {

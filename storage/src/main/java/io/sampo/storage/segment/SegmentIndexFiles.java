@@ -191,7 +191,7 @@ public final class SegmentIndexFiles {
           build(Map.of(field, schema), budget, writer, tally);
           return;
         } catch (StorageException e) {
-          if (!(e.failure() instanceof StorageFailure.DiskFull)) {
+          if (!e.isDiskFull()) {
             throw e;
           }
           removeFile(field); // the index stays on the heap until the disk has room

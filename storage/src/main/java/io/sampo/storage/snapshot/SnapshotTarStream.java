@@ -2,11 +2,11 @@ package io.sampo.storage.snapshot;
 
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.hash.Sha256;
+import io.sampo.storage.io.BulkInputStream;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.VerifyingInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * Streams files as the archive that {@link SnapshotWriter} would write, generated on the fly. Opens
  * one file at a time. Not thread-safe.
  */
-final class SnapshotTarStream extends InputStream {
+final class SnapshotTarStream extends BulkInputStream {
   private static final int SKIP_BYTES = 256 << 10;
 
   private final Queue<Supplier<InputStream>> parts = new ArrayDeque<>();
@@ -56,9 +56,8 @@ final class SnapshotTarStream extends InputStream {
   /** Verifies the files of shards, or the trailing checksums would vouch for damaged content. */
   private InputStream read(Path file, long lengthBytes) {
     if (ImmutableFileOperations.size(file) != lengthBytes) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(
-              file, 0, "it had " + lengthBytes + " bytes when the snapshot was made"));
+      throw StorageException.corrupt(
+          file, 0, "it had " + lengthBytes + " bytes when the snapshot was made");
     }
     if (file.endsWith(ShardSnapshotFileEntry.MANIFEST)) {
       ShardSnapshotFileEntry.of(LocalDisk.INSTANCE.read(file))
@@ -90,12 +89,6 @@ final class SnapshotTarStream extends InputStream {
 
   long sizeBytes() {
     return sizeBytes;
-  }
-
-  @Override
-  public int read() throws IOException {
-    var one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
   }
 
   @Override

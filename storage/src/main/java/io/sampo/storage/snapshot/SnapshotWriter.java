@@ -80,6 +80,6 @@ public final class SnapshotWriter implements AutoCloseable {
   /** Closes the file. An unfinished archive is left on disk. */
   @Override
   public void close() {
-    FileCalls.run(file, () -> out.close());
+    FileCalls.run(file, out::close);
   }
 }

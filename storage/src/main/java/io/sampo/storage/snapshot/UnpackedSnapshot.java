@@ -5,7 +5,6 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -102,18 +101,16 @@ public record UnpackedSnapshot(Path folder) {
     if (DISK.exists(stored)
         && !Arrays.equals(
             DISK.read(stored), checksum(contents, entries.stream().map(Tar.Entry::name)))) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(
-              folder, 0, "its header or its " + CONTENTS + " does not match its " + CHECKSUM));
+      throw StorageException.corrupt(
+          folder, 0, "its header or its " + CONTENTS + " does not match its " + CHECKSUM);
     }
     return new SnapshotTarStream(folder, entries);
   }
 
   private Tar.Entry entry(String line) {
     if (!line.matches("\\d{1,18} \\w[\\w./-]{0,99}") || line.contains("..")) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(
-              folder.resolve(CONTENTS), 0, "a line does not consist of a file length and name"));
+      throw StorageException.corrupt(
+          folder.resolve(CONTENTS), 0, "a line does not consist of a file length and name");
     }
     int blank = line.indexOf(' ');
     return new Tar.Entry(line.substring(blank + 1), Long.parseLong(line.substring(0, blank)));

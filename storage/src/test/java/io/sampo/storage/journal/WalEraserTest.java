@@ -88,7 +88,7 @@ class WalEraserTest {
       interleave(journal);
       writePadded(journal, "gone", 41, 41, 2000);
       assertThatThrownBy(() -> ClosedWalEraser.erase(folder(), "gone"::equals))
-          .hasMessageContaining("another journal has this folder open");
+          .hasMessageContaining("its folder is in use");
     }
     assertThat(holds(folder(), "gone#")).isTrue();
 

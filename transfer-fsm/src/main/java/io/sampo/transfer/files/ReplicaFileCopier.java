@@ -6,7 +6,6 @@ import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.storage.engine.ShardImage;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -250,8 +249,7 @@ public final class ReplicaFileCopier {
             new PeerImageSource(
                 client, throttle, source, transfer, this::yieldToOlder, this::isLate));
       } catch (StorageException | RejectedException e) {
-        if (!(e instanceof StorageException failed
-            && failed.failure() instanceof StorageFailure.Corrupt)) {
+        if (!(e instanceof StorageException failed && failed.isCorrupt())) {
           discard(id);
         }
         throw e;

@@ -4,7 +4,6 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.PreQuantizationVectorTransform;
@@ -223,8 +222,7 @@ final class GraphFile {
         || format > FORMAT
         || memory.get(INT, DIMENSION_AT) != rows.dimension()
         || memory.get(INT, ROWS_AT) != rows.count()) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(file.path(), 0, "the graph is not one of these vectors"));
+      throw StorageException.corrupt(file.path(), 0, "the graph is not one of these vectors");
     }
     var settings =
         new GraphSettings(

@@ -4,7 +4,6 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -70,8 +69,7 @@ public final class DeletedRows {
   /** Marks a row as deleted by {@code operation}. Readers of earlier states still see the row. */
   public void end(int row, long operation) {
     if (deletedBy.get(row) != 0) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(log.path(), log.lengthBytes(), "a row is deleted twice"));
+      throw StorageException.corrupt(log.path(), log.lengthBytes(), "a row is deleted twice");
     }
     deletedBy.set(row, operation);
     batch.putLong(row);

@@ -4,7 +4,6 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.Payload;
 import java.lang.foreign.ValueLayout;
@@ -80,8 +79,7 @@ public record PayloadFile(AppendFile file) {
     crc.update(bytes, 0, length);
     var expected = (crc.getValue() & 0xFFFF_FFFFL) << Integer.SIZE | length;
     if (header(offsetBytes) != expected) {
-      throw new StorageException(
-          new StorageFailure.Corrupt(file.path(), offsetBytes, "a payload's checksum differs"));
+      throw StorageException.corrupt(file.path(), offsetBytes, "a payload's checksum differs");
     }
     return bytes;
   }

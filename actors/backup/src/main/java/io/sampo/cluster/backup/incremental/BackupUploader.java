@@ -8,7 +8,6 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
@@ -124,7 +123,7 @@ record BackupUploader(
       }
       return true;
     } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Corrupt) {
+      if (e.isCorrupt()) {
         return false;
       }
       throw e;

@@ -4,7 +4,6 @@ import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,7 +67,7 @@ record LinkReplacer(BackupRepository repository) {
       replace(pool, file);
       return Optional.empty();
     } catch (StorageException e) {
-      if (e.failure() instanceof StorageFailure.Corrupt) {
+      if (e.isCorrupt()) {
         damaged.add(file.key());
         repository.markDamaged(file.key());
       }

@@ -6,7 +6,6 @@ import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.io.VerifyingInputStream;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -87,7 +86,7 @@ record PoolVerifier(BackupRepository repository, BaseIndex index) {
       verify(file.name(), extent);
       return true;
     } catch (StorageException e) {
-      if (!(e.failure() instanceof StorageFailure.Corrupt)) {
+      if (!e.isCorrupt()) {
         throw e;
       }
       LOG.error("A file of the backups is damaged: {}", e.getMessage());

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.store;
 
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.http.LenientUrlParser;
+import io.sampo.storage.io.BulkInputStream;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -110,13 +111,7 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
    */
   public InputStream guarded(URI from, InputStream in, Path onto, Runnable end) {
     var budget = DiskBudget.of(onto);
-    return new InputStream() {
-      @Override
-      public int read() {
-        var one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-      }
-
+    return new BulkInputStream() {
       @Override
       public int read(byte[] into, int at, int length) {
         if (!budget.hasRoom(DiskBudget.Use.BULK, length)) {

@@ -1,12 +1,13 @@
 package io.sampo.cluster.backup.store;
 
+import io.sampo.storage.io.BulkInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongFunction;
 
 /** A download of known length that continues at the same offset when its connection breaks. */
-final class ResumableDownloadStream extends InputStream {
+final class ResumableDownloadStream extends BulkInputStream {
   /**
    * The maximum number of consecutive reconnects that deliver no data. Each reconnect may itself
    * retry its request.
@@ -23,12 +24,6 @@ final class ResumableDownloadStream extends InputStream {
     this.in = in;
     this.lengthBytes = lengthBytes;
     this.reopen = reopen;
-  }
-
-  @Override
-  public int read() throws IOException {
-    var one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
   }
 
   @Override

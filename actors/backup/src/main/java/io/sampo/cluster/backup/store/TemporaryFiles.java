@@ -39,7 +39,7 @@ public record TemporaryFiles(Path root, PeerId self, Path storage, Supplier<UUID
    */
   public void deleteLeftovers(ClusterClock clock) {
     var horizon = Instant.ofEpochMilli(clock.horizonMillis(ABANDONED_AFTER));
-    for (var name : names()) {
+    for (var name : DISK.listIfExists(root)) {
       if (ownOperation(name).isPresent()) {
         DISK.delete(root.resolve(name));
       } else if (clock.hasRunFor(ABANDONED_AFTER)) {
@@ -60,7 +60,7 @@ public record TemporaryFiles(Path root, PeerId self, Path storage, Supplier<UUID
 
   /** Returns the operations for which this node has files. */
   public List<UUID> operations() {
-    return names().stream().flatMap(name -> ownOperation(name).stream()).toList();
+    return DISK.listIfExists(root).stream().flatMap(name -> ownOperation(name).stream()).toList();
   }
 
   private Optional<UUID> ownOperation(String name) {
@@ -73,14 +73,10 @@ public record TemporaryFiles(Path root, PeerId self, Path storage, Supplier<UUID
 
   /** Finds the file of an operation that may have begun under another storage path or release. */
   public Optional<Path> find(UUID operation) {
-    return names().stream()
+    return DISK.listIfExists(root).stream()
         .filter(name -> name.startsWith(self + "_" + operation))
         .findFirst()
         .map(root::resolve);
-  }
-
-  private List<String> names() {
-    return DISK.listIfExists(root);
   }
 
   /** Creates and returns the folder. */

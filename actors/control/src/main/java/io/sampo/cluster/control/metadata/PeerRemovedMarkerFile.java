@@ -5,22 +5,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /** A marker file that records, across restarts, that this peer was removed from its cluster. */
-public final class PeerRemovedMarkerFile {
-  private static final byte[] TEXT =
-      "This peer was removed from its cluster; start it with --bootstrap to have it join again.\n"
-          .getBytes(StandardCharsets.UTF_8);
-
-  private final Disk disk;
-  private final Path file;
+public record PeerRemovedMarkerFile(Disk disk, Path file) {
+  private static final String TEXT =
+      "This peer was removed from its cluster; start it with --bootstrap to have it join again.\n";
 
   /** Returns the marker of a storage folder. */
   public static PeerRemovedMarkerFile in(Disk disk, Path storage) {
     return new PeerRemovedMarkerFile(disk, storage.resolve("removed"));
-  }
-
-  private PeerRemovedMarkerFile(Disk disk, Path file) {
-    this.disk = disk;
-    this.file = file;
   }
 
   public boolean isSet() {
@@ -28,12 +19,10 @@ public final class PeerRemovedMarkerFile {
   }
 
   public void set() {
-    disk.replace(file, TEXT);
+    disk.replace(file, TEXT.getBytes(StandardCharsets.UTF_8));
   }
 
   public void clear() {
-    if (isSet()) {
-      disk.delete(file);
-    }
+    disk.delete(file);
   }
 }
