@@ -168,20 +168,19 @@ class StoreDamageTest {
   void errorsThatAreNoDamageLeadToNoRepairAndNoLoss(boolean isNative) throws IOException {
     var folder = closedStore(isNative);
     var calls = new AtomicInteger();
-    var passing = new AtomicInteger();
+    var failing = new AtomicInteger();
     var disk =
         watchedDisk((method, path) -> {
           boolean reads = List.of("exists", "list", "read", "readUncached").contains(method);
-          if (reads && calls.incrementAndGet() > passing.get()) {
+          if (reads && calls.incrementAndGet() == failing.get()) {
             throw StorageException.of(path, new IOException("Too many open files"));
           }
         });
 
-    for (boolean hasFailed = true; hasFailed; passing.incrementAndGet()) {
+    while (failing.getAndIncrement() <= calls.get()) {
       calls.set(0);
       try (var store = stores.open(disk, folder, isNative)) {
         store.scrub();
-        hasFailed = false;
       } catch (StorageException e) {
         assertThat(e).hasMessageContaining("Too many open files");
         assertThat(folder.resolve("unfinished")).doesNotExist();
