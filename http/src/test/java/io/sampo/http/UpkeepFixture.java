@@ -22,7 +22,9 @@ final class UpkeepFixture implements UpkeepApi {
   }
 
   @Override
-  public void clearIssues() {}
+  public CompletionStage<Boolean> clearIssues() {
+    return CompletableFuture.completedFuture(true);
+  }
 
   @Override
   public QuotaStatus quotaStatus() {

@@ -7,6 +7,8 @@ import static io.sampo.node.TestSite.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.storage.io.CheckedFile;
+import io.sampo.storage.io.LocalDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.FutureTask;
@@ -129,7 +131,7 @@ class StandbyFaultTest {
       upsert(east, 0, 10);
       west.sampo("follow", "east").assertExit(0);
       var shard = folder.resolve("west/peer-2/storage/collections/c/0");
-      assertThat(shard).isDirectoryNotContaining("glob:**/incarnation-*");
+      assertThat(hasIncarnation(shard)).isFalse();
 
       int follower = west.call("GET /standby", "").path("peer_id").asInt();
       west.stop(2);
@@ -157,9 +159,9 @@ class StandbyFaultTest {
     }
   }
 
-  /** Only files that were created after the shard's first incarnation have such a marker. */
+  /** Returns true if the files were created after the shard's first incarnation. */
   private static boolean hasIncarnation(Path shard) {
-    var names = shard.toFile().list((_, name) -> name.startsWith("incarnation-"));
-    return names != null && names.length > 0;
+    var record = new CheckedFile(LocalDisk.INSTANCE, shard.resolve("copy")).read();
+    return record.filter(json -> !json.contains("\"incarnation\":0,")).isPresent();
   }
 }

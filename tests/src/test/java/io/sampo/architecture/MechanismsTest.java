@@ -14,10 +14,16 @@ import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaParameterizedType;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.PointsApi;
+import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.salvage.SalvageContext;
 import io.sampo.cluster.data.strict.StrictMode;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.shard.actor.LocalReplicaAssignment;
+import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.ImmutableFileOperations;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -26,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -156,6 +163,40 @@ class MechanismsTest {
                     callers(LockSupport.class, "park.*"))
                 .flatMap(List::stream))
         .noneMatch(type -> FEATURES.contains(partOf(type)));
+  }
+
+  /**
+   * Elsewhere on a peer, only scratch folders and files beside the shards are deleted or renamed.
+   */
+  @Test
+  void onlyTheCustodianDeletesReplacesOrAdoptsAShardsFolder() {
+    var knowers =
+        Stream.of(ShardFolders.class, LocalReplicaAssignment.class, SalvageContext.class)
+            .flatMap(type -> users(type).stream())
+            .map(JavaClass::getSimpleName)
+            .collect(Collectors.toSet());
+    assertThat(
+            Stream.of(
+                    callers(Disk.class, "delete"),
+                    callers(ImmutableFileOperations.class, "rename|publish|deleteIfEmpty"))
+                .flatMap(List::stream))
+        .map(JavaClass::getSimpleName)
+        .filteredOn(knowers::contains)
+        .containsOnly(
+            "CopyStore",
+            "CopyRecords", // twins
+            "LegacyMarkers", // markers
+            "ReplicaCopies", // scratch folders
+            "CollectionFolderMigration", // renames in place
+            "PeerVolume"); // raft/
+    assertThat(callers(ShardSnapshotInstaller.class, "adopt|replace|rewind"))
+        .map(JavaClass::getSimpleName)
+        .isSubsetOf("CopyStore", "ShardSnapshotInstaller");
+    assertThat(ProductClasses.ALL.get("io.sampo.cluster.data.custody.CopyStore").getMethods())
+        .filteredOn(method -> method.getName().matches("delete|setAside|move"))
+        .flatMap(JavaMethod::getCallsOfSelf)
+        .map(call -> topLevel(call.getOriginOwner()).getSimpleName())
+        .containsOnly("CopyStore", "Disposer");
   }
 
   /** A function that is set after construction hides a dependency from all other rules. */

@@ -33,12 +33,13 @@ class StoredNamesTest {
   /** The types that are stored or sent as a whole, apart from the messages of a PeerCall. */
   private static final List<String> ROOTS =
       List.of(
-          // Manifests, index files and summaries
+          // Manifests, index files, summaries and the records of copies
           "Distance",
           "Datatype",
           "Modifier",
           "FieldSchema.FieldType",
           "CollectionInfo.Status",
+          "CopyRecord",
           // The Raft directory
           "Lineage",
           "JoiningPeerInitialState",
@@ -52,6 +53,7 @@ class StoredNamesTest {
           "ShardKeyPlacement",
           "Arrivals",
           "Deletion",
+          "PossibleLoss",
           "StoredBackupSchedule.Definition",
           "StoredBackupSchedule.LastRun",
           "ScheduleSessions",

@@ -29,10 +29,7 @@ public final class QuotaAndIssueRoutes {
             RequiredAccess.MANAGE,
             "DELETE",
             "/issues",
-            _ -> {
-              upkeep.clearIssues();
-              return RestResponseFactory.now(out -> out.writeBoolean(true));
-            }),
+            _ -> RestResponseFactory.bool(upkeep.clearIssues())),
         Route.withoutBody(
             RequiredAccess.READ_ALL,
             "GET",

@@ -28,7 +28,7 @@ enum FileKind {
   UPDATED_PAYLOADS(Part.SHARD, Size.LARGE, "\\w+/updated-payloads"),
   UPDATED_KEYS(Part.SHARD, Size.SECTOR, "\\w+/updated-keys"),
   MANIFEST(Part.SHARD, Size.LARGE, "shard/manifest.json"),
-  SHARD_MARKER(Part.SHARD, Size.EMPTY, "shard/(collection|incarnation)-.*"),
+
   IDS(Part.DERIVED, Size.LARGE, "\\w+/ids"),
   PAYLOAD_INDEX(Part.DERIVED, Size.LARGE, "\\w+/index-\\d+"),
   GRAPH(Part.DERIVED, Size.LARGE, "\\w+/(graph|groups)-\\d+-v2"),
@@ -36,6 +36,7 @@ enum FileKind {
   QUANTIZED(Part.DERIVED, Size.LARGE, "\\w+/quantized-\\d+"),
   POSTINGS(Part.DERIVED, Size.LARGE, "\\w+/postings-\\d+"),
   SECTOR_CHECKSUMS(Part.DERIVED, Size.SECTOR, "\\w+/crc-.*"),
+  COPY_RECORD(Part.DERIVED, Size.SECTOR, "shard/copy"),
   SUMMARY(Part.DERIVED, Size.SECTOR, "shard/summary"),
 
   RAFT_LOG(Part.CONSENSUS, Size.LARGE, "storage/raft/(native|java)/\\d+.log"),
@@ -55,8 +56,8 @@ enum FileKind {
   CLOCK_HISTORY(Part.NODE, Size.SECTOR, "storage/clock_history"),
   SCRUB_PROGRESS(Part.NODE, Size.SECTOR, "storage/scrub"),
 
-  REPLICA_MARKER(Part.NODE, Size.EMPTY, "storage/replicas/[^/]+"),
-  ARRIVAL_MARKER(Part.NODE, Size.EMPTY, "storage/arrivals/[^/]+"),
+  RECORD_TWIN(Part.NODE, Size.SECTOR, "storage/replicas/[^/]+"),
+
   LOCK(Part.NODE, Size.EMPTY, "storage/(.*/)?(.lock|lock|LOCK)"),
   /** Files that a node writes for operators, or to test its disk. */
   NOTE(
@@ -80,6 +81,7 @@ enum FileKind {
               "snapshots/(tmp|backups/damaged)/.*",
               "snapshots/.*\\.chunk.damaged",
               "shard/(damaged|installing-\\d+|incoming/.*)",
+              "shard/(collection|incarnation)-.*|storage/arrivals/.*", // the markers of 0.6.0
               "storage/(disk_reserve|(frozen|replaced|resharded|salvaged)/.*)",
               "storage/raft[./](damaged|unfinished|discarded)/.*"));
 
@@ -124,7 +126,7 @@ enum FileKind {
   /** Returns true if enough peers of a layout have such files. */
   boolean existsIn(Damage.Layout layout) {
     return switch (layout) {
-      case SINGLE -> this != PEER_PROTOCOLS && this != ARRIVAL_MARKER;
+      case SINGLE -> this != PEER_PROTOCOLS;
       case ONE_PEER -> true;
       case TWO_PEERS -> this != ARCHIVE_RANGE && this != ARCHIVE_CHUNK;
     };

@@ -116,6 +116,11 @@ record RepairCut(Damage damage) implements Combination, Round {
       Violation.unless(
           !Folders.files(site.home(0).resolve("storage/salvaged")).isEmpty(),
           "the damaged files are gone");
+      Patience.retry(() ->
+          Violation.unless(
+              Health.issues(client, repaired.name()).toString().contains("MISSING_POINTS"),
+              "no issue names the loss"));
+      client.call("DELETE /issues");
     }
     awaitRepair(site, repaired, names);
     var model = repaired.copy();

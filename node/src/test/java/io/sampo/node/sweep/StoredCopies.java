@@ -23,7 +23,7 @@ record StoredCopies(Model content, List<String> backups, List<String> snapshots)
             model.copy(),
             clients.stream().map(client -> backUp(client, model)).toList(),
             clients.stream().map(client -> snapshot(client, model)).toList());
-    if (site.isCluster()) { // only replicas that were copied have markers of arrivals
+    if (site.isCluster()) { // only the records of replicas that were copied have arrivals
       clients.getFirst().call("POST /backups/" + copies.backups.getFirst() + "/restore", "{}");
       Health.await(site, model, clients.size());
     }

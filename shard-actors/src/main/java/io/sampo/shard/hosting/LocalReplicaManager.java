@@ -19,7 +19,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -121,11 +120,12 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
     /** The engine is closed. */
     record Closed(ReplicaId id) implements Event {}
 
-    record Removed(ReplicaId id, @Nullable Throwable failure) implements Event {}
+    /** The folder is released; {@code isEmpty} is false if its files have stayed. */
+    record Removed(ReplicaId id, boolean isEmpty, @Nullable Throwable failure) implements Event {}
 
     record Retry(ReplicaId id) implements Event {}
 
-    /** The result of {@link Setup#isReplaceable}. */
+    /** The result of {@link ReplicaFolders#isReplaceable}. */
     record Checked(ReplicaId id, boolean isReplaceable) implements Event {}
 
     record OfResidency(ResidencyController.Message message) implements Event {}
@@ -139,10 +139,10 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
    * @param appliesOf returns the executor for a replica's large updates, in its tenant's turns
    * @param ownAppliesOf returns the same with turns for that replica alone
    * @param memoryPressure returns true while closing replicas would relieve the heap
-   * @param isReplaceable tests whether the files of a replica that is set aside may be deleted
    */
   public record Setup(
       EngineFactory engines,
+      ReplicaFolders folders,
       ReplicaRegistry registry,
       ReplicaSettings settings,
       ReadPolicy reads,
@@ -153,8 +153,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       Function<ReplicaId, Executor> appliesOf,
       Function<ReplicaId, Executor> ownAppliesOf,
       ResidencySettings residency,
-      BooleanSupplier memoryPressure,
-      Function<ReplicaId, CompletionStage<Boolean>> isReplaceable) {}
+      BooleanSupplier memoryPressure) {}
 
   /** How often a hold checks whether an attempt to open its replica has ended. */
   private static final Duration HOLD_POLL = Duration.ofMillis(50);
@@ -406,7 +405,7 @@ public final class LocalReplicaManager extends AbstractBehavior<LocalReplicaMana
       if (gone.isReassigned()) {
         gone.retry();
         hosted.add(gone);
-        if (removed.failure() == null) {
+        if (removed.failure() == null && (removed.isEmpty() || !gone.isCleared())) {
           opener.request(gone);
         } else {
           gone.undoClear();

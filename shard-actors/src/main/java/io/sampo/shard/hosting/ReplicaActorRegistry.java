@@ -135,11 +135,11 @@ final class ReplicaActorRegistry {
     }
   }
 
-  /** Rejects further requests and stops the actor, after a flush if its files stay. */
+  /** Rejects further requests and stops the actor, after a flush if it is still wanted. */
   void close(ReplicaLifecycleState hosted) {
     hosted.enter(Stage.STOPPING);
     setup.registry().close(hosted.id(), CLOSING);
-    if (hosted.isWanted() || setup.engines().keepsFiles(hosted.id())) {
+    if (hosted.isWanted()) {
       stop(hosted.id());
     } else {
       abandon(hosted.id());

@@ -1,7 +1,7 @@
 package io.sampo.shard.hosting;
 
+import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.codec.ReplicaStateCodec;
-import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  */
 record ReplicaFileSwapRequest(Path frozen, BooleanSupplier wanted, CompletableFuture<Void> done) {
   /** Swaps the files while the replica is closed. Blocks. */
-  void swapFiles(EngineFactory engines, Path folder) {
+  void swapFiles(LocalReplicaManager.Setup setup, LocalReplicaAssignment replica) {
     if (!wanted.getAsBoolean()) {
       done.completeExceptionally(
           new RejectedException(
@@ -26,7 +26,8 @@ record ReplicaFileSwapRequest(Path frozen, BooleanSupplier wanted, CompletableFu
       return;
     }
     try {
-      engines.adopt(folder, frozen, ReplicaStateCodec::adopted);
+      long incarnation = setup.folders().adopt(replica, frozen, ReplicaStateCodec::adopted);
+      setup.registry().setIncarnation(replica.id(), incarnation);
     } catch (RuntimeException e) {
       done.completeExceptionally(e);
     }

@@ -50,9 +50,6 @@ final class ReplicaLifecycleState {
   /** True if the replica's damaged data was deleted so that it can start empty. */
   private boolean cleared;
 
-  /** The incarnation of the files that were last found outdated, or -1. */
-  private long superseded = -1;
-
   /** True if the replica was assigned to this peer again while it was being removed. */
   private boolean again;
 
@@ -151,15 +148,9 @@ final class ReplicaLifecycleState {
     cleared = true;
   }
 
-  /** Records that the damaged data could not be deleted. */
+  /** Allows another deletion, because the last one has failed or other files are outdated. */
   void undoClear() {
     cleared = false;
-  }
-
-  /** Allows one deletion of outdated files per incarnation that they belong to. */
-  void supersede(long incarnation) {
-    cleared &= incarnation == superseded;
-    superseded = incarnation;
   }
 
   /** Returns true if the replica's damaged data was deleted and replaced with an empty shard. */

@@ -19,6 +19,10 @@ record ReplicaOpenFailure(Throwable cause) {
     return cause instanceof StorageException e ? !e.isCorrupt() : isBlocked();
   }
 
+  boolean isSuperseded() {
+    return reason().equals(SUPERSEDED);
+  }
+
   /** Returns the cause as one line. */
   String reason() {
     return Objects.requireNonNullElse(cause.getMessage(), cause.toString())
@@ -37,7 +41,7 @@ record ReplicaOpenFailure(Throwable cause) {
       return text
           + ". Without a healthy replica, restore it, or serve what it has with 'sampo salvage --keep-uncertain' and import any orphans";
     }
-    return reason().equals(SUPERSEDED)
+    return isSuperseded()
         ? text
         : text + ". Without a healthy replica, 'sampo salvage' saves its intact points";
   }

@@ -3,12 +3,7 @@ package io.sampo.shard.hosting;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.hosting.LocalReplicaManager.Event;
 import io.sampo.shard.hosting.ReplicaLifecycleState.Stage;
-import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.residency.ResidencyScheduler;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -52,15 +47,10 @@ record ReplicaOpener(
     replica.begin();
     swap.end(replica.settled());
     scheduler.opens(id);
-    open(
-        replica,
-        folder -> {
-          swap.swapFiles(setup.engines(), folder);
-          setup.registry().setIncarnation(id, setup.engines().renew(id, folder));
-        });
+    open(replica, desired -> swap.swapFiles(setup, desired));
   }
 
-  private void open(ReplicaLifecycleState replica, Consumer<Path> before) {
+  private void open(ReplicaLifecycleState replica, Consumer<LocalReplicaAssignment> before) {
     replica.enter(Stage.OPENING);
     var _ = replica.applyConfig();
     var desired = replica.desired();
@@ -68,10 +58,10 @@ record ReplicaOpener(
         CompletableFuture.supplyAsync(
             () -> {
               claim(desired);
-              before.accept(desired.folder());
+              before.accept(desired);
               var engine = setup.engines().open(desired.folder(), desired.config());
               setup.engines().watchRepairs(desired.id().collection(), engine);
-              setup.engines().remember(desired.id());
+              setup.folders().opened(desired);
               return engine;
             },
             setup.opensOf().apply(desired.id())),
@@ -84,16 +74,7 @@ record ReplicaOpener(
   /** Claims a replica's folder, and throws if its files have vanished or are outdated. Blocks. */
   private void claim(LocalReplicaAssignment replica) {
     var id = replica.id();
-    var engines = setup.engines();
-    engines.claim(replica.folder(), id.collection());
-    if (replica.state() != ReplicaState.INITIALIZING && engines.hasVanished(id, replica.folder())) {
-      throw new StorageException(
-          new StorageFailure.Lost(
-              replica.folder(),
-              "the shard's files have vanished: there is no " + ShardSnapshotFileEntry.MANIFEST));
-    }
-    engines.checkRollback(id, replica.folder());
-    setup.registry().setIncarnation(id, engines.incarnation(id, replica.folder()));
+    setup.registry().setIncarnation(id, setup.folders().claim(replica));
     if (setup.registry().isSuperseded(id)) {
       throw setup.registry().superseded(id);
     }

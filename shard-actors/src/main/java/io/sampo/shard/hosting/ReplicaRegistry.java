@@ -69,6 +69,9 @@ public final class ReplicaRegistry {
   /** The replicas whose volume is from another moment than the catalog, with the reason. */
   private final Map<ReplicaId, String> rolledBack = new ConcurrentHashMap<>();
 
+  /** The replicas for which a transfer or a resharding has waited in this process. */
+  private final Set<ReplicaId> awaited = ConcurrentHashMap.newKeySet();
+
   private final LongAdder activity = new LongAdder();
 
   private final WriteBackpressure backlog;
@@ -170,12 +173,16 @@ public final class ReplicaRegistry {
     minIncarnations = Map.copyOf(minimums);
   }
 
-  /** Treats a replica's files like those of an earlier incarnation, until they are deleted. */
-  public void outdate(ReplicaId id) {
-    outdated.add(id);
+  /** Sets whether a replica's files are treated like those of an earlier incarnation. */
+  public void setOutdated(ReplicaId id, boolean isOutdated) {
+    if (isOutdated) {
+      outdated.add(id);
+    } else {
+      outdated.remove(id);
+    }
   }
 
-  /** As {@link #outdate}, for files that lack points which the replica has received since. */
+  /** As {@link #setOutdated}, for files that lack points which the replica has received since. */
   public void markRolledBack(ReplicaId id) {
     rolledBack.putIfAbsent(id, ROLLED_BACK);
   }
@@ -185,12 +192,24 @@ public final class ReplicaRegistry {
     rolledBack.put(id, DIVERGED);
   }
 
+  public boolean isDiverged(ReplicaId id) {
+    return DIVERGED.equals(rolledBack.get(id));
+  }
+
   public void clearRolledBack(ReplicaId id) {
     rolledBack.remove(id);
   }
 
   public boolean isRolledBack(ReplicaId id) {
     return rolledBack.containsKey(id);
+  }
+
+  public void markAwaited(ReplicaId id) {
+    awaited.add(id);
+  }
+
+  public boolean wasAwaited(ReplicaId id) {
+    return awaited.contains(id);
   }
 
   /** Returns the failure of a replica that {@linkplain #isSuperseded is superseded}. */
@@ -390,6 +409,7 @@ public final class ReplicaRegistry {
     incarnations.remove(id);
     outdated.remove(id);
     rolledBack.remove(id);
+    awaited.remove(id);
     resident.remove(id);
   }
 }

@@ -59,10 +59,15 @@ record ReplicaRemover(
   void setAside(ReplicaLifecycleState replica, String reason) {
     var desired = replica.desired();
     if (setup.registry().isSuperseded(desired.id())) {
-      replica.supersede(setup.registry().incarnation(desired.id()));
+      replica.undoClear(); // an empty replica is never superseded, so this cannot loop
+    } else if (replica
+        .failure()
+        .filter(cause -> new ReplicaOpenFailure(cause).isSuperseded())
+        .isPresent()) {
+      context.getSelf().tell(new Event.Retry(desired.id())); // its files count again
     }
     if (setup.recoveryMode().isEmpty() && replica.mayClear()) {
-      var check = setup.isReplaceable().apply(desired.id()).toCompletableFuture();
+      var check = setup.folders().isReplaceable(desired).toCompletableFuture();
       if (check.getNow(false)) {
         recreate(replica);
         return;
@@ -107,36 +112,21 @@ record ReplicaRemover(
     timers.startSingleTimer(replica.id(), new Event.Retry(replica.id()), replica.nextBackoff());
   }
 
-  /** Unregisters the replica, and deletes its WAL and its files. Damaged ones are copied first. */
+  /** Unregisters the replica, and releases its folder. */
   void remove(ReplicaLifecycleState replica) {
     replica.enter(Stage.REMOVING);
-    var id = replica.id();
-    boolean isDamaged = replica.failure().isPresent() && !setup.registry().isSuperseded(id);
+    var desired = replica.desired();
+    var id = desired.id();
     timers.cancel(id);
     scheduler.remove(id);
     setup.registry().remove(id, REMOVED);
-    if (setup.engines().keepsFiles(id)) {
-      context.getSelf().tell(new Event.Removed(id, null));
-      return;
-    }
-    Runnable truncation =
-        () -> setup.settings().truncation().truncate(id.persistenceId(), Long.MAX_VALUE);
-    if (!isDamaged) {
-      truncation.run();
-    }
-    var folder = replica.desired().folder();
     context.pipeToSelf(
-        CompletableFuture.runAsync(
+        CompletableFuture.supplyAsync(
             () -> {
-              if (isDamaged) {
-                setup.engines().keepDamaged(id, folder);
-                truncation.run();
-              }
-              setup.engines().forget(id);
-              setup.engines().claim(folder, id.collection());
-              setup.engines().remove(folder);
+              setup.engines().forget(desired.folder());
+              return setup.folders().release(desired);
             },
             setup.opensOf().apply(id)),
-        (_, failure) -> new Event.Removed(id, failure));
+        (isEmpty, failure) -> new Event.Removed(id, failure == null && isEmpty, failure));
   }
 }

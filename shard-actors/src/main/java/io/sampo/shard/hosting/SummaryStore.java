@@ -5,6 +5,7 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.residency.ReplicaSummary;
 import io.sampo.shard.residency.SettingsHash;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import java.util.HashMap;
@@ -48,9 +49,20 @@ record SummaryStore(LocalReplicaManager.Setup setup) {
                   == setup.settings().history().lastLogged(id.persistenceId()))
           .flatMap(stored ->
               stored.summary().hasSchema() ? Optional.of(stored) : upgrade(replica, stored))
+          .filter(_ -> tryClaim(replica))
           .ifPresent(stored -> found.put(id, stored));
     }
     return found;
+  }
+
+  /** Returns false unless the summary is among the replica's own files. Opening it tells why. */
+  private boolean tryClaim(LocalReplicaAssignment replica) {
+    try {
+      setup.folders().claim(replica);
+      return setup.engines().readSummary(replica.folder()).isPresent();
+    } catch (StorageException | RejectedException _) {
+      return false;
+    }
   }
 
   /** Completes and stores a summary of 0.3.0, without opening its replica. */

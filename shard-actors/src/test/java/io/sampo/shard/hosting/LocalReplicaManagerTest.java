@@ -59,6 +59,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -172,9 +173,20 @@ class LocalReplicaManagerTest {
             engines.add(engine);
             return engine;
           }
+        };
+    var folders =
+        new ReplicaFolders() {
+          @Override
+          public void opened(LocalReplicaAssignment replica) {}
 
           @Override
-          public void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
+          public CompletionStage<Boolean> isReplaceable(LocalReplicaAssignment replica) {
+            return isReplaceable.get();
+          }
+
+          @Override
+          public long adopt(
+              LocalReplicaAssignment replica, Path frozen, BinaryOperator<byte[]> replicaState) {
             if (broken) {
               broken = false;
               throw new StorageException(new StorageFailure.Corrupt(frozen, 0, "torn"));
@@ -185,10 +197,11 @@ class LocalReplicaManagerTest {
             engine.ids.clear();
             engine.ids.add(PointId.num(1000));
             meanwhile.complete(submit(upsert(2)).here().applied().toCompletableFuture());
+            return incarnationOfFiles;
           }
 
           @Override
-          public long incarnation(ReplicaId id, Path folder) {
+          public long claim(LocalReplicaAssignment replica) {
             if (fresh) {
               incarnationOfFiles = incarnation;
             }
@@ -196,10 +209,12 @@ class LocalReplicaManagerTest {
           }
 
           @Override
-          public void remove(Path folder) {
-            removed.add(folder);
+          public boolean release(LocalReplicaAssignment replica) {
+            truncate(replica.id().persistenceId(), Long.MAX_VALUE);
+            removed.add(replica.folder());
             broken = false;
             fresh = true;
+            return true;
           }
         };
     var settings =
@@ -218,6 +233,7 @@ class LocalReplicaManagerTest {
             LocalReplicaManager.create(
                 new LocalReplicaManager.Setup(
                     factory,
+                    folders,
                     registry,
                     settings,
                     new ReadPolicy(_ -> readable, _ -> Optional.empty(), (_, view) -> view),
@@ -228,8 +244,7 @@ class LocalReplicaManagerTest {
                     _ -> pool,
                     _ -> pool,
                     ResidencySettings.UNLIMITED,
-                    () -> false,
-                    _ -> isReplaceable.get())));
+                    () -> false)));
   }
 
   @Test
@@ -861,7 +876,7 @@ class LocalReplicaManagerTest {
   void anOutdatedReplicaIsWithheldAndStartsEmptyInItsRecovery() {
     await(wantIn(ReplicaState.DEAD));
 
-    registry.outdate(ID);
+    registry.setOutdated(ID, true);
     assertThat(handle().damage()).isPresent();
     wantIn(ReplicaState.RECOVERY);
 
@@ -882,6 +897,21 @@ class LocalReplicaManagerTest {
           .contains("no space left");
     });
     assertThat(handle().reads().view()).isPresent();
+  }
+
+  @Test
+  void anOutdatedReplicaServesItsFilesAgainIfItsTransferEnds() {
+    await(wantIn(ReplicaState.DEAD));
+    isReplaceable = () -> CompletableFuture.completedFuture(false);
+    registry.setOutdated(ID, true);
+    wantIn(ReplicaState.RECOVERY);
+    eventually(() -> engines.getLast().closed);
+
+    registry.setOutdated(ID, false);
+    wantIn(ReplicaState.DEAD);
+
+    eventually(() -> registry.find(ID).filter(ReplicaHandle::isOpen).isPresent());
+    assertThat(removed).isEmpty();
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.sampo.cluster.control.membership.MembershipService;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.membership.ReadinessCheck;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.control.start.MoveAnnouncer;
@@ -481,6 +482,11 @@ final class ClusterMetadataServices implements MetadataServices {
   @Override
   public ClusterStateHolder metadata() {
     return metadata;
+  }
+
+  @Override
+  public Lineage lineage() {
+    return parts.lineage();
   }
 
   @Override

@@ -1,38 +1,32 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.SalvageApi;
-import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
+import io.sampo.cluster.data.custody.CopyRecords;
+import io.sampo.cluster.data.custody.Custody;
+import io.sampo.cluster.data.custody.LocalWalOwner;
+import io.sampo.cluster.data.custody.RetentionWindow;
 import io.sampo.cluster.data.feed.HistoryRetention;
 import io.sampo.cluster.data.hosting.CatalogSchemas;
 import io.sampo.cluster.data.hosting.CollectionFolderMigration;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
-import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
 import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
-import io.sampo.cluster.data.hosting.LocalWalOwner;
 import io.sampo.cluster.data.hosting.PekkoWalTruncator;
-import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
-import io.sampo.cluster.data.hosting.RetentionWindow;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.TemporaryShardEngineFactory;
-import io.sampo.cluster.data.hosting.UnusedDataFinder;
-import io.sampo.cluster.data.hosting.VolumeReconciler;
 import io.sampo.cluster.data.hosting.WalOperationReader;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.cluster.data.recall.RecallSampler;
-import io.sampo.cluster.data.salvage.ReplacedReplicas;
 import io.sampo.cluster.data.salvage.ReplicaCopies;
-import io.sampo.cluster.data.salvage.Rewinder;
 import io.sampo.cluster.data.salvage.SalvageContext;
 import io.sampo.cluster.data.salvage.SalvageService;
 import io.sampo.cluster.data.upkeep.DamagedFiles;
@@ -55,7 +49,6 @@ import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
-import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.model.ExpiryCutoff;
@@ -64,7 +57,6 @@ import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.segment.EngineSettings;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -96,14 +88,13 @@ final class DataPlane {
   private final CollectionInfoFileWriter copies;
   private final ReplicaClient client;
   private final InSyncReplicaProbe probe;
-  private final DeferredReplicaDeleter departing;
-  private final VolumeReconciler volume;
+  private final Custody custody;
   private final ReplicationComponents replication;
   private final ActorRef<LocalReplicaManager.Command> host;
   private final DefaultLocalReplicaFileStore files;
   private final Scrubber scrubber;
   private final SalvageContext salvage;
-  private final ReplacedReplicas replaced;
+
   private final RepairedVectors repairs;
   private final DamagedFiles damagedFiles;
   private final ExpiredPointDeleter expiredPoints;
@@ -143,7 +134,7 @@ final class DataPlane {
         system,
         retention::sinceMillis,
         services.health().watching(settings.metrics().journal()),
-        new LocalWalOwner(disk, folders, registry, damagedFiles::add));
+        new LocalWalOwner(disk, folders, catalog::state, registry, damagedFiles::add));
     copies =
         new CollectionInfoFileWriter(
             disk,
@@ -155,24 +146,31 @@ final class DataPlane {
             settings.scheduler());
     client = services.client(self, executors.gathers());
     probe = new InSyncReplicaProbe(catalog::state, registry, client, services.peers(), self);
-    departing =
-        new DeferredReplicaDeleter(
-            registry, client, services.peers(), self, settings.scheduler(), executors.chores());
-    volume =
-        new VolumeReconciler(
-            new VolumeReconciler.Dependencies(
+    FreeDiskSpaceProvider space = settings.diskBudget()::claim;
+    var contents = new ReplicaCopies(disk, folders, system);
+    custody =
+        new Custody(
+            new Custody.Dependencies(
                 system,
-                disk,
                 folders,
+                new CopyRecords(disk, folders, catalog::state, damagedFiles::add),
+                contents,
                 copies,
+                new PekkoWalTruncator(system),
+                space,
+                damagedFiles::add,
                 catalog,
-                probe,
-                services.commands(),
+                services.lineage(),
                 this::hasCurrentCatalog,
+                services.commands(),
+                probe,
+                calls,
                 newRetentionWindow(safeDiskPercent),
+                settings.optimizers(),
                 command -> host().tell(command),
                 settings.scheduler(),
-                executors.chores()));
+                executors.chores(),
+                executors.restores()));
     var committed = new CatalogReplicaMetadataView(catalog);
     var sets = new ReplicaSetTracker(committed, self, FENCING);
     replication = newReplication(sets, committed);
@@ -198,15 +196,14 @@ final class DataPlane {
     scrubber.add(settings.storagePath().resolve("journal"), JournalExtension.get(system)::scrub);
     var moving = new ReshardingMergeThrottle(settings.nanoTime());
     moves = moving.watching(executors.moves());
-    FreeDiskSpaceProvider space = settings.diskBudget()::claim;
-    salvage = newSalvageContext(system, calls, disk);
-    replaced = new ReplacedReplicas(salvage);
+    salvage = newSalvageContext(calls, contents);
     var idle =
         new IdleTimeIndexingExecutor(
             executors.background(), executors.spare(), settings.nanoTime());
     var setup =
         new LocalReplicaManager.Setup(
             engines(idle, moving, safeDiskPercent),
+            custody.folders(),
             registry,
             replicaSettings(system, sets, space),
             readPolicy(sets),
@@ -217,13 +214,12 @@ final class DataPlane {
             id -> idle.watching(executors.applies().of(id.collection(), tenantOf(id))),
             id -> idle.watching(executors.applies().of(id.collection(), ownTenantOf(id))),
             settings.residency(),
-            settings.memory().spiller()::exceedsLowWatermark,
-            probe::isReplaceable);
+            settings.memory().spiller()::exceedsLowWatermark);
     host = system.systemActorOf(LocalReplicaManager.create(setup), "replica-host", Props.empty());
     files =
         new DefaultLocalReplicaFileStore(
             folders.frozen(), catalog, folders, self, space, host::tell);
-    disk.delete(files.frozen());
+    contents.discard(folders.frozen());
   }
 
   private RetentionWindow newRetentionWindow(IntSupplier safeDiskPercent) {
@@ -271,16 +267,15 @@ final class DataPlane {
             executors.gathers()));
   }
 
-  private SalvageContext newSalvageContext(ActorSystem<?> system, PeerClient calls, Disk disk) {
+  private SalvageContext newSalvageContext(PeerClient calls, ReplicaCopies contents) {
     return new SalvageContext(
         catalog::state,
         this::hasCurrentCatalog,
         calls,
         registry,
-        volume.arrivals(),
-        new ReplicaCopies(disk, folders, system),
+        custody.salvageFiles(),
+        contents,
         scratchEngines(),
-        new PekkoWalTruncator(system),
         settings.diskBudget()::claim,
         settings.scheduler(),
         executors.restores());
@@ -293,8 +288,8 @@ final class DataPlane {
   }
 
   /** Starts serving salvages, and in a cluster also repairing shards by itself. Called once. */
-  SalvageApi startSalvages(ShardIncarnations incarnations) {
-    var service = new SalvageService(salvage, replaced, incarnations, host::tell);
+  SalvageApi startSalvages() {
+    var service = new SalvageService(salvage, host::tell);
     if (settings.cluster().isPresent() && settings.get(StorageKeys.RECOVERY_MODE).isEmpty()) {
       service.startRepairs();
     }
@@ -351,11 +346,8 @@ final class DataPlane {
                     (held, grows) -> budget.copyRoom(held, grows, safeDiskPercent.getAsInt())),
                 settings.uuids())
             .reportingTo(damagedFiles::add),
-        copies,
-        volume,
         scrubber,
-        repairs::add,
-        replaced::keepClosed);
+        repairs::add);
   }
 
   private ReplicaSettings replicaSettings(
@@ -389,19 +381,8 @@ final class DataPlane {
    *
    * @param loaded completed when each of these replicas is serving or has failed to open
    */
-  void openShards(CompletableFuture<Void> loaded, ReplicaPromotionApi promotions) {
+  void openShards(CompletableFuture<Void> loaded, ShardIncarnations incarnations) {
     retention.markComplete();
-    volume.start(departing, promotions, new Rewinder(salvage, host::tell));
-    replaced.start();
-    var desired =
-        new ReplicaAssignmentPublisher(
-            catalog,
-            folders,
-            self,
-            settings.optimizers(),
-            volume::assign,
-            departing,
-            replica -> ImmutableFileOperations.isFolder(replica.folder()));
     var reporter =
         new ReplicaStateReporter(
             catalog,
@@ -419,18 +400,17 @@ final class DataPlane {
     replication.start();
     registry.onClosed(replication.sets()::evict); // after the listeners that fill this cache
     expiredPoints.start(executors.gathers());
-    desired.follow();
+    custody.start(incarnations, loaded);
     catalog.listenToCollections(_ -> copies.refresh());
     catalog.listenToCollections(_ -> reporter.reportAll());
     registry.onOpened(_ -> reporter.reportAll());
-    desired.publish(loaded);
+
     copies.refresh();
     reporter.reportAll();
   }
 
-  /** Returns the shard files that this peer keeps although it does not serve them. Blocks. */
-  List<UnusedData> unusedData() {
-    return UnusedDataFinder.find(folders, catalog.state(), departing.kept());
+  Custody custody() {
+    return custody;
   }
 
   InSyncReplicaProbe probe() {

@@ -49,6 +49,7 @@ import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.cluster.data.upkeep.CatalogQuotaStore;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
+import io.sampo.cluster.data.upkeep.KeptFiles;
 import io.sampo.cluster.data.upkeep.NodeQuotaEnforcer;
 import io.sampo.cluster.data.upkeep.PeerQuotaChecker;
 import io.sampo.cluster.data.upkeep.QuotaAndIssueServices;
@@ -312,7 +313,7 @@ public final class LocalNode {
             executors.management());
     incarnations =
         new ShardIncarnations(self, catalog, commands, apis.routes(), services.peers(), positions);
-    salvages = data.startSalvages(incarnations);
+    salvages = data.startSalvages();
     backups = newBackups(foundation, counts);
     health = newHealth(backups.snapshots());
     standby = newStandby();
@@ -362,8 +363,10 @@ public final class LocalNode {
             data.recall()::reports,
             data.repairs(),
             data.damagedFiles(),
+            new KeptFiles(data.custody()::reports),
             settings.clock(),
-            settings.get(ServiceKeys.SLOW_QUERY_TIME)));
+            settings.get(ServiceKeys.SLOW_QUERY_TIME)),
+        commands);
   }
 
   private InferenceApi newInference() {
@@ -741,7 +744,7 @@ public final class LocalNode {
             requests,
             resources,
             apis.routes()::readLatencies,
-            data::unusedData,
+            data.custody()::unusedData,
             upkeep.issues()::damage,
             positions,
             data.replication().tombstones(),

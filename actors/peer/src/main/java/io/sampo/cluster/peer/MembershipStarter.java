@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.settings.ClusterKeys;
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.JoinClient;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.membership.StoredReplica;
@@ -143,12 +144,15 @@ final class MembershipStarter {
       return refill(contacts.orElseThrow());
     }
     return rule == StartRule.JOIN
-        ? join(
-            contacts.orElseThrow(),
-            flags.bootstrap().orElseThrow(),
-            null,
-            volume.listReplicas(self))
+        ? join(contacts.orElseThrow(), flags.bootstrap().orElseThrow(), null, false)
         : new Started(volume.found(self, settings.uuids().get()), false);
+  }
+
+  private CatalogState catalog() {
+    return stored
+        .current()
+        .map(membership -> membership.state().catalog())
+        .orElse(CatalogState.EMPTY);
   }
 
   private LostStoreException loss() {
@@ -185,7 +189,12 @@ final class MembershipStarter {
       case REFUSE -> throw new ClusterJoinException(advice.orElseThrow());
       case JOIN -> join(contacts.orElseThrow(), evidence.bootstrapAnswer().orElseThrow());
       case FOLLOW -> join(contacts.orElseThrow(), evidence.rivalAnswer().orElseThrow());
-      case REJOIN -> rejoin(contacts.orElseThrow(), evidence);
+      case REJOIN ->
+          join(
+              contacts.orElseThrow(),
+              evidence.forkAnswer().orElseThrow().uri(),
+              evidence.self().cluster(),
+              true);
       case RESUME -> kept(resume());
       case STAY_DETACHED -> kept(volume.dropSaved());
       case STAY_REMOVED -> kept(stayRemoved());
@@ -226,20 +235,21 @@ final class MembershipStarter {
 
   private Started join(Contacts contacts, StartEvidence.Answer answer) {
     LOG.warn("Giving up the local Raft state, and joining as a new member");
-    return join(contacts, answer.uri(), answer.standing().cluster(), volume.listReplicas(self));
+    return join(contacts, answer.uri(), answer.standing().cluster(), false);
   }
 
-  private Started rejoin(Contacts contacts, StartEvidence evidence) {
-    var forked = evidence.self();
-    var replicas =
-        volume.listReplicasAndCopies(self).stream()
-            .map(replica -> replica.withLayoutIn(forked.state().catalog(), self))
-            .toList();
-    return join(contacts, evidence.forkAnswer().orElseThrow().uri(), forked.cluster(), replicas);
+  /** A peer that has forked also tells how its history has changed each replica. */
+  private List<StoredReplica> listReplicas(boolean hasForked) {
+    var replicas = volume.replicas(catalog());
+    return hasForked
+        ? replicas.listWithCopies().stream()
+            .map(replica -> replica.withLayoutIn(catalog(), self))
+            .toList()
+        : replicas.list();
   }
 
   private Started join(
-      Contacts contacts, String bootstrap, @Nullable UUID cluster, List<StoredReplica> replicas) {
+      Contacts contacts, String bootstrap, @Nullable UUID cluster, boolean hasForked) {
     var timeout = settings.get(ClusterKeys.BOOTSTRAP_TIMEOUT);
     var address = PeerAddress.of(bootstrap);
     LOG.info(
@@ -255,13 +265,14 @@ final class MembershipStarter {
             settings.uuids().get(),
             PeerProtocolVersions.CURRENT,
             cluster,
-            replicas);
+            listReplicas(hasForked),
+            hasForked);
     try {
       var admitted = contacts.joins().join(request, address, timeout);
       if (stored.loss().isPresent()) {
         volume.setRaftAside();
       }
-      return new Started(volume.join(admitted), true);
+      return new Started(volume.join(admitted, catalog()), true);
     } catch (JoinClient.JoinFailedException e) {
       throw new ClusterJoinException(String.valueOf(e.getMessage()));
     }

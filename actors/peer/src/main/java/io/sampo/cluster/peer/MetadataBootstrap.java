@@ -95,7 +95,13 @@ final class MetadataBootstrap {
     var metadata = publish(membership, executors);
     var group = startRaft(membership, SINGLE, new NoTransport(), metadata);
     return StandaloneMetadataServices.start(
-        system, settings, starter.self(), group, metadata, newHealth(executors));
+        system,
+        settings,
+        starter.self(),
+        membership.lineage(),
+        group,
+        metadata,
+        newHealth(executors));
   }
 
   private LocalHealth newHealth(NodeExecutors executors) {
@@ -166,7 +172,7 @@ final class MetadataBootstrap {
     var contacts = contacts(network, setup.version());
     var started = starter.start(Optional.of(contacts));
     var membership = started.membership();
-    new StaleShardArchiver(volume.disk(), volume.storage()).warn();
+
     var metadata = publish(membership, executors);
     PeerAuthActivator.start(
         setup.network().auth(),

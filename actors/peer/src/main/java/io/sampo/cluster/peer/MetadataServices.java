@@ -7,6 +7,7 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.job.CollectionJob;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
@@ -41,6 +42,8 @@ interface MetadataServices {
   RaftGroup group();
 
   ClusterStateHolder metadata();
+
+  Lineage lineage();
 
   MetadataCommandClient commands();
 

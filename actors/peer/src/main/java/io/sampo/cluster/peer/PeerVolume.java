@@ -1,7 +1,7 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.membership.JoinClient;
-import io.sampo.cluster.control.membership.StoredReplica;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.MembersFile;
@@ -9,8 +9,8 @@ import io.sampo.cluster.control.metadata.MembershipStore;
 import io.sampo.cluster.control.metadata.PeerRemovedMarkerFile;
 import io.sampo.cluster.control.metadata.StoredMembership;
 import io.sampo.cluster.control.start.StoredVolume;
+import io.sampo.cluster.data.custody.StoredReplicas;
 import io.sampo.cluster.data.hosting.ShardFolders;
-import io.sampo.cluster.data.hosting.StoredReplicas;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaState;
@@ -24,12 +24,9 @@ import io.sampo.storage.model.PeerId;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * A storage folder before Raft runs on it: what it holds, and the changes that a start can make.
@@ -93,14 +90,6 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
     ImmutableFileOperations.publish(raftFolder(), kept);
   }
 
-  List<StoredReplica> listReplicas(PeerId self) {
-    return replicas(self).list();
-  }
-
-  List<StoredReplica> listReplicasAndCopies(PeerId self) {
-    return replicas(self).listWithCopies();
-  }
-
   StoredMembership found(PeerId self, UUID cluster) {
     peerId().write(self);
     removal().clear();
@@ -126,19 +115,10 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
   }
 
   /** Takes on the membership that a cluster has granted. The Raft state changes last. */
-  StoredMembership join(JoinClient.Admitted admitted) {
+  StoredMembership join(JoinClient.Admitted admitted, CatalogState known) {
     var self = admitted.member().peer();
     peerId().write(self);
-    if (!admitted.keepsReplicas()) {
-      new StaleShardArchiver(disk, storage).setAside();
-    }
-    replicas(self).markLost(admitted.lost());
-    var lost = Set.copyOf(admitted.lost());
-    var altered =
-        admitted.altered().stream()
-            .collect(Collectors.partitioningBy(lost::contains, Collectors.toSet()));
-    replicas(self).markDiverged(altered.getOrDefault(true, Set.of()));
-    replicas(self).moveAside(altered.getOrDefault(false, Set.of()));
+    replicas(known).join(admitted);
     removal().clear();
     return change(store ->
         store.join(admitted.member(), admitted.leader(), admitted.lineage(), admitted.peers()));
@@ -150,7 +130,7 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
    */
   void markLostIfWiped(StoredMembership membership) {
     var self = membership.member().peer();
-    var replicas = replicas(self);
+    var replicas = replicas(membership.state().catalog());
     if (replicas.hasNoTrace()) {
       for (var entry : membership.state().catalog().collections().values()) {
         replicas.markLost(
@@ -163,8 +143,9 @@ record PeerVolume(Disk disk, Path storage, Scheduler scheduler) {
     }
   }
 
-  private StoredReplicas replicas(PeerId self) {
-    return new StoredReplicas(disk, new ShardFolders(storage), self);
+  /** Returns the replicas' folders; {@code known} is the catalog that this volume has. */
+  StoredReplicas replicas(CatalogState known) {
+    return new StoredReplicas(disk, new ShardFolders(storage), known);
   }
 
   private ClusterStateHolder scratchMetadata() {

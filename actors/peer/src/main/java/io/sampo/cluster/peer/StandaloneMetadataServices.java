@@ -14,6 +14,7 @@ import io.sampo.cluster.control.journal.RaftProposalClient;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.placement.operator.StandaloneClusterApi;
@@ -41,6 +42,7 @@ import org.apache.pekko.actor.typed.Props;
  * runs in the main actor system.
  */
 record StandaloneMetadataServices(
+    Lineage lineage,
     RaftGroup group,
     ClusterStateHolder metadata,
     MetadataCommandClient commands,
@@ -58,6 +60,7 @@ record StandaloneMetadataServices(
       ActorSystem<?> system,
       LocalNode.Settings settings,
       PeerId self,
+      Lineage lineage,
       RaftGroup group,
       ClusterStateHolder metadata,
       LocalHealth health) {
@@ -79,6 +82,7 @@ record StandaloneMetadataServices(
             Props.empty());
     CoordinatorClient locator = new LocalCoordinator(system, coordinator);
     return new StandaloneMetadataServices(
+        lineage,
         group,
         metadata,
         new MetadataCommandClient(

@@ -92,8 +92,9 @@ class IncarnationsTest {
     restart(3);
 
     awaitPoints(100);
-    assertThat(shardFolder(3).resolve("incarnation-" + entry(1).epochsOf(SHARD).incarnation()))
-        .exists();
+    assertThat(shardFolder(3).resolve("copy"))
+        .content()
+        .contains("\"incarnation\":" + entry(1).epochsOf(SHARD).incarnation() + ",");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
+import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.data.hosting.ShardFolders;
@@ -331,17 +332,22 @@ class SalvageTest {
 
   @Test
   @Tag("extended")
-  void aLossIsAnnouncedEvenIfThePeerStoppedRightAfterItsSalvage() throws IOException {
+  void aLossIsAnnouncedEvenIfAnEarlierReleaseStoppedRightAfterItsSalvage() throws IOException {
     start(2);
     var marker = storage(1).resolve("replaced/lossy-" + entry().uuid() + "-0-0");
     stopAll();
     Files.createDirectories(marker.getParent());
     Files.createFile(marker);
+    Files.move(
+        storage(1).resolve("collections/c/0/copy"),
+        storage(1).resolve("collections/c/0/collection-" + entry().uuid()));
 
     restart(1, 2);
 
-    Polling.await(() -> !Files.exists(marker));
-    assertThat(entry().epochsOf(SHARD).incarnation()).isPositive();
+    Polling.await(() -> entry().epochsOf(SHARD).incarnation() > 0);
+    assertThat(marker).doesNotExist();
+    assertThat(peer(2).node().upkeep().listIssues())
+        .hasAtLeastOneElementOfType(Issue.MissingPoints.class);
     awaitWhole();
   }
 

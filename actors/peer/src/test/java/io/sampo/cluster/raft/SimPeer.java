@@ -125,7 +125,8 @@ final class SimPeer {
         cluster.nextId(),
         PeerProtocolVersions.CURRENT,
         null,
-        mover == null ? List.of() : null);
+        mover == null ? List.of() : null,
+        false);
   }
 
   /** Repeats the request until it is admitted, as the restarts of a refused process would. */

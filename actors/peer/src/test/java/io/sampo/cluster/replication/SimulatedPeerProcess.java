@@ -10,8 +10,9 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.data.custody.SimulatedCustodian;
 import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
-import io.sampo.cluster.data.hosting.DeferredReplicaDeleter;
+import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.ReplicaAssignmentPublisher;
 import io.sampo.cluster.data.hosting.ShardFolders;
@@ -100,7 +101,7 @@ final class SimulatedPeerProcess {
   private final ReplicationComponents replication;
   private final ShardUpdateDispatcher dispatcher;
   private final SimulatedShardServer end;
-  private final ReplicaAssignmentPublisher desired;
+  private final SimulatedCustodian custodian;
   private final DefaultLocalReplicaFileStore files;
 
   /** Replica snapshots downloaded from other peers, by local path. */
@@ -169,16 +170,13 @@ final class SimulatedPeerProcess {
             peer.id(),
             (_, _) -> Long.MAX_VALUE,
             adopt -> replicas.adopt(adopt, come.get(adopt.frozen())));
-    desired =
-        new ReplicaAssignmentPublisher(
-            catalog,
-            folders,
-            peer.id(),
-            OptimizersConfig.UNSET,
-            replicas::want,
-            new DeferredReplicaDeleter(
-                registry, departing(client), view, peer.id(), process, process),
-            replica -> peer.disk().logged(replica.id()).isPresent());
+    custodian =
+        new SimulatedCustodian(
+            new InSyncReplicaProbe(catalog::state, registry, departing(client), view, peer.id()),
+            new ReplicaAssignmentPublisher(
+                catalog, folders, peer.id(), OptimizersConfig.UNSET, replicas::want),
+            process,
+            id -> peer.disk().logged(id).isPresent());
   }
 
   /** Handles a client's update. */
@@ -362,8 +360,8 @@ final class SimulatedPeerProcess {
     if (!lacks(SafetyMechanism.ANTI_ENTROPY)) {
       replication.antiEntropy().start();
     }
-    catalog.listen(_ -> desired.publish(new CompletableFuture<>()));
-    desired.publish(new CompletableFuture<>());
+    catalog.listen(custodian::follow);
+    custodian.follow(catalog.state());
     beat();
     process.repeat(BEAT, process, this::beat);
     process.repeat(Duration.ofSeconds(1), process, this::giveUpOutdated);

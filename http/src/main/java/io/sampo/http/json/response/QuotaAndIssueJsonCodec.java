@@ -157,6 +157,29 @@ public final class QuotaAndIssueJsonCodec {
                       all.field(
                           "refactor",
                           "Check the disk. The repair is automatic, unless a shard stays set aside"));
+      case Issue.KeptFiles(var folder, var reason, _) ->
+          members
+              .field("id", "KEPT_FILES/" + folder)
+              .field("description", "This peer keeps %s: %s".formatted(folder, reason))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "Start all peers, and remove the cause of any error. If the folder stays, follow the advice of 'sampo status'"));
+      case Issue.MissingPoints(var collection, var shard, var cause, _) ->
+          members
+              .field("id", "MISSING_POINTS/" + collection + "/" + shard)
+              .field(
+                  "description",
+                  "Shard %s of `%s` may lack points, because %s"
+                      .formatted(shard, collection, cause))
+              .object(
+                  "solution",
+                  all ->
+                      all.field(
+                          "refactor",
+                          "Write them again, or import them from a backup or a folder that 'sampo status' names. Then acknowledge this with DELETE /issues"));
       case Issue.FailedIndex(var collection, var field, var reason, _) ->
           members
               .field("id", "FAILED_INDEX/" + collection + "/" + field)

@@ -128,6 +128,7 @@ final class PromoteReplicaCommand extends AdminCommand {
                     other.error() == null ? "" : " (" + other.error() + ")"));
       }
     }
+    lines.add("  erase any dropped replica on a peer that is down, even a newer one");
     return lines;
   }
 

@@ -41,6 +41,12 @@ public sealed interface Issue {
   /** This peer has found a file damaged, and may have repaired it since. */
   record DamagedFile(String file, String reason, Instant seen) implements Issue {}
 
+  /** This peer keeps a folder that it cannot decide about, or whose points the cluster may lack. */
+  record KeptFiles(String folder, String reason, Instant seen) implements Issue {}
+
+  /** A shard serves files that may lack acknowledged writes. */
+  record MissingPoints(String collection, int shard, String cause, Instant seen) implements Issue {}
+
   /** A payload index could not be loaded or built on this peer. */
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
@@ -88,6 +94,7 @@ public sealed interface Issue {
       case UnindexedField field -> field.collection();
       case DivergedReplicas replicas -> replicas.collection();
       case UnopenableShard shard -> shard.collection();
+      case MissingPoints points -> points.collection();
       case FailedIndex index -> index.collection();
       case DamagedVectors vectors -> vectors.collection();
       case IneffectiveSetting setting -> setting.collection();
@@ -95,7 +102,7 @@ public sealed interface Issue {
       case IncompleteListener listener -> listener.collection();
       case SmallShards shards -> shards.collection();
       case LowRecall low -> low.report().collection();
-      case PeerFault _, DamagedFile _, TooManyCollections _, LinkedBackup _ -> null;
+      case PeerFault _, DamagedFile _, KeptFiles _, TooManyCollections _, LinkedBackup _ -> null;
     };
   }
 }

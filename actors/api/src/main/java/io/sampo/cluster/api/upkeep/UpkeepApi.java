@@ -10,8 +10,11 @@ public interface UpkeepApi {
   /** Returns the issues that are not resolved. */
   List<Issue> listIssues();
 
-  /** Forgets the recorded issues. One reappears if its cause is observed again. */
-  void clearIssues();
+  /**
+   * Forgets the recorded issues, and acknowledges possible losses for the whole cluster. An issue
+   * reappears if its cause is observed again.
+   */
+  CompletionStage<Boolean> clearIssues();
 
   QuotaStatus quotaStatus();
 

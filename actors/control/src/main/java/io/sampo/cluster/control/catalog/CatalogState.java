@@ -193,6 +193,21 @@ public record CatalogState(
         .orElseThrow(() -> new RejectedException(Rejection.NotFound.collection(nameOrAlias)));
   }
 
+  public boolean hasShard(ReplicaId shard) {
+    return collection(shard.collection())
+        .filter(entry -> entry.hasShard(shard.shard()))
+        .isPresent();
+  }
+
+  /** Returns a shard's collection, or throws a {@link RejectedException} if either is gone. */
+  public CollectionEntry require(ReplicaId shard) {
+    return collection(shard.collection())
+        .filter(entry -> entry.hasShard(shard.shard()))
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection.NotFound("Shard %s does not exist".formatted(shard.shard()))));
+  }
+
   /** Decodes a metadata key. Ignores an invalid value, which earlier releases let clients store. */
   public <T> Optional<T> value(String key, Class<T> type) {
     try {

@@ -79,6 +79,11 @@ public final class IncarnationRules {
             ReplicaState.ACTIVE));
     var inherited = Map.of(peer.value(), entry.epochsOf(shard).minIncarnation(peer));
     events.add(raise(TransferRules.next(state, events), entry, shard, inherited));
+    var loss =
+        new PossibleLoss(
+            entry.replica(shard), "a stale copy on peer %s was promoted".formatted(peer));
+    events.add(
+        new CatalogEvent.KeySet(TransferRules.next(state, events), loss.key(), loss.toJson()));
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 
 /**
  * Maintains the metadata by which a returning peer judges its volume: it records each {@link
- * Deletion}, and drops the {@link Arrivals} of removed replicas. Both are metadata keys, which
- * peers of every release store and pass on.
+ * Deletion}, and drops the {@link Arrivals} of removed replicas and each {@link PossibleLoss} of a
+ * deleted collection. All are metadata keys.
  */
 public final class VolumeRules {
   static final String PREFIX = CatalogState.RESERVED_PREFIX + "volumes/";
@@ -54,6 +54,11 @@ public final class VolumeRules {
     }
     var json = new String(CatalogCodec.write(deletion, Deletion.class), StandardCharsets.UTF_8);
     add(new CatalogEvent.KeySet(next(), Deletion.PREFIX + "%016x".formatted(next()), json));
+    if (deletion.coversCollection()) {
+      PossibleLoss.keys(state, deletion.collection()).stream()
+          .limit(MAX_PRUNED)
+          .forEach(key -> add(new CatalogEvent.KeyRemoved(next(), key)));
+    }
   }
 
   /** Includes new reports, because one may be committed after its replica was removed. */

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A removed peer returns only if it asks twice. A single request may be a late one of a
  *       process that has ended, and would register a member that nobody runs.
  *   <li>An applicant that is not admitted has changed nothing.
+ *   <li>A joiner on its own volume waits for no other peer, which could be waiting for it.
  * </ul>
  */
 public final class AdmissionRules {
@@ -170,13 +171,12 @@ public final class AdmissionRules {
                 found == null
                     || (replica.isAlteredIn(found) ? !replica.isLastCopy() : !replica.isIn(found)));
     boolean keepsReplicas = missing.size() < assigned.size();
-    // An altered replica is kept aside, and waits for no other: that one may have forked as well.
-    var absent = missing.stream().filter(replica -> !altered.contains(replica)).toList();
+    boolean isOwnVolume = keepsReplicas || request.forked() || !altered.isEmpty();
     var objection =
         evicted.stream()
             .flatMap(holder -> checkEviction(request, catalog, holder, isHeard).stream())
             .findFirst()
-            .or(() -> checkMissing(peer, absent, keepsReplicas, isHeard));
+            .or(() -> isOwnVolume ? Optional.empty() : checkMissing(peer, missing, isHeard));
     if (objection.isPresent()) {
       return objection.get();
     }
@@ -229,13 +229,13 @@ public final class AdmissionRules {
   }
 
   /**
-   * Refuses a disk that has none of its peer's replicas, if one of them was the last copy: the
-   * right volume may exist. A disk with some of them is admitted, because those may be last copies.
+   * Checks a disk that shows nothing of its peer, whose right volume may still exist. A peer's own
+   * volume is admitted whatever it lacks, because its other replicas may be last copies.
    */
   private static Optional<JoinDecision> checkMissing(
-      PeerId peer, List<Assigned> missing, boolean keepsReplicas, Predicate<PeerId> isHeard) {
+      PeerId peer, List<Assigned> missing, Predicate<PeerId> isHeard) {
     var lastCopy = missing.stream().filter(Assigned::isLastCopy).findFirst();
-    if (lastCopy.isPresent() && !keepsReplicas) {
+    if (lastCopy.isPresent()) {
       return Optional.of(
           new Refuse(
               "peer %s had the only in-sync replica of %s, which is not on this disk. "

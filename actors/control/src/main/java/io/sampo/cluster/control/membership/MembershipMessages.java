@@ -42,6 +42,7 @@ public final class MembershipMessages {
    * @param protocol the peer's protocol version
    * @param cluster the id of the cluster that it means, or null if any will do
    * @param replicas those on its disk; null with {@code member}
+   * @param forked true if its volume has another history of this cluster's metadata
    */
   public record JoinRequest(
       long peer,
@@ -51,7 +52,8 @@ public final class MembershipMessages {
       UUID token,
       int protocol,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable UUID cluster,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<StoredReplica> replicas) {}
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<StoredReplica> replicas,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean forked) {}
 
   /**
    * The response to a join request.

@@ -119,7 +119,8 @@ public final class MoveAnnouncer {
             evidence.run(),
             PeerProtocolVersions.CURRENT,
             evidence.self().cluster(),
-            null);
+            null,
+            false);
     var leaders =
         evidence
             .memberAnswers()

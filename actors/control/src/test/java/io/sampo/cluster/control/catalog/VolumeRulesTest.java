@@ -27,7 +27,9 @@ class VolumeRulesTest {
   @Test
   void onlyTheLatestDeletionsAreRemembered() {
     var state = committed(withShards(1), DELETE);
-    assertThat(Deletion.recordedIn(state)).singleElement().matches(one -> one.covers(FIRST));
+    assertThat(Deletion.recordedIn(state, COLLECTION_ID))
+        .singleElement()
+        .matches(one -> one.covers(FIRST));
 
     for (int i = 0; i < Deletion.MAX_RECORDED; i++) {
       state =
@@ -36,9 +38,8 @@ class VolumeRulesTest {
               DELETE);
     }
 
-    assertThat(Deletion.recordedIn(state))
-        .hasSize(Deletion.MAX_RECORDED)
-        .noneMatch(one -> one.covers(FIRST));
+    assertThat(VolumeRules.keys(state, Deletion.PREFIX)).hasSize(Deletion.MAX_RECORDED);
+    assertThat(Deletion.recordedIn(state, COLLECTION_ID)).isEmpty();
     assertThat(state.userMetadataBytes()).isZero();
   }
 
@@ -76,5 +77,14 @@ class VolumeRulesTest {
     assertThat(Arrivals.reported(state, PEER, SECOND)).isEqualTo(8);
     assertThat(committed(state, report).keys()).isEqualTo(state.keys());
     assertThat(VolumeRules.keys(committed(state, DELETE), Arrivals.PREFIX)).isEmpty();
+  }
+
+  @Test
+  void aPossibleLossGoesWithItsCollection() {
+    var loss = new PossibleLoss(FIRST, "of a test");
+    var state = committed(withShards(1), loss.record());
+    assertThat(PossibleLoss.recordedIn(state)).containsExactly(loss);
+
+    assertThat(PossibleLoss.recordedIn(committed(state, DELETE))).isEmpty();
   }
 }

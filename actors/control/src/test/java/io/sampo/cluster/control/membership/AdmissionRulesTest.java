@@ -29,6 +29,8 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Peers 1 to 3 are registered. Peer 3 is down, and applies in various ways. */
 class AdmissionRulesTest {
@@ -37,6 +39,7 @@ class AdmissionRulesTest {
   private static final PeerId THIRD = new PeerId(3);
   private static final ShardId SHARD = new ShardId(0);
 
+  private boolean isForked;
   private final Set<PeerId> alive = new HashSet<>(List.of(new PeerId(1), new PeerId(2)));
   private ClusterState state = ClusterState.EMPTY;
   private Optional<UUID> liveRun = Optional.empty();
@@ -98,7 +101,15 @@ class AdmissionRulesTest {
       @Nullable List<StoredReplica> replicas) {
     return AdmissionRules.decide(
         new JoinRequest(
-            peer, uri, "1", member, TOKEN, PeerProtocolVersions.CURRENT, cluster, replicas),
+            peer,
+            uri,
+            "1",
+            member,
+            TOKEN,
+            PeerProtocolVersions.CURRENT,
+            cluster,
+            replicas,
+            isForked),
         state,
         new AdmissionRules.LeaderView(CLUSTER, alive::contains, _ -> liveRun, _ -> true));
   }
@@ -217,6 +228,24 @@ class AdmissionRulesTest {
     assertThat(decision)
         .isInstanceOfSatisfying(
             Admit.class, admit -> assertThat(admit.commands()).containsExactly(dead("c")));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true"})
+  void aPeerOnItsOwnVolumeWaitsForNoOtherThatMayLackTheShardToo(boolean forked, boolean hasOthers) {
+    create("c", 2, 3);
+    create("kept", 1, 3);
+    alive.remove(new PeerId(2));
+    isForked = forked;
+
+    var decision =
+        hasOthers
+            ? join(3, uri(3), new StoredReplica("kept", uuid("kept"), 0, 0))
+            : join(3, uri(3));
+
+    assertThat(decision)
+        .isInstanceOfSatisfying(
+            Admit.class, admit -> assertThat(admit.commands()).contains(dead("c")));
   }
 
   @Test

@@ -9,7 +9,6 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -24,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -40,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * Writes informational JSON files for operators: {@value #CONFIG} per collection, {@value
  * #KEY_MAPPING} with custom sharding, and {@value #REPLICA_STATE} per shard. They have no effect on
  * the shards that are served, and may lag; a write failure only logs a warning. Files are written
- * only into existing folders, so that deleted ones are not recreated. Thread-safe.
+ * only into existing folders, so that deleted ones are not recreated. Whoever moves or deletes such
+ * a folder holds this object's monitor. Thread-safe.
  */
 public final class CollectionInfoFileWriter {
   public static final String CONFIG = "config.json";
@@ -110,63 +109,12 @@ public final class CollectionInfoFileWriter {
     }
   }
 
-  ReplicaMarkers markers() {
-    return new ReplicaMarkers(disk, folders, self, latest);
-  }
-
-  /**
-   * Marks a shard folder as owned by the collection. Holds the lock, so that removing another shard
-   * cannot delete the parent folder meanwhile.
-   */
-  synchronized void claim(Path shard, UUID collection) {
-    new ShardFolderOwnerMarker(disk, folders).claim(shard, collection);
-
-    pending.add(new ReplicaId(collection, ShardFolders.shardOf(shard)));
-  }
-
-  /**
-   * Moves the folder of a shard that the catalog lacks to {@code orphans/}. Returns false if the
-   * folder is gone, or another collection has claimed it.
-   */
-  synchronized boolean moveAside(Path shard, UUID collection, boolean mayReturn) {
-    var owners = new ShardFolderOwnerMarker(disk, folders);
-    if (!owners.owner(shard).equals(Optional.of(collection))) {
-      return false;
+  /** Schedules a write of the files of a replica that has opened. */
+  public void refresh(ReplicaId id) {
+    synchronized (this) {
+      pending.add(id);
     }
-    owners.moveAside(shard, collection, mayReturn);
-    remove(shard);
-    return true;
-  }
-
-  boolean isOrphaned(Path shard, UUID collection) {
-    return new ShardFolderOwnerMarker(disk, folders).isOrphaned(shard, collection);
-  }
-
-  /** Removes a shard's folder, unless another collection has claimed it. */
-  synchronized void removeIfOwned(Path shard, UUID collection) {
-    if (new ShardFolderOwnerMarker(disk, folders).owner(shard).equals(Optional.of(collection))) {
-      remove(shard);
-    }
-  }
-
-  /**
-   * Removes a shard's folder, and also the collection's folder if no other shard remains in it. The
-   * lock excludes concurrent file writes.
-   */
-  synchronized void remove(Path shard) {
-    new ShardFolderOwnerMarker(disk, folders).delete(shard);
-
-    var collection = Objects.requireNonNull(shard.getParent());
-    if (ImmutableFileOperations.containsOnly(
-        collection, CollectionInfoFileWriter::isOfCollection)) {
-      disk.delete(collection);
-    }
-  }
-
-  private static boolean isOfCollection(String file) {
-    return file.startsWith(CONFIG)
-        || file.startsWith(KEY_MAPPING)
-        || file.equals(ShardFolders.NAME);
+    refresh();
   }
 
   /** Returns the changed shards, or any one if only the collection's own files have changed. */
@@ -229,7 +177,7 @@ public final class CollectionInfoFileWriter {
 
   /**
    * Writes a file if it has changed, and returns false if that has failed. It skips a missing
-   * folder, whose files are written once it is claimed.
+   * folder, whose files are written once its replica opens.
    */
   private boolean put(Path file, Supplier<byte[]> content) {
     if (!disk.exists(Objects.requireNonNull(file.getParent()))) {

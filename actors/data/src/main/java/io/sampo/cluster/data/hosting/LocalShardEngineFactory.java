@@ -1,14 +1,10 @@
 package io.sampo.cluster.data.hosting;
 
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.engine.SegmentedShard;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.engine.ShardSnapshotInstaller;
 import io.sampo.storage.io.StorageException;
-import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
@@ -19,82 +15,18 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiConsumer;
-import java.util.function.BinaryOperator;
 
-/** Opens and removes shard engines in this node's {@link ShardFolders}. */
+/** Opens shard engines in this node's {@link ShardFolders}. */
 public final class LocalShardEngineFactory implements EngineFactory {
   private final EngineSettings settings;
-  private final CollectionInfoFileWriter copies;
-  private final ReplicaMarkers markers;
-  private final VolumeReconciler volume;
   private final Scrubber scrubber;
   private final BiConsumer<UUID, VectorRepair> repairs;
-  private final BiConsumer<ReplicaId, Path> keepDamaged;
 
   public LocalShardEngineFactory(
-      EngineSettings settings,
-      CollectionInfoFileWriter copies,
-      VolumeReconciler volume,
-      Scrubber scrubber,
-      BiConsumer<UUID, VectorRepair> repairs,
-      BiConsumer<ReplicaId, Path> keepDamaged) {
+      EngineSettings settings, Scrubber scrubber, BiConsumer<UUID, VectorRepair> repairs) {
     this.settings = settings;
-    this.copies = copies;
-    this.volume = volume;
-    this.markers = copies.markers();
     this.scrubber = scrubber;
     this.repairs = repairs;
-    this.keepDamaged = keepDamaged;
-  }
-
-  @Override
-  public void claim(Path folder, UUID collection) {
-    copies.claim(folder, collection);
-  }
-
-  @Override
-  public long incarnation(ReplicaId id, Path folder) {
-    return markers.incarnation(id, folder);
-  }
-
-  @Override
-  public long renew(ReplicaId id, Path folder) {
-    return markers.renew(id, folder);
-  }
-
-  /**
-   * Also reports the damage, since no engine opens that would. Files that this peer has moved to
-   * {@code orphans/} are no damage.
-   */
-  @Override
-  public boolean hasVanished(ReplicaId id, Path folder) {
-    boolean hasVanished = markers.hasVanished(id, folder);
-    if (hasVanished && !copies.isOrphaned(folder, id.collection())) {
-      var manifest = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
-      settings.damage().accept(new StorageFailure.Lost(manifest, "the file is missing"));
-    }
-    return hasVanished;
-  }
-
-  @Override
-  public void checkRollback(ReplicaId id, Path folder) {
-    volume.arrivals().beforeOpening(id, markers.hasShard(folder));
-  }
-
-  @Override
-  public boolean keepsFiles(ReplicaId id) {
-    return volume.keepsFiles(id);
-  }
-
-  @Override
-  public void remember(ReplicaId id) {
-    markers.remember(id);
-  }
-
-  @Override
-  public void forget(ReplicaId id) {
-    markers.forget(id);
-    volume.forget(id);
   }
 
   @Override
@@ -103,7 +35,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
     var shard = SegmentedShard.open(folder, config, settings);
     shard.enableSpilling();
     scrubber.add(shard);
-    copies.refresh();
+
     return shard;
   }
 
@@ -150,20 +82,7 @@ public final class LocalShardEngineFactory implements EngineFactory {
   }
 
   @Override
-  public void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
-    closed(folder).deleteSummary();
-    ShardSnapshotInstaller.adopt(folder, frozen, replicaState);
-  }
-
-  @Override
-  public void keepDamaged(ReplicaId id, Path folder) {
-    keepDamaged.accept(id, folder);
-  }
-
-  /** Removes the shard's folder, and also the collection's folder if no other shard remains. */
-  @Override
-  public void remove(Path folder) {
+  public void forget(Path folder) {
     scrubber.remove(folder);
-    copies.remove(folder);
   }
 }

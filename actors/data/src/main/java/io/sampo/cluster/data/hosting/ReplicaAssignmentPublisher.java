@@ -14,18 +14,19 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.transfer.model.TransferMethod;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Derives from the catalog which replicas this peer must host, and sends the changes to the actor
  * that opens and removes them. Thread-safe.
+ *
+ * <p>A replica that was moved or dropped may hold the only copy of a write, or of its shard. It
+ * stays open as a Dead one until it is {@linkplain #dismiss dismissed}, or its shard is gone.
  */
 public final class ReplicaAssignmentPublisher {
 
@@ -34,14 +35,10 @@ public final class ReplicaAssignmentPublisher {
   private final PeerId self;
   private final OptimizersConfig optimizers;
   private final Consumer<LocalReplicaManager.Command.SetDesired> host;
-  private final DeferredReplicaDeleter departing;
-  private final Predicate<LocalReplicaAssignment> isOnDisk;
-  private final Map<ReplicaId, LocalReplicaAssignment> assigned = new HashMap<>();
+  private final Set<ReplicaId> hosted = new HashSet<>();
 
   /** Completes when the replicas that this peer had at its start have opened. */
   private final CompletableFuture<Void> started = new CompletableFuture<>();
-
-  private List<LocalReplicaAssignment> leaving = List.of();
 
   /** The catalog of the last call, or {@code null} before the first. */
   private @Nullable CatalogState published;
@@ -50,39 +47,23 @@ public final class ReplicaAssignmentPublisher {
    * Creates the publisher without sending anything.
    *
    * @param optimizers this peer's overrides of the collections' optimizer settings
-   * @param isOnDisk tests whether a replica has data on the local disk
    */
   public ReplicaAssignmentPublisher(
       Catalog catalog,
       ShardFolders folders,
       PeerId self,
       OptimizersConfig optimizers,
-      Consumer<LocalReplicaManager.Command.SetDesired> host,
-      DeferredReplicaDeleter departing,
-      Predicate<LocalReplicaAssignment> isOnDisk) {
+      Consumer<LocalReplicaManager.Command.SetDesired> host) {
     this.catalog = catalog;
     this.folders = folders;
     this.self = self;
     this.optimizers = optimizers;
     this.host = host;
-    this.departing = departing;
-    this.isOnDisk = isOnDisk;
   }
 
   /** Publishes each later change of the catalog that concerns the local replicas. */
   public void follow() {
     catalog.listenToCollections(_ -> publish(new CompletableFuture<>()));
-    catalog.listen(this::publishIfLeaving);
-  }
-
-  /**
-   * A leaving replica needs every change. Its deletion waits for a peer with the same catalog
-   * index, which a change of a key or an alias raises too.
-   */
-  private synchronized void publishIfLeaving(CatalogState state) {
-    if (!leaving.isEmpty() && published != null && published.index() < state.index()) {
-      publish(new CompletableFuture<>());
-    }
   }
 
   /**
@@ -95,25 +76,38 @@ public final class ReplicaAssignmentPublisher {
     var state = catalog.state();
     var previous = published;
     var wanted = new ArrayList<LocalReplicaAssignment>();
-    // A peer that has just joined starts with an empty catalog, which tells nothing of its files.
-    boolean isFirst = previous == null || previous.index() == 0;
-    var unassigned = new ArrayList<>(isFirst ? leftOver(state) : List.of());
+    var removed = new ArrayList<ReplicaId>();
     for (var change : state.changesSince(previous == null ? CatalogState.EMPTY : previous)) {
-      apply(change, wanted, unassigned);
+      apply(change, wanted, removed);
     }
     published = state;
-    var removed = new LinkedHashSet<ReplicaId>();
-    unassigned.forEach(replica -> removed.add(replica.id()));
-    leaving.forEach(replica -> removed.add(replica.id()));
-    leaving = departing.retain(unassigned, state, () -> publish(new CompletableFuture<>()));
-    wanted.addAll(leaving);
-    wanted.forEach(replica -> removed.remove(replica.id()));
     var done = previous == null ? started : new CompletableFuture<Void>();
     done.runAfterBoth(started, () -> outcome.complete(null));
     if (wanted.isEmpty() && removed.isEmpty()) {
       done.complete(null);
     } else {
-      host.accept(new LocalReplicaManager.Command.SetDesired(wanted, List.copyOf(removed), done));
+      host.accept(new LocalReplicaManager.Command.SetDesired(wanted, removed, done));
+    }
+  }
+
+  /** Opens a replica that this peer has on its disk, although it is not assigned to it. */
+  public synchronized void keep(ReplicaId id) {
+    var state = published;
+    if (state != null && state.hasShard(id) && hosted.add(id)) {
+      var entry = state.require(id);
+      var replica = dropped(entry, id.shard(), entry.config().withOptimizers(optimizers));
+      host.accept(
+          new LocalReplicaManager.Command.SetDesired(
+              List.of(replica), List.of(), new CompletableFuture<>()));
+    }
+  }
+
+  /** Closes a replica for good, unless it is assigned to this peer. */
+  public synchronized void dismiss(ReplicaId id) {
+    if (published != null && published.stateAt(self, id).isEmpty() && hosted.remove(id)) {
+      host.accept(
+          new LocalReplicaManager.Command.SetDesired(
+              List.of(), List.of(id), new CompletableFuture<>()));
     }
   }
 
@@ -123,21 +117,29 @@ public final class ReplicaAssignmentPublisher {
    * the same.
    */
   private void apply(
-      CollectionChange change,
-      List<LocalReplicaAssignment> wanted,
-      List<LocalReplicaAssignment> unassigned) {
+      CollectionChange change, List<LocalReplicaAssignment> wanted, List<ReplicaId> removed) {
     var entry = change.entry();
     var config = entry.config().withOptimizers(optimizers);
     for (var shard : change.shardsAffectedBy(one -> List.of(one.config(), one.indexes()))) {
-      var state = entry.stateAt(self, shard).filter(_ -> change.after() != null);
-      if (state.isPresent()) {
-        var replica = assignment(entry, shard, config, state.get());
-        assigned.put(replica.id(), replica);
-        wanted.add(replica);
-      } else if (assigned.containsKey(entry.replica(shard))) {
-        unassigned.add(assigned.remove(entry.replica(shard)));
+      var id = entry.replica(shard);
+      var state = entry.stateAt(self, shard);
+      if (change.after() == null || !entry.hasShard(shard)) {
+        if (hosted.remove(id)) {
+          removed.add(id);
+        }
+      } else if (state.isPresent()) {
+        hosted.add(id);
+        wanted.add(assignment(entry, shard, config, state.get()));
+      } else if (hosted.contains(id)) {
+        wanted.add(dropped(entry, shard, config));
       }
     }
+  }
+
+  private LocalReplicaAssignment dropped(
+      CollectionEntry entry, ShardId shard, CollectionConfig config) {
+    return new LocalReplicaAssignment(
+        entry.replica(shard), folders.of(entry, shard), config, ReplicaState.DEAD, false);
   }
 
   /**
@@ -160,19 +162,5 @@ public final class ReplicaAssignmentPublisher {
             transfer.shard() == shard.value()
                 && transfer.to() == self.value()
                 && transfer.method() == TransferMethod.SNAPSHOT);
-  }
-
-  /** Returns the replicas that are on the local disk but not assigned to this peer. */
-  private List<LocalReplicaAssignment> leftOver(CatalogState state) {
-    var found = new ArrayList<LocalReplicaAssignment>();
-    for (var entry : state.collections().values()) {
-      var config = entry.config().withOptimizers(optimizers);
-      entry.shardIds().stream()
-          .filter(shard -> entry.stateAt(self, shard).isEmpty())
-          .map(shard -> assignment(entry, shard, config, ReplicaState.DEAD))
-          .filter(isOnDisk)
-          .forEach(found::add);
-    }
-    return found;
   }
 }

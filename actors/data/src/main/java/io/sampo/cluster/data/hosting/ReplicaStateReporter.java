@@ -132,9 +132,14 @@ public final class ReplicaStateReporter {
         .toList();
   }
 
+  /** A blocked replica stays in sync, because the others may be down when it opens again. */
   private boolean isBroken(CollectionEntry entry, ShardId shard) {
     return opensShards
-        && replicas.find(entry.replica(shard)).flatMap(ReplicaStatus::damage).isPresent();
+        && replicas
+            .find(entry.replica(shard))
+            .filter(replica -> !replica.isBlocked())
+            .flatMap(ReplicaStatus::damage)
+            .isPresent();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.hosting;
 
+import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.io.Disk;
@@ -11,6 +12,8 @@ import io.sampo.storage.model.ShardId;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The folder layout of a node's shards: {@code collections/<folder>/<shard>}, where the folder is
@@ -18,15 +21,13 @@ import java.util.List;
  */
 public record ShardFolders(Path storage) {
   /** The file beside orphaned shards that has the name of their collection's former folder. */
-  static final String NAME = "name.txt";
+  private static final String NAME = "name.txt";
 
-  Path collections() {
+  /** The file beside a salvaged shard that lists its lost points. */
+  public static final String LOSSES = "losses.txt";
+
+  public Path collections() {
     return storage.resolve("collections");
-  }
-
-  /** Returns the folder of the shards that the catalog lacks. */
-  Path orphans() {
-    return storage.resolve("orphans");
   }
 
   /** Returns the folder of temporary copies, which each start empties. */
@@ -34,30 +35,12 @@ public record ShardFolders(Path storage) {
     return storage.resolve("frozen");
   }
 
-  /** Returns the folder of the replicas that a repair is replacing. */
-  public Path replaced() {
-    return storage.resolve("replaced");
-  }
-
-  /**
-   * Returns the folder of the damaged files that stay until the user deletes or restores their
-   * shard.
-   */
-  public Path salvaged() {
-    return storage.resolve("salvaged");
-  }
-
-  /** Returns the folder of the {@link ReshardingCopies}. */
-  Path resharded() {
-    return storage.resolve("resharded");
-  }
-
-  Path markers() {
+  public Path markers() {
     return storage.resolve("replicas");
   }
 
   /** Returns the file that shows that this peer has stored a replica. */
-  Path marker(ReplicaId id) {
+  public Path marker(ReplicaId id) {
     return markers().resolve(id.collection() + "-" + id.shard());
   }
 
@@ -69,7 +52,24 @@ public record ShardFolders(Path storage) {
     return of(entry).resolve(shard.toString());
   }
 
-  /** Returns the folders in a folder, and none if it is deleted or cannot be read. */
+  /** Returns the collection in whose folder a shard's folder lies. */
+  public Optional<CollectionEntry> collectionAt(Path shard, CatalogState catalog) {
+    var parent = shard.resolveSibling("");
+    return Optional.ofNullable(catalog.collections().get(PortableFileNames.name(parent)))
+        .or(() ->
+            catalog.collections().values().stream()
+                .filter(entry -> of(entry).equals(parent))
+                .findAny());
+  }
+
+  /** Returns true for a file that may lie beside shards, and holds no points. */
+  public static boolean isDescription(String file) {
+    return Stream.of(
+            CollectionInfoFileWriter.CONFIG, CollectionInfoFileWriter.KEY_MAPPING, NAME, LOSSES)
+        .anyMatch(file::startsWith);
+  }
+
+  /** Returns the folders in a folder, and none if it is absent. Throws if it cannot be read. */
   public static List<Path> subfolders(Path parent) {
     try {
       return ImmutableFileOperations.isFolder(parent)
@@ -78,8 +78,11 @@ public record ShardFolders(Path storage) {
               .sorted()
               .toList()
           : List.of();
-    } catch (StorageException _) {
-      return List.of();
+    } catch (StorageException e) {
+      if (LocalDisk.INSTANCE.exists(parent)) {
+        throw e;
+      }
+      return List.of(); // it was deleted meanwhile
     }
   }
 
@@ -103,7 +106,7 @@ public record ShardFolders(Path storage) {
     }
   }
 
-  static Path nameFile(Path orphans) {
+  private static Path nameFile(Path orphans) {
     return orphans.resolve(NAME);
   }
 

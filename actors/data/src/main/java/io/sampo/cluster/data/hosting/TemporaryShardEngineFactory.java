@@ -2,8 +2,6 @@ package io.sampo.cluster.data.hosting;
 
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.SegmentedShard;
-import io.sampo.storage.engine.ShardSnapshotInstaller;
-import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.schema.CollectionConfig;
@@ -15,7 +13,6 @@ import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.BinaryOperator;
 import java.util.function.Supplier;
 
 /**
@@ -51,15 +48,5 @@ public record TemporaryShardEngineFactory(
   @Override
   public void watchRepairs(UUID collection, ShardEngine engine) {
     engine.onRepair(repair -> repairs.accept(collection, repair));
-  }
-
-  @Override
-  public void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
-    ShardSnapshotInstaller.adopt(folder, frozen, replicaState);
-  }
-
-  @Override
-  public void remove(Path folder) {
-    LocalDisk.INSTANCE.delete(folder);
   }
 }

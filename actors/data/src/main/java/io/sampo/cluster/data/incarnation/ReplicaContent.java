@@ -26,7 +26,22 @@ public record ReplicaContent(
     @Nullable String damage, long points, @Nullable Instant lastWrite, List<Writer> writers) {
 
   /** The operations that a replica has from one writer. */
-  public record Writer(long peer, int clock, SequenceNumberSet operations) {}
+  public record Writer(long peer, int clock, SequenceNumberSet operations) {
+    public static List<Writer> of(VersionVector vector) {
+      return vector.clocks().entrySet().stream()
+          .map(
+              one -> new Writer(one.getKey().peer().value(), one.getKey().number(), one.getValue()))
+          .toList();
+    }
+
+    public static VersionVector sum(List<Writer> writers) {
+      var clocks = new HashMap<VersionVector.Clock, SequenceNumberSet>();
+      writers.forEach(one ->
+          clocks.put(
+              new VersionVector.Clock(new PeerId(one.peer()), one.clock()), one.operations()));
+      return new VersionVector(clocks);
+    }
+  }
 
   /** Reads a local replica's content on the given executor. */
   static CompletionStage<ReplicaContent> of(ReplicaHandle replica, Instant now, Executor executor) {
@@ -40,11 +55,7 @@ public record ReplicaContent(
   }
 
   private static ReplicaContent of(long points, ReplicaPosition state, Instant now) {
-    var writers =
-        state.versionVector().clocks().entrySet().stream()
-            .map(one ->
-                new Writer(one.getKey().peer().value(), one.getKey().number(), one.getValue()))
-            .toList();
+    var writers = Writer.of(state.versionVector());
     long millis =
         (state.latestHlt() >> Stamp.COUNTER_BITS)
             - HlcPhysicalClock.shiftMillis(state.latestHlt(), now.toEpochMilli());
@@ -53,9 +64,6 @@ public record ReplicaContent(
   }
 
   public VersionVector versionVector() {
-    var clocks = new HashMap<VersionVector.Clock, SequenceNumberSet>();
-    writers.forEach(one ->
-        clocks.put(new VersionVector.Clock(new PeerId(one.peer()), one.clock()), one.operations()));
-    return new VersionVector(clocks);
+    return Writer.sum(writers);
   }
 }

@@ -28,13 +28,13 @@ final class DonorServer {
   private static final Duration IDLE_LIMIT = Duration.ofMinutes(30);
 
   private final SalvageContext context;
-  private final ReplacedReplicas replaced;
+
   private final Disk disk;
   private final Map<ReplicaId, Donation> open = new ConcurrentHashMap<>();
 
-  DonorServer(SalvageContext context, ReplacedReplicas replaced) {
+  DonorServer(SalvageContext context) {
     this.context = context;
-    this.replaced = replaced;
+
     disk = context.copies().disk();
   }
 
@@ -56,7 +56,7 @@ final class DonorServer {
     close(id);
     var scratch = context.copies().newScratch();
     try {
-      var folder = replaced.find(id).or(() -> copy(entry, id, scratch)).orElse(null);
+      var folder = context.files().findReplaced(id).or(() -> copy(entry, id, scratch)).orElse(null);
       if (folder == null) {
         return SalvageCalls.Offer.NOTHING;
       }
@@ -65,7 +65,7 @@ final class DonorServer {
       closeWhenIdle(id, donation, 0);
       return donation.offer();
     } catch (RuntimeException e) {
-      disk.delete(scratch);
+      context.copies().discard(scratch);
       throw e;
     }
   }
@@ -76,7 +76,7 @@ final class DonorServer {
     if (replica == null && entry.stateAt(context.self(), id.shard()).isPresent()) {
       throw unavailable("the replica is still opening");
     }
-    if (replica == null || context.markers().isOutdated(id, folder)) {
+    if (replica == null || context.files().isOutdated(id)) {
       return Optional.empty();
     }
     if (replica.damage().isPresent()) {
@@ -93,15 +93,11 @@ final class DonorServer {
   }
 
   private boolean keep(ReplicaId id) {
-    var copies = context.copies();
-    var scratch = copies.newScratch();
-    try {
-      copies.duplicate(id, donation(id).batches.copy(), context.folder(id), scratch);
-      copies.archive(id, scratch, context.catalog().get().index());
-      return true;
-    } finally {
-      disk.delete(scratch);
-    }
+    var shard = donation(id).batches.copy();
+    context
+        .files()
+        .keep(id, copy -> context.copies().duplicate(id, shard, context.folder(id), copy));
+    return true;
   }
 
   private boolean close(ReplicaId id) {
@@ -144,7 +140,7 @@ final class DonorServer {
       }
       return Inventory.readManifest(disk, scratch).orElseThrow().replicaState();
     } finally {
-      disk.delete(scratch);
+      context.copies().discard(scratch);
     }
   }
 
@@ -198,7 +194,7 @@ final class DonorServer {
 
     synchronized void close() {
       remains.close();
-      disk.delete(scratch);
+      context.copies().discard(scratch);
     }
   }
 }

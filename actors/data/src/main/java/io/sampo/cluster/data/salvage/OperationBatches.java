@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The unflushed operations of a replica, in numbered files beside a copy of its segments. Each file
@@ -84,12 +85,21 @@ record OperationBatches(Disk disk, Path copy) {
     return load(copy.resolve(LAST));
   }
 
+  Stream<ReplicaEvent.OperationLogged> stream() {
+    return IntStream.range(0, count()).boxed().flatMap(index -> decode(read(index)).stream());
+  }
+
   VersionVector operations() {
-    return IntStream.range(0, count())
-        .boxed()
-        .flatMap(index -> decode(read(index)).stream())
+    return stream()
         .map(ReplicaEvent.OperationLogged::stamp)
         .reduce(VersionVector.NONE, VersionVector::with, VersionVector::with);
+  }
+
+  /** Deletes the last batch first, so that a crash leaves no gap. */
+  void delete() {
+    for (int index = count() - 1; index >= 0; index--) {
+      disk.delete(file(index));
+    }
   }
 
   private Path file(int index) {

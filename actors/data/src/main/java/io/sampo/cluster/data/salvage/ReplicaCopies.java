@@ -1,10 +1,10 @@
 package io.sampo.cluster.data.salvage;
 
-import io.sampo.cluster.data.hosting.NumberedName;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.io.Disk;
@@ -14,16 +14,16 @@ import io.sampo.storage.io.SectorChecksums;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.journal.JournalExtension;
 import io.sampo.storage.salvage.Inventory;
+import io.sampo.storage.salvage.ShardBuilder;
 import io.sampo.storage.segment.SegmentFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Makes and stores copies of local replicas: hard links to their files, and their unflushed
+ * Makes and reads copies of local replicas: hard links to their files, and their unflushed
  * operations. A copy is laid out like a collection with one shard, so that {@code sampo import}
  * reads it. It is made in a scratch folder, and gets its name once it is durable. Thread-safe;
  * methods block.
@@ -49,8 +49,16 @@ public final class ReplicaCopies {
   }
 
   /** Returns an unused path in the folder that each start empties. */
-  Path newScratch() {
-    return folders.frozen().resolve("salvage-" + scratches.incrementAndGet());
+  public Path newScratch() {
+    return folders.frozen().resolve("copy-" + scratches.incrementAndGet());
+  }
+
+  /** Deletes what is left of a scratch folder. */
+  public void discard(Path scratch) {
+    if (!scratch.startsWith(folders.frozen())) {
+      throw new IllegalArgumentException(scratch + " is no scratch folder");
+    }
+    disk.delete(scratch);
   }
 
   static Path shardIn(Path copy, ReplicaId id) {
@@ -62,8 +70,41 @@ public final class ReplicaCopies {
     return new WalRemains(JournalExtension.get(system), id, Inventory.readManifest(disk, folder));
   }
 
+  /** Returns the state of a closed replica at the end of its WAL. */
+  public ReplicaFsmState stateOf(ReplicaId id, Path folder) {
+    return new WalScan(walOf(id, folder)).state();
+  }
+
+  /** Writes a closed replica's unflushed operations into its folder, before that is set aside. */
+  public void saveWal(ReplicaId id, Path folder) {
+    new OperationBatches(disk, folder).write(walOf(id, folder));
+  }
+
+  /** Undoes {@link #saveWal} for a replica that serves again. */
+  public void dropSavedWal(Path folder) {
+    new OperationBatches(disk, folder).delete();
+  }
+
+  /** Replays the operations that a copy has beside its segments. */
+  public static void replaySavedWal(Disk disk, Path shard, ShardBuilder into) {
+    new OperationBatches(disk, shard)
+        .stream()
+            .forEach(logged ->
+                into.replay(logged.stamp(), logged.update(), logged.tag().vectorVersion()));
+  }
+
+  public static boolean hasSavedWal(Disk disk, Path shard) {
+    return new OperationBatches(disk, shard).count() > 0;
+  }
+
+  /** Returns true if a copy has segments, but nothing that tells which operations they hold. */
+  public boolean lacksManifest(Path shard) {
+    return Inventory.readManifest(disk, shard).isEmpty()
+        && disk.list(shard).stream().anyMatch(SegmentFiles::isSegment);
+  }
+
   /** Copies a replica that is set aside. */
-  void copyClosed(ReplicaId id, Path folder, Path copy) {
+  public void copyClosed(ReplicaId id, Path folder, Path copy) {
     copyClosed(id, folder, copy, _ -> false);
   }
 
@@ -78,12 +119,12 @@ public final class ReplicaCopies {
       ReplicaId id, Path folder, Path copy, Predicate<StorageException> isIgnored) {
     var shard = shardIn(copy, id);
     link(folder, shard, isIgnored);
-    new OperationBatches(disk, shard).write(walOf(id, shard));
+    saveWal(id, shard);
     ShardFolders.describe(disk, folder, copy);
   }
 
   /** Copies a replica that is in service, with the sector checksums that locate later damage. */
-  void copyOpen(ReplicaId id, ReplicaHandle replica, Path folder, Path copy) {
+  public void copyOpen(ReplicaId id, ReplicaHandle replica, Path folder, Path copy) {
     var shard = shardIn(copy, id);
     disk.createFolder(copy);
     for (var name : Futures.join(replica.files().freeze(shard)).lengths().keySet()) {
@@ -128,7 +169,7 @@ public final class ReplicaCopies {
   }
 
   /** Returns the operations that a copy of a shard is known to have. */
-  VersionVector operationsIn(Path shard) {
+  public VersionVector operationsIn(Path shard) {
     return Inventory.readManifest(disk, shard)
         .map(manifest -> ReplicaStateCodec.versionVector(manifest.replicaState()))
         .orElse(VersionVector.NONE)
@@ -136,31 +177,11 @@ public final class ReplicaCopies {
   }
 
   /** Returns the size of a shard's files, or 0 if its manifest is lost. */
-  long bytesIn(Path shard) {
+  public long bytesIn(Path shard) {
     return Inventory.readManifest(disk, shard).stream()
         .flatMap(manifest -> manifest.allSegments().stream())
         .flatMap(segment -> segment.files().extents().values().stream())
         .mapToLong(FileLengthAndChecksums::lengthBytes)
         .sum();
-  }
-
-  /**
-   * Moves a copy to {@code salvaged/}, and returns its folder. The index in its name tells whether
-   * a restore came later.
-   */
-  synchronized Path archive(ReplicaId id, Path copy, long catalogIndex) {
-    var name =
-        LongStream.iterate(catalogIndex, number -> number + 1)
-            .mapToObj(number -> folders.salvaged().resolve(name(id, number)))
-            .filter(path -> !disk.exists(path))
-            .findFirst()
-            .orElseThrow();
-    disk.createFolder(folders.salvaged());
-    ImmutableFileOperations.publish(copy, name);
-    return name;
-  }
-
-  static String name(ReplicaId id, long number) {
-    return new NumberedName(id, number).toString();
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.cluster.data.salvage;
 
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.Receipts;
@@ -8,12 +9,11 @@ import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionToWalOffsetIndex;
-import io.sampo.storage.engine.ShardSnapshotInstaller;
+import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.salvage.Holes;
-import io.sampo.storage.salvage.Inventory;
 import io.sampo.storage.salvage.Losses;
 import io.sampo.storage.salvage.Remains;
 import io.sampo.storage.salvage.Remnant;
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - The *keeper* is that replica, on this peer. It stays set aside until the last step.
 /// - A *donor* is what another peer has of the shard: a replica that is damaged, stale or dropped,
-///   or the kept copy of a {@linkplain ReplacedReplicas replaced} one.
+///   or the kept copy of a replaced one.
 ///
 /// ## Steps
 ///
@@ -57,7 +57,6 @@ import org.jspecify.annotations.Nullable;
 /// - No file of a replica changes before step 5, so a crash leaves the old or the new shard.
 /// - Without step 4, nothing is lost. Step 3 loses no more than step 2 has reported.
 final class Salvage {
-  private static final String LOSSES = "losses.txt";
 
   private final SalvageContext context;
   private final ReplicaId id;
@@ -129,7 +128,8 @@ final class Salvage {
       long points;
       try (var shard = newShard(built);
           var sink =
-              new SalvageSink(shard, keepsUncertain, copies.disk().create(kept.resolve(LOSSES)))) {
+              new SalvageSink(
+                  shard, keepsUncertain, copies.disk().create(kept.resolve(ShardFolders.LOSSES)))) {
         losses = merger.merge(sink);
         var receipts = replay(shard);
         points = shard.finish(ReplicaStateCodec.write(state(shard, receipts, surveyed)));
@@ -142,21 +142,24 @@ final class Salvage {
       }
       Path keptIn = null;
       if (keepsFiles) {
-        copies.copyClosed(id, folder, kept);
-        keptIn = copies.archive(id, kept, context.catalog().get().index());
+        keptIn =
+            context
+                .files()
+                .keep(
+                    id,
+                    copy -> {
+                      copies.copyClosed(id, folder, copy);
+                      ImmutableFileOperations.link(
+                          kept.resolve(ShardFolders.LOSSES), copy.resolve(ShardFolders.LOSSES));
+                      copies.disk().forceFolder(copy);
+                    });
       }
       assert keepsFiles || surveyed.losesNothing() : "a salvage loses points without a trace";
-      context.markers().markCurrent(id, folder);
-      ShardSnapshotInstaller.replace(
-          folder, built, wal.lastLogged(), Inventory.nextSegment(copies.disk(), folder));
-      context.wal().truncate(id.persistenceId(), wal.lastLogged());
-      if (keepsFiles) {
-        context.arrivals().accept(id);
-      }
+      context.files().install(id, built, wal.lastLogged(), !surveyed.losesNothing());
       return outcome(losses, points, keptIn);
     } finally {
-      copies.disk().delete(built);
-      copies.disk().delete(kept);
+      copies.discard(built);
+      copies.discard(kept);
     }
   }
 

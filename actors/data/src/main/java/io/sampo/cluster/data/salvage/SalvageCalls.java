@@ -4,9 +4,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.wire.PeerCall;
-import io.sampo.cluster.wire.PeerProtocolVersions;
+import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerRpcService;
+import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.VersionVector;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -16,12 +19,13 @@ import io.sampo.storage.salvage.Remnant;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The calls between the peers of a salvage. The field names are part of the peer protocol. */
-final class SalvageCalls {
+public final class SalvageCalls {
   private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
   /** Has the keeper run a salvage. */
@@ -111,8 +115,14 @@ final class SalvageCalls {
 
   private SalvageCalls() {}
 
+  /** Has a peer verify the files of its in-sync replica, and returns their operations. */
+  public static CompletionStage<VersionVector> verify(PeerClient peers, PeerId peer, ReplicaId id) {
+    return peers
+        .ask(peer, VERIFY, id, SalvageContext.CALL_TIMEOUT)
+        .thenApply(ReplicaStateCodec::versionVector);
+  }
+
   private static <Q, R> PeerCall<Q, R> call(String name, Class<Q> request, Class<R> response) {
-    return PeerCall.named(PeerRpcService.SALVAGE, name, JSON, request, response)
-        .since(PeerProtocolVersions.RELEASE_0_6);
+    return PeerCall.named(PeerRpcService.SALVAGE, name, JSON, request, response);
   }
 }

@@ -2,8 +2,6 @@ package io.sampo.cluster.data.salvage;
 
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
-import io.sampo.cluster.data.hosting.ArrivalFence;
-import io.sampo.cluster.data.hosting.ReplicaMarkers;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.Futures;
@@ -14,7 +12,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
-import io.sampo.shard.port.WalTruncator;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -42,22 +39,17 @@ public record SalvageContext(
     BooleanSupplier hasCurrentCatalog,
     PeerClient peers,
     ReplicaRegistry replicas,
-    ArrivalFence arrivals,
+    SalvageFiles files,
     ReplicaCopies copies,
     EngineFactory scratchEngines,
-    WalTruncator wal,
     FreeDiskSpaceProvider space,
     Scheduler scheduler,
     Executor executor) {
   /** A call may read a whole shard. It fails much sooner if its peer goes down. */
-  private static final Duration CALL_TIMEOUT = Duration.ofDays(1);
+  static final Duration CALL_TIMEOUT = Duration.ofDays(1);
 
   PeerId self() {
     return peers.self();
-  }
-
-  ReplicaMarkers markers() {
-    return new ReplicaMarkers(copies.disk(), copies.folders(), self(), catalog);
   }
 
   /** Returns the shard's collection, unless either has been deleted. */
@@ -66,21 +58,11 @@ public record SalvageContext(
   }
 
   CollectionEntry require(ReplicaId id) {
-    return entry(id)
-        .orElseThrow(() ->
-            new RejectedException(
-                new Rejection.NotFound("Shard %s does not exist".formatted(id.shard()))));
+    return catalog.get().require(id);
   }
 
   Path folder(ReplicaId id) {
     return copies.folders().of(require(id), id.shard());
-  }
-
-  /**
-   * Returns true if the local files are from before points came to the shard, or replaced its own.
-   */
-  boolean isOutdated(ReplicaId id) {
-    return replicas.isRolledBack(id) || markers().isOutdated(id, folder(id));
   }
 
   /** Returns true if the local replica stays out of service until it is repaired. */

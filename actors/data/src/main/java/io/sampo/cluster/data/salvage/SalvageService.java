@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.salvage;
 
 import io.sampo.cluster.api.cluster.SalvageApi;
-import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.LocalReplicaManager;
@@ -38,20 +37,16 @@ public final class SalvageService implements SalvageApi {
   private static final Backoff ATTEMPTS = new Backoff(POLL, Duration.ofHours(1));
 
   private final SalvageContext context;
-  private final LossAnnouncer losses;
+
   private final Consumer<LocalReplicaManager.Command> host;
   private final Set<ReplicaId> watched = ConcurrentHashMap.newKeySet();
 
-  public SalvageService(
-      SalvageContext context,
-      ReplacedReplicas replaced,
-      ShardIncarnations incarnations,
-      Consumer<LocalReplicaManager.Command> host) {
+  public SalvageService(SalvageContext context, Consumer<LocalReplicaManager.Command> host) {
+
     this.context = context;
     this.host = host;
-    losses = new LossAnnouncer(context, incarnations);
-    losses.start();
-    new DonorServer(context, replaced).start();
+
+    new DonorServer(context).start();
     context.serve(SalvageCalls.RUN, this::run);
   }
 
@@ -114,7 +109,7 @@ public final class SalvageService implements SalvageApi {
           "Shard %s needs no salvage: it has an in-sync replica that is not set aside"
               .formatted(id.shard()));
     }
-    boolean isOutdated = context.isOutdated(id);
+    boolean isOutdated = context.files().isOutdated(id);
     if (isOutdated && !order.keepUncertain()) {
       throw rejected(
           "The files of shard %s are from another moment than the cluster's metadata, so all their points are uncertain. Pass --keep-uncertain to serve them"
@@ -129,9 +124,6 @@ public final class SalvageService implements SalvageApi {
                 var surveyed = salvage.survey();
                 if (!surveyed.losesNothing()) {
                   donors.requireAll();
-                  if (!order.dryRun()) {
-                    losses.expect(id);
-                  }
                 }
                 return order.dryRun()
                     ? surveyed
@@ -146,14 +138,14 @@ public final class SalvageService implements SalvageApi {
       var opened = new CompletableFuture<Void>();
       host.accept(new LocalReplicaManager.Command.Await(List.of(id), opened));
       Futures.join(opened);
-      losses.announce(id);
+      context.files().announceLoss(id);
     }
     return isOutdated ? outcome.withUnknownLoss() : outcome;
   }
 
   private synchronized void repair(ReplicaId id) {
     var folder = context.folder(id);
-    if (!context.isKeeper(id) || context.isOutdated(id)) {
+    if (!context.isKeeper(id) || context.files().isOutdated(id)) {
       return;
     }
     try (var donors = new Donors(context, id)) {

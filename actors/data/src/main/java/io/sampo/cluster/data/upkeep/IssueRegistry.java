@@ -12,6 +12,7 @@ import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ListenerRules;
+import io.sampo.cluster.control.catalog.PossibleLoss;
 import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
@@ -65,6 +66,7 @@ public final class IssueRegistry {
   private final Supplier<List<RecallReport>> recall;
   private final RepairedVectors repairs;
   private final DamagedFiles damagedFiles;
+  private final KeptFiles keptFiles;
   private final InstantSource clock;
   private final Duration slow;
 
@@ -97,6 +99,7 @@ public final class IssueRegistry {
       Supplier<List<RecallReport>> recall,
       RepairedVectors repairs,
       DamagedFiles damagedFiles,
+      KeptFiles keptFiles,
       InstantSource clock,
       Duration slow) {
     this.replicas = replicas;
@@ -105,6 +108,7 @@ public final class IssueRegistry {
     this.recall = recall;
     this.repairs = repairs;
     this.damagedFiles = damagedFiles;
+    this.keptFiles = keptFiles;
     this.clock = clock;
     this.slow = slow;
   }
@@ -170,6 +174,14 @@ public final class IssueRegistry {
         (backup, reason) -> all.add(new Issue.LinkedBackup(backup, reason, clock.instant())));
     all.addAll(repairs.list(state));
     all.addAll(damagedFiles.list());
+    all.addAll(keptFiles.list(clock.instant()));
+    for (var loss : PossibleLoss.recordedIn(state)) {
+      entry(state, loss.shard())
+          .map(entry ->
+              new Issue.MissingPoints(
+                  entry.name(), loss.shard().shard().value(), loss.cause(), clock.instant()))
+          .ifPresent(all::add);
+    }
     recall.get().stream()
         .filter(RecallReport::low)
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
@@ -270,17 +282,23 @@ public final class IssueRegistry {
     return entry == null || entry.indexes().containsKey(field.path().text());
   }
 
-  /** Clears the recorded issues. An issue reappears if its cause is observed again. */
-  public void clear() {
+  /**
+   * Clears the recorded issues. An issue reappears if its cause is observed again.
+   *
+   * @return the losses in the catalog, which the caller must acknowledge
+   */
+  public List<PossibleLoss> clear() {
     fields.clear();
     differing.clear();
     repairs.clear();
     damagedFiles.clear();
+    keptFiles.clear();
     acceptedLayouts =
         catalog.get().collections().values().stream()
             .filter(entry -> findSmallShards(entry).isPresent())
             .map(CollectionEntry::uuid)
             .collect(Collectors.toUnmodifiableSet());
     accepted = catalog.get().collections().size();
+    return PossibleLoss.recordedIn(catalog.get());
   }
 }

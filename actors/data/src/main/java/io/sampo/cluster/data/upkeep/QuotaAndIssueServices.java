@@ -5,14 +5,20 @@ import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.QuotaStatus;
 import io.sampo.cluster.api.upkeep.UpkeepApi;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.storage.model.PeerId;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Bundles a node's quota checks and issue registry. */
 public record QuotaAndIssueServices(
-    NodeQuotaEnforcer quotas, PeerQuotaChecker peers, IssueRegistry issues) implements UpkeepApi {
+    NodeQuotaEnforcer quotas,
+    PeerQuotaChecker peers,
+    IssueRegistry issues,
+    MetadataCommandClient commands)
+    implements UpkeepApi {
 
   @Override
   public List<Issue> listIssues() {
@@ -20,8 +26,12 @@ public record QuotaAndIssueServices(
   }
 
   @Override
-  public void clearIssues() {
-    issues.clear();
+  public CompletionStage<Boolean> clearIssues() {
+    CompletionStage<Boolean> done = CompletableFuture.completedFuture(true);
+    for (var loss : issues.clear()) {
+      done = done.thenCompose(_ -> commands.execute(loss.acknowledge(), null)).thenApply(_ -> true);
+    }
+    return done;
   }
 
   @Override

@@ -8,9 +8,11 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RecentCommandOutcomes;
 import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.runtime.Scheduler;
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
@@ -114,24 +116,12 @@ class CollectionInfoFileWriterTest {
   }
 
   @Test
-  void aCollectionGoesWithItsLastShardThoughItsCopyLiesThere() throws IOException {
-    var shard = Files.createDirectories(storage.resolve("collections/c/0"));
-    var other = Files.createDirectories(storage.resolve("collections/c/1"));
-    become(4, Map.of(4711L, ReplicaState.ACTIVE));
-
-    copies.remove(shard);
-    assertThat(other).exists();
-    copies.remove(other);
-
-    assertThat(storage.resolve("collections")).isEmptyDirectory();
-  }
-
-  @Test
   void aCollectionMadeAnewHasItsCopiesAgain() throws IOException {
     var shard = Files.createDirectories(storage.resolve("collections/c/0"));
     become(4, Map.of(4711L, ReplicaState.ACTIVE));
-    copies.remove(shard);
-    copies.claim(shard, LIFE);
+    LocalDisk.INSTANCE.delete(shard.resolveSibling(""));
+    Files.createDirectories(shard);
+    copies.refresh(new ReplicaId(LIFE, new ShardId(0)));
     become(4, Map.of(4711L, ReplicaState.ACTIVE));
 
     assertThat(shard.resolve("replica_state.json")).exists();
@@ -150,8 +140,8 @@ class CollectionInfoFileWriterTest {
   }
 
   @Test
-  void shardKeysAreThereToReadAndGoWithTheLastShard() throws IOException {
-    var shard = Files.createDirectories(storage.resolve("collections/c/1"));
+  void shardKeysAreThereToRead() throws IOException {
+    Files.createDirectories(storage.resolve("collections/c/1"));
     var one = List.of(List.of(4711));
 
     become(
@@ -163,8 +153,6 @@ class CollectionInfoFileWriterTest {
 
     assertThat(storage.resolve("collections/c/shard_key_mapping.json"))
         .hasContent("[{\"key\":\"a\",\"shard_ids\":[1]},{\"key\":7,\"shard_ids\":[2]}]");
-    copies.remove(shard);
-    assertThat(storage.resolve("collections")).isEmptyDirectory();
   }
 
   @Test
@@ -197,20 +185,6 @@ class CollectionInfoFileWriterTest {
     delayed.remove().run();
 
     assertThat(mapping).content().endsWith("{\"key\":\"third\",\"shard_ids\":[103]}]");
-  }
-
-  @Test
-  void aCollectionsFolderGoesWithItsLastClaimedShard() {
-    var first = storage.resolve("collections/c/0");
-    var second = storage.resolve("collections/c/1");
-    copies.claim(first, LIFE);
-    copies.claim(second, LIFE);
-
-    copies.remove(first);
-    assertThat(second).exists();
-    copies.remove(second);
-
-    assertThat(storage.resolve("collections")).isEmptyDirectory();
   }
 
   /** Collects delayed tasks for the test to run. */

@@ -11,10 +11,7 @@ import io.sampo.cluster.control.catalog.ShardKeyFixtures;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.hosting.LocalReplicaManager;
-import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.OptimizersConfig;
@@ -38,25 +35,15 @@ class ReplicaAssignmentPublisherTest {
     final Catalog catalog;
     final ReplicaAssignmentPublisher publisher;
 
-    Host(CatalogState state, boolean hasLeftOvers) {
+    Host(CatalogState state) {
       catalog = new Catalog(state, SystemScheduler.INSTANCE);
-      var departing =
-          new DeferredReplicaDeleter(
-              RegistryFixture.empty(),
-              ReplicaClient.none(),
-              ClusterMembershipView.alone(SELF),
-              SELF,
-              SystemScheduler.INSTANCE,
-              _ -> {});
       publisher =
           new ReplicaAssignmentPublisher(
               catalog,
               new ShardFolders(Path.of("storage")),
               SELF,
               OptimizersConfig.UNSET,
-              sent::add,
-              departing,
-              _ -> hasLeftOvers);
+              sent::add);
       publish(state);
     }
 
@@ -81,7 +68,7 @@ class ReplicaAssignmentPublisherTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void assignmentsEqualThoseOfARestartedPeer(long seed) {
     var history = new RandomHistory(seed);
-    var host = new Host(CatalogState.EMPTY, false);
+    var host = new Host(CatalogState.EMPTY);
     for (int step = 0; step < 300; step++) {
       var state = history.next();
 
@@ -92,7 +79,7 @@ class ReplicaAssignmentPublisherTest {
               .collect(
                   Collectors.partitioningBy(
                       replica -> state.stateAt(SELF, replica.id()).isPresent()));
-      assertThat(assigned.get(true)).isEqualTo(new Host(state, false).desired());
+      assertThat(assigned.get(true)).isEqualTo(new Host(state).desired());
       assertThat(assigned.get(false))
           .as("leaving replicas")
           .allMatch(replica ->
@@ -104,23 +91,10 @@ class ReplicaAssignmentPublisherTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aChangeOfAKeyIsPublishedOnlyWhileAReplicaLeaves(boolean isLeaving) {
-    var state = CatalogFixtures.with(List.of(Map.of(2L, ReplicaState.ACTIVE)), List.of());
-    var host = new Host(state, isLeaving);
-    host.publisher.follow();
-    host.sent.clear();
-
-    host.catalog.publish(CatalogFixtures.after(state, new CatalogCommand.SetKey("any", "1")));
-
-    assertThat(host.sent).hasSize(isLeaving ? 1 : 0);
-  }
-
   @Test
   void aChangeOnOtherPeersSendsNothingAndCompletesWithTheFirstList() {
     var state = ShardKeyFixtures.withTenants(3);
-    var host = new Host(state, false);
+    var host = new Host(state);
     var elsewhere =
         ShardKeyFixtures.key(ShardKeyFixtures.A, ReplicaState.ACTIVE, List.of(List.of(2)));
 
@@ -135,7 +109,7 @@ class ReplicaAssignmentPublisherTest {
   @Test
   void aNewIncarnationIsSentAlthoughTheAssignmentIsTheSame() {
     var state = CatalogFixtures.withShards(1);
-    var host = new Host(state, false);
+    var host = new Host(state);
 
     host.publish(
         CatalogFixtures.after(
@@ -152,7 +126,7 @@ class ReplicaAssignmentPublisherTest {
   @Test
   void aNewShardKeySendsOnlyItsOwnReplica() {
     var state = ShardKeyFixtures.withTenants(100);
-    var host = new Host(state, false);
+    var host = new Host(state);
 
     host.publish(CatalogFixtures.after(state, ShardKeyFixtures.tenant(0, ReplicaState.ACTIVE)));
 
@@ -162,11 +136,11 @@ class ReplicaAssignmentPublisherTest {
   }
 
   @Test
-  void aDroppedReplicaStaysAsADeadOne() {
+  void aDroppedReplicaStaysAsADeadOneUntilItIsDismissed() {
     var state =
         CatalogFixtures.with(
             List.of(Map.of(1L, ReplicaState.ACTIVE, 2L, ReplicaState.ACTIVE)), List.of());
-    var host = new Host(state, false);
+    var host = new Host(state);
     var dropped =
         CatalogFixtures.after(
             state,
@@ -177,9 +151,22 @@ class ReplicaAssignmentPublisherTest {
     assertThat(host.desired())
         .extracting(LocalReplicaAssignment::state)
         .containsExactly(ReplicaState.DEAD);
-    assertThat(new Host(dropped, true).desired()).as("after a restart").isEqualTo(host.desired());
-    var joiner = new Host(CatalogState.EMPTY, true);
-    joiner.publish(dropped);
-    assertThat(joiner.desired()).as("after a join").isEqualTo(host.desired());
+
+    var id = host.desired().getFirst().id();
+    var restarted = new Host(dropped);
+    restarted.publisher.keep(id);
+    assertThat(restarted.desired()).as("after a restart").isEqualTo(host.desired());
+
+    host.publisher.dismiss(id);
+    assertThat(host.desired()).isEmpty();
+  }
+
+  @Test
+  void anAssignedReplicaIsNeverDismissed() {
+    var host = new Host(CatalogFixtures.withShards(1));
+
+    host.publisher.dismiss(host.desired().getFirst().id());
+
+    assertThat(host.desired()).hasSize(1);
   }
 }

@@ -57,6 +57,7 @@ class IssueRegistryTest {
   private Optional<String> damage = Optional.empty();
   private CatalogState state = CatalogState.EMPTY;
   private Instant now = Instant.EPOCH;
+  private Map<String, String> keptFolders = Map.of();
   private final DamagedFiles damagedFiles = new DamagedFiles(() -> now);
   private final IssueRegistry issues =
       new IssueRegistry(
@@ -66,8 +67,22 @@ class IssueRegistryTest {
           List::of,
           new RepairedVectors(() -> Instant.EPOCH),
           damagedFiles,
+          new KeptFiles(() -> keptFolders),
           () -> Instant.EPOCH,
           Duration.ofMillis(100));
+
+  @Test
+  void aKeptFolderIsListedUntilItIsAcknowledged() {
+    keptFolders = Map.of("orphans/a", "why");
+    assertThat(issues.list())
+        .containsExactly(new Issue.KeptFiles("orphans/a", "why", Instant.EPOCH));
+
+    issues.clear();
+    keptFolders = Map.of("orphans/a", "why", "orphans/b", "why");
+
+    assertThat(issues.list())
+        .containsExactly(new Issue.KeptFiles("orphans/b", "why", Instant.EPOCH));
+  }
 
   @Test
   void theLatestDamagedFilesAreListedForAnHour() {

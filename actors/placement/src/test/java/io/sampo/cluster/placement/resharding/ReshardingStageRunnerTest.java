@@ -187,6 +187,7 @@ class ReshardingStageRunnerTest {
         .containsExactly(
             "all know 4",
             "1 knows 4",
+            "1 knows 4",
             "2 knows 4",
             "1 gets from 2 what it has of 0",
             "1 gives from 0",
@@ -247,8 +248,28 @@ class ReshardingStageRunnerTest {
   }
 
   @Test
-  void aPeerThatCannotConfirmItsWriteFenceStopsLeadingWrites() {
+  void readsDoNotSwitchToAReplicaThatHasMissedTheHandOver() {
+    start(false);
+    work();
+    peers.away.add(new PeerId(1));
+    assertThat(work()).containsSubsequence("0 at 1 is Dead", "ReadHashRingCommitted");
+  }
+
+  @Test
+  void theHandOverWaitsForTheOnlyReplicaOfATarget() {
     start(true);
+    work();
+    peers.away.add(new PeerId(1));
+    assertThatThrownBy(this::work).hasMessageContaining("peer 1 is away");
+  }
+
+  @Test
+  void aPeerThatCannotConfirmItsWriteFenceStopsLeadingWrites() {
+    state =
+        CatalogFixtures.after(
+            state,
+            CatalogFixtures.reshard(
+                COLLECTION_ID, new UUID(1, 2), true, null, List.of(new PeerId(2))));
     work();
     peers.away.add(new PeerId(1));
     assertThat(work()).contains("0 at 1 is Dead", "2 gives from 0", "ReadHashRingCommitted");

@@ -142,7 +142,7 @@ public final class ClusterInspector {
         .forEach(collection -> ClusterHealthRules.tombstones(collection).ifPresent(problems::add));
     issues
         .valueStream()
-        .filter(issue -> !PeerFaults.isFault(issue))
+        .filter(issue -> !PeerFaults.isFault(issue) && !isOfUnusedData(issue))
         .filter(issue -> isShown(issue.path("related_collection").textValue(), named))
         .forEach(issue -> problems.add(problemOf(issue)));
     return new ClusterReport(
@@ -268,6 +268,13 @@ public final class ClusterInspector {
         health,
         "Collection '%s' reports: %s".formatted(collection, error),
         "Check the logs of its peers");
+  }
+
+  /** The overview has better advice for the folders that it lists. */
+  private boolean isOfUnusedData(JsonNode issue) {
+    return overview.stream()
+        .flatMap(peer -> peer.unusedData().stream())
+        .anyMatch(data -> issue.path("id").asText().equals("KEPT_FILES/" + data.path()));
   }
 
   /** An issue is only a recommendation, unless a listener lacks shards. */

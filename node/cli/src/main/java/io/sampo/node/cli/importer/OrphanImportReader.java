@@ -5,9 +5,11 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sampo.cluster.data.custody.CopyRecords;
 import io.sampo.cluster.data.hosting.CollectionInfoFileWriter;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.data.hosting.ShardKeyMapping;
+import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.http.json.request.QdrantJsonReader;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
@@ -27,12 +29,12 @@ import io.sampo.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +74,7 @@ final class OrphanImportReader {
     var indexes = new TreeMap<String, FieldSchema>();
     schema.ifPresent(
         known -> known.indexes().forEach((field, index) -> indexes.put(field.text(), index)));
-    var keys = keys(folder, shards.keySet());
+    var keys = keys(shards);
     var vectors = schema.map(ShardSchema::vectors);
     var config =
         read(folder.resolve(CollectionInfoFileWriter.CONFIG))
@@ -85,7 +87,9 @@ final class OrphanImportReader {
       var copy = scratch.resolve(shard.getKey().toString());
       copies.put(shard.getKey(), copy);
       if (Remains.findDamage(LocalDisk.INSTANCE, shard.getValue()).isPresent()) {
-        onWarning.accept(salvage(shard.getValue(), copy, config));
+        onWarning.accept(describe(shard.getValue(), rebuild(shard.getValue(), copy, config)));
+      } else if (ReplicaCopies.hasSavedWal(LocalDisk.INSTANCE, shard.getValue())) {
+        rebuild(shard.getValue(), copy, config);
       } else {
         copy(shard.getValue(), copy);
       }
@@ -101,23 +105,28 @@ final class OrphanImportReader {
     return new SourceCollectionsAndAliases(List.of(collection), Optional.empty());
   }
 
-  /** Rebuilds a damaged shard in another folder, and returns a warning. */
-  private static String salvage(Path shard, Path to, CollectionConfig config) {
+  /** Writes a shard's intact points and its unflushed operations to another folder. */
+  private static Losses rebuild(Path shard, Path to, CollectionConfig config) {
     try (var remains = Remains.open(LocalDisk.INSTANCE, shard, config);
         var builder = new ShardBuilder(SampoSnapshotImportReader.engines().open(to, config), 0)) {
       var losses =
           new RemnantMerger(List.of(RemnantMerger.Source.of(remains)), _ -> false)
               .merge(builder::add);
+      ReplicaCopies.replaySavedWal(LocalDisk.INSTANCE, shard, builder);
       builder.finish(new byte[0]);
-      var unnamed = losses.unnamed();
-      return "%s is damaged. Intact points: %d. Lost: %s. Lost with their ids: %s. Left out as uncertain: %s"
-          .formatted(
-              shard,
-              losses.saved(),
-              describe(losses.lost()),
-              unnamed.isPresent() ? unnamed.getAsLong() : "unknown",
-              describe(losses.uncertain()));
+      return losses;
     }
+  }
+
+  private static String describe(Path shard, Losses losses) {
+    var unnamed = losses.unnamed();
+    return "%s is damaged. Intact points: %d. Lost: %s. Lost with their ids: %s. Left out as uncertain: %s"
+        .formatted(
+            shard,
+            losses.saved(),
+            describe(losses.lost()),
+            unnamed.isPresent() ? unnamed.getAsLong() : "unknown",
+            describe(losses.uncertain()));
   }
 
   private static String describe(Losses.Ids ids) {
@@ -141,13 +150,22 @@ final class OrphanImportReader {
     }
   }
 
-  /** Returns the shard keys of these shards, or none unless each has one. */
-  private static Map<ShardKey, List<Integer>> keys(Path folder, Set<Integer> shards) {
-    var keys = new LinkedHashMap<>(ShardKeyMapping.read(LocalDisk.INSTANCE, folder));
-    keys.values().removeIf(ids -> ids.stream().noneMatch(shards::contains));
-    return keys.values().stream().flatMap(List::stream).toList().containsAll(shards)
-        ? keys
-        : Map.of();
+  /**
+   * Returns the shard keys of these shards, or none unless each has one. A shard's own record
+   * counts first, because the collection may have given its number to another key since.
+   */
+  private static Map<ShardKey, List<Integer>> keys(Map<Integer, Path> shards) {
+    var keys = new LinkedHashMap<ShardKey, List<Integer>>();
+    for (var shard : shards.entrySet()) {
+      var key =
+          CopyRecords.keyIn(LocalDisk.INSTANCE, shard.getValue())
+              .or(() -> ShardKeyMapping.keyOf(LocalDisk.INSTANCE, shard.getValue()));
+      if (key.isEmpty()) {
+        return Map.of();
+      }
+      keys.computeIfAbsent(key.get(), _ -> new ArrayList<>()).add(shard.getKey());
+    }
+    return keys;
   }
 
   /** Returns empty if the file is missing, or torn because it is written without a sync. */

@@ -1,0 +1,81 @@
+package io.sampo.cluster.data.custody;
+
+import io.sampo.cluster.control.catalog.Arrivals;
+import io.sampo.cluster.control.catalog.Catalog;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.runtime.Scheduler;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Commits the reports of an {@link ArrivalFence}, one at a time and with retries. Thread-safe. */
+final class ArrivalReporter {
+  private static final Logger LOG = LoggerFactory.getLogger(ArrivalReporter.class);
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final ArrivalFence fence;
+  private final Catalog catalog;
+  private final MetadataCommandClient commands;
+  private final Scheduler scheduler;
+  private final Executor executor;
+  private final AtomicBoolean isRunning = new AtomicBoolean();
+  private volatile boolean hasPassedBarrier;
+
+  /** Creates the reporter; {@code executor} writes the markers. */
+  ArrivalReporter(
+      ArrivalFence fence,
+      Catalog catalog,
+      MetadataCommandClient commands,
+      Scheduler scheduler,
+      Executor executor) {
+    this.fence = fence;
+    this.catalog = catalog;
+    this.commands = commands;
+    this.scheduler = scheduler;
+    this.executor = executor;
+  }
+
+  /** Reports what is pending now, and after each change of a collection. */
+  void start() {
+    catalog.listenToCollections(_ -> report());
+    report();
+  }
+
+  private void report() {
+    if (!fence.hasPending() || !isRunning.compareAndSet(false, true)) {
+      return;
+    }
+    CompletableFuture.completedFuture(null)
+        .thenComposeAsync(_ -> step(), executor)
+        .whenComplete((hasCommitted, failure) -> {
+          isRunning.set(false);
+          if (failure == null && hasCommitted) {
+            report();
+          } else if (fence.hasPending()) {
+            LOG.debug("Cannot report all arrivals yet", failure);
+            scheduler.later(PAUSE, executor, this::report);
+          }
+        });
+  }
+
+  /** Completes with false if there was nothing to commit. */
+  private CompletionStage<Boolean> step() {
+    if (!hasPassedBarrier) {
+      return commands
+          .execute(Arrivals.barrier(), null)
+          .thenApply(_ -> {
+            hasPassedBarrier = true;
+            return true;
+          });
+    }
+    fence.follow(catalog.state(), true); // the barrier has passed
+    return fence
+        .advance()
+        .map(report -> commands.execute(report, null))
+        .orElseGet(() -> CompletableFuture.completedFuture(false));
+  }
+}
