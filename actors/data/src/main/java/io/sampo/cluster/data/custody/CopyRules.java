@@ -11,7 +11,7 @@ import io.sampo.cluster.data.custody.CopyFacts.Shard;
 /// |---|---|---|
 /// | Any | The user has deleted its shard | The rows below apply |
 /// | An assigned replica | It is superseded, and being filled | It serves, or makes way for a repair |
-/// | A moved or dropped one | It is superseded, or covered and not retained | It is kept, or promoted |
+/// | A moved or dropped one | It is superseded by a replica that responds, or covered and not retained | It is kept, or promoted |
 /// | One of a shard that a resharding has ended | Its heirs are confirmed | It becomes an orphan |
 /// | One of an unknown shard | Never | It becomes an orphan |
 /// | In `resharded/` | Its heirs are confirmed, and it is not retained | It is reinstalled, or orphaned |
@@ -102,7 +102,8 @@ final class CopyRules {
   private static CopyRule dropped(CopyFacts copy) {
     return switch (copy.fit()) {
       case UNKNOWN, FOREIGN -> CopyRule.UNDECIDED;
-      case SUPERSEDED -> CopyRule.SUPERSEDED;
+      // A salvage or an automatic promotion replaces no points, and its replica may be rolled back.
+      case SUPERSEDED -> isHeld(copy) ? CopyRule.SUPERSEDED : CopyRule.UNCONFIRMED;
       case DIVERGED -> CopyRule.UNCLAIMED;
       case UNUSABLE -> isHeld(copy) ? CopyRule.REPAIRED : CopyRule.UNCONFIRMED;
       case LOSSY, WHOLE, USABLE ->
