@@ -69,7 +69,7 @@ final class CopyRules {
       case DELETED -> CopyRule.DELETED;
       case ABSENT -> CopyRule.UNCLAIMED;
       case RESHARDED -> {
-        var rule = byHeirs(copy);
+        var rule = copy.fit() == Fit.UNKNOWN ? CopyRule.UNDECIDED : byHeirs(copy);
         yield rule == CopyRule.UNCONFIRMED && copy.role() == Role.DISPLACED
             ? CopyRule.UNCLAIMED
             : rule;
@@ -136,7 +136,8 @@ final class CopyRules {
 
   private static CopyRule byHeirs(CopyFacts copy) {
     return switch (copy.answer()) {
-      case UNKNOWN, HELD -> CopyRule.UNCONFIRMED;
+      case UNKNOWN -> CopyRule.UNCONFIRMED;
+      case HELD -> CopyRule.UNMERGED;
       case COVERED -> CopyRule.INHERITED;
       case LOST, NEWEST -> CopyRule.HEIR_LOST;
     };
