@@ -68,9 +68,14 @@ record CopyEvidence(
       role = roleOf(record.id(), fit == Fit.SUPERSEDED ? Health.OUTDATED : health);
     }
     // The heirs have just confirmed their points to a resharding that this process has followed.
+    // An aborted one has asked nobody, and leaves the ring older than the shard that it had added.
     boolean isWitnessed =
         copy.place() == Place.COLLECTIONS
-            && removal.filter(deletion -> deletion.index() > caughtUpAt).isPresent();
+            && removal.filter(deletion -> deletion.index() > caughtUpAt).isPresent()
+            && catalog
+                .collection(record.collection())
+                .filter(entry -> entry.ring() > record.incarnation())
+                .isPresent();
     return new CopyFacts(
         copy.place(), shard, role, fit, isWitnessed ? Answer.COVERED : Answer.UNKNOWN, false);
   }
@@ -213,7 +218,9 @@ record CopyEvidence(
   List<ReplicaId> heirsOf(Copy copy) {
     var record = copy.known();
     var entry = catalog.collection(record.collection()).orElseThrow();
+    // A running resharding has changed the ring size of its targets, but not yet filled them.
     if (removalOf(copy).isEmpty()
+        && entry.resharding() == null
         && !record.content().hasGivenPoints(ShardContent.of(entry, record.id().shard()))) {
       return List.of(record.id());
     }
