@@ -52,6 +52,7 @@ class StoredNamesTest {
           "QuotaConfig",
           "ShardKeyPlacement",
           "Arrivals",
+          "ArrivalRequest",
           "Deletion",
           "PossibleLoss",
           "StoredBackupSchedule.Definition",

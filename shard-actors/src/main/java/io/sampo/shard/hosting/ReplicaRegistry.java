@@ -69,9 +69,6 @@ public final class ReplicaRegistry {
   /** The replicas whose volume is from another moment than the catalog, with the reason. */
   private final Map<ReplicaId, String> rolledBack = new ConcurrentHashMap<>();
 
-  /** The replicas for which a transfer or a resharding has waited in this process. */
-  private final Set<ReplicaId> awaited = ConcurrentHashMap.newKeySet();
-
   private final LongAdder activity = new LongAdder();
 
   private final WriteBackpressure backlog;
@@ -202,14 +199,6 @@ public final class ReplicaRegistry {
 
   public boolean isRolledBack(ReplicaId id) {
     return rolledBack.containsKey(id);
-  }
-
-  public void markAwaited(ReplicaId id) {
-    awaited.add(id);
-  }
-
-  public boolean wasAwaited(ReplicaId id) {
-    return awaited.contains(id);
   }
 
   /** Returns the failure of a replica that {@linkplain #isSuperseded is superseded}. */
@@ -409,7 +398,7 @@ public final class ReplicaRegistry {
     incarnations.remove(id);
     outdated.remove(id);
     rolledBack.remove(id);
-    awaited.remove(id);
+
     resident.remove(id);
   }
 }

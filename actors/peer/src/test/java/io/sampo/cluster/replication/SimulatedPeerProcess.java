@@ -134,7 +134,13 @@ final class SimulatedPeerProcess {
                 process));
     routes = routes();
     dispatcher = new ShardUpdateDispatcher(routes, process);
-    reshardings = line.reshardings(catalog, commands, view, process);
+    // The modelled disks have no records, so no peer reports arrivals.
+    reshardings =
+        SafetyMechanism.change(
+            ReshardingClusterClient.class,
+            line.reshardings(catalog, commands, view, process),
+            "awaitArrivals",
+            (_, _) -> CompletableFuture.completedFuture(null));
     transfers = transfers();
     replicas =
         new SimulatedReplicas(

@@ -81,25 +81,6 @@ public final class ArrivalRules {
         || (endedRestore(after) > endedRestore(before) && incarnation >= endedRestore(after))) {
       return true;
     }
-    return hasGainedByRing(before, after, shard);
-  }
-
-  /**
-   * Returns true if a resharding has given points to a shard, and the earlier catalog is from
-   * before their handover. The peer of a replica that has stayed in sync has applied that stage.
-   */
-  public static boolean hasMissedHandOver(
-      CollectionEntry before, CollectionEntry after, ShardId shard) {
-    var resharding = before.resharding();
-    return (resharding == null
-            || !(resharding.stage().blocksWrites() || resharding.stage().readsUseNewRing()))
-        && before.hasShard(shard)
-        && before.epochsOf(shard).incarnation() == after.epochsOf(shard).incarnation()
-        && hasGainedByRing(before, after, shard);
-  }
-
-  private static boolean hasGainedByRing(
-      CollectionEntry before, CollectionEntry after, ShardId shard) {
     if (readRing(before) == readRing(after)) {
       return false;
     }

@@ -64,7 +64,7 @@ public record Arrivals(UUID collection, long peer, Map<Integer, Long> indexes) {
   }
 
   /** Returns the command that reports arrivals, which must all have the same {@link #key}. */
-  public static CatalogCommand report(
+  public static CatalogCommand.SetKey report(
       CatalogState state, PeerId peer, Map<ReplicaId, Long> arrivals) {
     var any = arrivals.keySet().iterator().next();
     var indexes = new HashMap<>(indexes(state, key(peer, any)));

@@ -369,8 +369,11 @@ public sealed interface CatalogCommand {
        * Starts an incarnation with the peer's stale replica as the only Active one.
        *
        * @param lost the in-sync replicas to give up; the command is rejected if there are others
+       * @param arrival an arrival that the replica has recorded, and that is reported with this
+       *     change; 0 if none
        */
-      record Promote(List<PeerId> lost) implements Renewal {}
+      record Promote(List<PeerId> lost, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long arrival)
+          implements Renewal {}
     }
   }
 

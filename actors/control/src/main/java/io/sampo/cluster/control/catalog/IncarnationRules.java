@@ -6,6 +6,7 @@ import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -51,9 +52,13 @@ public final class IncarnationRules {
    * replica, which the catalog does not list, so the sender must have seen that they are open.
    */
   static CatalogCommandDecision promote(
-      CatalogState state, CollectionEntry entry, ShardId shard, PeerId peer, List<PeerId> lost) {
+      CatalogState state,
+      CollectionEntry entry,
+      ShardId shard,
+      PeerId peer,
+      CatalogCommand.ReviveShard.Renewal.Promote promotion) {
     for (var replica : TransferRules.set(entry, shard).states().entrySet()) {
-      if (isInSync(replica.getValue()) && !lost.contains(replica.getKey())) {
+      if (isInSync(replica.getValue()) && !promotion.lost().contains(replica.getKey())) {
         return TransferRules.reject(
             "Shard %s has an in-sync replica on peer %s".formatted(shard, replica.getKey()));
       }
@@ -79,11 +84,17 @@ public final class IncarnationRules {
             ReplicaState.ACTIVE));
     var inherited = Map.of(peer.value(), entry.epochsOf(shard).minIncarnation(peer));
     events.add(raise(TransferRules.next(state, events), entry, shard, inherited));
-    var loss =
-        new PossibleLoss(
-            entry.replica(shard), "a stale copy on peer %s was promoted".formatted(peer));
-    events.add(
-        new CatalogEvent.KeySet(TransferRules.next(state, events), loss.key(), loss.toJson()));
+    var id = entry.replica(shard);
+    var keys = new ArrayList<CatalogCommand.SetKey>();
+    keys.add(new PossibleLoss(id, "a stale copy on peer %s was promoted".formatted(peer)).record());
+    if (promotion.arrival() > 0) {
+      keys.add(Arrivals.report(state, peer, Map.of(id, promotion.arrival())));
+    }
+    for (var key : keys) {
+      events.add(
+          new CatalogEvent.KeySet(
+              TransferRules.next(state, events), key.key(), Objects.requireNonNull(key.json())));
+    }
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 

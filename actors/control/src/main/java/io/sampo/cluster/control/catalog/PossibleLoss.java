@@ -26,19 +26,16 @@ public record PossibleLoss(ReplicaId shard, String cause) {
     return VolumeRules.keys(state, PREFIX + collection);
   }
 
-  public CatalogCommand record() {
-    return new CatalogCommand.SetKey(key(), toJson());
+  public CatalogCommand.SetKey record() {
+    return new CatalogCommand.SetKey(
+        key(), new String(CatalogCodec.write(this, PossibleLoss.class), StandardCharsets.UTF_8));
   }
 
   public CatalogCommand acknowledge() {
     return new CatalogCommand.SetKey(key(), null);
   }
 
-  String key() {
+  private String key() {
     return PREFIX + shard.collection() + "/" + shard.shard();
-  }
-
-  String toJson() {
-    return new String(CatalogCodec.write(this, PossibleLoss.class), StandardCharsets.UTF_8);
   }
 }

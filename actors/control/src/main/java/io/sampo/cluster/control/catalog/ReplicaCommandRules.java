@@ -160,8 +160,8 @@ final class ReplicaCommandRules {
       case Renewal.Recreate(var lost) -> recreate(state, entry, revive, lost);
       case Renewal.Restore(var replacedIn) ->
           IncarnationRules.restore(state, entry, shard, revive.peer(), replacedIn);
-      case Renewal.Promote(var lost) ->
-          IncarnationRules.promote(state, entry, shard, revive.peer(), lost);
+      case Renewal.Promote promote ->
+          IncarnationRules.promote(state, entry, shard, revive.peer(), promote);
     };
   }
 

@@ -29,7 +29,7 @@ class IncarnationRulesTest {
   }
 
   private static CatalogCommand promote(long peer, long lost) {
-    return renew(peer, new Renewal.Promote(List.of(new PeerId(lost))));
+    return renew(peer, new Renewal.Promote(List.of(new PeerId(lost)), 0));
   }
 
   /** Returns the peers from 1 to 4 whose files of the given incarnation still count. */

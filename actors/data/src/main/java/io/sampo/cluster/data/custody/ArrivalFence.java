@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.custody;
 
+import io.sampo.cluster.control.catalog.ArrivalRequest;
 import io.sampo.cluster.control.catalog.ArrivalRules;
 import io.sampo.cluster.control.catalog.Arrivals;
 import io.sampo.cluster.control.catalog.CatalogCommand;
@@ -10,7 +11,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,15 +22,15 @@ import java.util.function.BooleanSupplier;
 /// before their last {@linkplain ArrivalRules arrival}, so they lack points that are older than the
 /// copy. Thread-safe.
 ///
-/// 1. The peer finds an arrival in a change of the catalog. It is then *pending*.
+/// 1. The peer finds an arrival, or an {@link ArrivalRequest}, in a change of the catalog. It is
+///    then *pending*.
 /// 2. Once per process, the peer commits a barrier, so that it knows all its earlier reports.
 /// 3. When the replica is open, the peer writes a catalog index into its record, as a *marker*.
 /// 4. It *reports* that index in the catalog. A catch-up from a WAL is reported only when another
 ///    replica is removed. Otherwise a rolling restart would invalidate the copies of all volumes.
 ///
 /// A replica is rolled back if its report is above its marker, or if it has a pending arrival and
-/// no files. It is also if its peer, while catching up, learns of a resharding whose handover its
-/// volume has missed. These two signs need no report.
+/// no files. The second sign needs no report.
 ///
 /// Invariant: an intact replica's marker is durable before it is reported, so no crash looks like a
 /// rollback. {@link ArrivalReporter} runs steps 2 to 4.
@@ -41,7 +41,7 @@ final class ArrivalFence {
   private final BooleanSupplier isSolePeer;
   private final Runnable onRollback;
   private final Map<ReplicaId, Pending> pending = new HashMap<>();
-  private final CatalogState stored;
+
   private CatalogState state;
 
   /** The steps that remain for a replica since a catalog index. */
@@ -72,43 +72,27 @@ final class ArrivalFence {
     this.replicas = replicas;
     this.isSolePeer = isSolePeer;
     this.records = records;
-    this.stored = stored;
+
     state = stored;
     Arrivals.changed(CatalogState.EMPTY, stored, self).forEach(id -> check(id, true));
   }
 
-  /** Takes note of a later catalog; {@code isLive} is false while catching up. Does not block. */
-  synchronized void follow(CatalogState next, boolean isLive) {
+  /** Takes note of a later catalog. Does not block. */
+  synchronized void follow(CatalogState next) {
     var before = state;
     if (next.index() <= before.index()) {
       return;
     }
     state = next;
-    var changed = new ArrayList<>(Arrivals.changed(before, next, self));
     for (var change : next.changesSince(before)) {
-      var arrivals = ArrivalRules.find(change, self);
-      arrivals.forEach(this::add);
-      for (var id : arrivals.keySet()) {
-        if (!isLive && hasMissedHandOver(id)) {
-          replicas.markRolledBack(id);
-          changed.add(id);
-        }
-      }
+      ArrivalRules.find(change, self).forEach(this::add);
     }
-    changed.forEach(id -> check(id, true));
-    if (changed.stream().anyMatch(replicas::isRolledBack)) {
+    ArrivalRequest.findNew(before, next, self).forEach(id -> add(id, ArrivalRules.Change.FILLED));
+    var reported = Arrivals.changed(before, next, self);
+    reported.forEach(id -> check(id, true));
+    if (reported.stream().anyMatch(replicas::isRolledBack)) {
       onRollback.run();
     }
-  }
-
-  /** A process that has answered a job for the replica may itself have seen the handover. */
-  private boolean hasMissedHandOver(ReplicaId id) {
-    return !replicas.wasAwaited(id)
-        && state.stateAt(self, id).filter(ReplicaState::isActive).isPresent()
-        && stored
-            .collection(id.collection())
-            .filter(entry -> ArrivalRules.hasMissedHandOver(entry, state.require(id), id.shard()))
-            .isPresent();
   }
 
   private void add(ReplicaId id, ArrivalRules.Change change) {
@@ -152,15 +136,8 @@ final class ArrivalFence {
    */
   Optional<CatalogCommand> advance() {
     var due = dueMarkers();
-    due.forEach(this::mark);
+    due.forEach((id, index) -> records.markArrival(folderOf(id), index));
     return nextReport(due);
-  }
-
-  private void mark(ReplicaId id, long index) {
-    var folder = folderOf(id);
-    synchronized (records.lockOf(folder)) {
-      records.write(folder, records.peek(folder).orElseThrow().withArrival(index));
-    }
   }
 
   private synchronized Path folderOf(ReplicaId id) {

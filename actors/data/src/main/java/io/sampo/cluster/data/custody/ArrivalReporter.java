@@ -39,9 +39,9 @@ final class ArrivalReporter {
     this.executor = executor;
   }
 
-  /** Reports what is pending now, and after each change of a collection. */
+  /** Reports what is pending now, and after each change of the catalog. */
   void start() {
-    catalog.listenToCollections(_ -> report());
+    catalog.listen(_ -> report());
     report();
   }
 
@@ -72,7 +72,7 @@ final class ArrivalReporter {
             return true;
           });
     }
-    fence.follow(catalog.state(), true); // the barrier has passed
+    fence.follow(catalog.state());
     return fence
         .advance()
         .map(report -> commands.execute(report, null))

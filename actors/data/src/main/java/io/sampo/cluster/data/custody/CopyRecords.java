@@ -204,6 +204,13 @@ public final class CopyRecords {
     }
   }
 
+  /** Durably raises the arrival in the known record of a replica. */
+  void markArrival(Path folder, long index) {
+    synchronized (lockOf(folder)) {
+      write(folder, peek(folder).orElseThrow().withArrival(index));
+    }
+  }
+
   /** Forgets the record of a folder that is gone. */
   void evict(Path folder) {
     known.remove(folder);

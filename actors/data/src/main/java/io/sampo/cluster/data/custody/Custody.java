@@ -138,7 +138,7 @@ public final class Custody {
     copier = new ReshardingCopier(dependencies, custodian, disposer);
     survey = new CopySurvey(dependencies, custodian, disposer);
     catalog.guardCollections(this::guard);
-    catalog.listen(next -> arrivals.follow(next, gate.isOpen()));
+    catalog.listen(arrivals::follow);
     catalog.listenToCollections(this::follow);
   }
 
@@ -152,7 +152,7 @@ public final class Custody {
 
   /** Runs before {@code next} becomes visible. */
   private void guard(CatalogState next) {
-    arrivals.follow(next, gate.isOpen());
+    arrivals.follow(next);
     for (var change : next.changesSince(catalog.state())) {
       forEachLocal(change, (id, _) -> hosted.fenceSpare(next, id));
       if (gate.isOpen() && dependencies.probe().peers().known().size() > 1) {

@@ -55,9 +55,11 @@ final class Repairs implements SalvageFiles {
   /** Makes a dropped replica the only Active one. The commit records the possible loss. */
   CompletionStage<?> promote(Copy copy, CopyRule rule) {
     var id = copy.known().id();
+    long arrival = dependencies.catalog().state().index();
+    records.markArrival(copy.folder(), arrival);
     LOG.warn("Promoting {}, because {}", copy.folder(), rule.reason());
-    return incarnations.thenCompose(
-        found -> found.promote(entry(id).name(), id.shard(), dependencies.probe().self(), null));
+    return incarnations.thenCompose(found ->
+        found.promote(entry(id).name(), id.shard(), dependencies.probe().self(), arrival, null));
   }
 
   /**

@@ -177,11 +177,21 @@ public record ShardIncarnations(
   @Override
   public CompletionStage<Boolean> promote(
       String collection, ShardId shard, PeerId peer, @Nullable Duration timeout) {
+    return promote(collection, shard, peer, 0, timeout);
+  }
+
+  /** Promotes a replica that has recorded an arrival, so that no older volume passes for it. */
+  public CompletionStage<Boolean> promote(
+      String collection, ShardId shard, PeerId peer, long arrival, @Nullable Duration timeout) {
     return entry(collection, shard)
         .thenCompose(entry ->
             replicas(entry, shard)
                 .thenCompose(replicas ->
-                    renew(entry.replica(shard), peer, promotion(replicas, shard, peer), timeout))
+                    renew(
+                        entry.replica(shard),
+                        peer,
+                        promotion(replicas, shard, peer, arrival),
+                        timeout))
                 .thenCompose(_ -> {
                   LOG.warn(
                       "Promoted the stale replica of shard {} of collection {} on peer {}. Writes that it lacks are lost",
@@ -193,7 +203,7 @@ public record ShardIncarnations(
   }
 
   /** Returns the promotion of the replica on {@code peer}, or throws if it must not happen. */
-  private Renewal promotion(List<Replica> replicas, ShardId shard, PeerId peer) {
+  private Renewal promotion(List<Replica> replicas, ShardId shard, PeerId peer, long arrival) {
     var inSync = replicas.stream().filter(Replica::inSync).toList();
     for (var replica : inSync) {
       if (!replica.isLost()) {
@@ -216,7 +226,7 @@ public record ShardIncarnations(
       throw new RejectedException(
           new Rejection.ShardUnavailable("this peer lacks current metadata; try again"));
     }
-    return new Renewal.Promote(inSync.stream().map(Replica::peer).toList());
+    return new Renewal.Promote(inSync.stream().map(Replica::peer).toList(), arrival);
   }
 
   private CompletionStage<Boolean> renew(

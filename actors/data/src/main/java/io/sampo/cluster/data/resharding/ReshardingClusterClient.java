@@ -1,11 +1,15 @@
 package io.sampo.cluster.data.resharding;
 
+import io.sampo.cluster.control.catalog.ArrivalRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 
 /** The cluster operations that resharding needs. Errors are reported through the futures. */
@@ -18,6 +22,11 @@ public interface ReshardingClusterClient {
 
   /** Completes when the peer has applied catalog index {@code index} and its replica is open. */
   CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index);
+
+  /**
+   * Completes when the in-sync replicas of these shards have answered an {@link ArrivalRequest}.
+   */
+  CompletionStage<Void> awaitArrivals(UUID collection, List<ShardId> shards);
 
   /** Makes the peer's replica fetch its missing operations from another replica. */
   CompletionStage<Void> pull(PeerId peer, ReplicaId replica, PeerId from);

@@ -7,9 +7,9 @@ import static io.sampo.shard.model.ReplicaState.ACTIVE;
 import static io.sampo.shard.model.ReplicaState.PARTIAL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.control.catalog.ArrivalRequest;
 import io.sampo.cluster.control.catalog.Arrivals;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.cluster.control.catalog.CatalogFixtures;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.TransferEntry;
 import io.sampo.cluster.data.hosting.ShardFolders;
@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Peer 1 starts from a volume on which a move to it is running, and learns that it has ended. */
 class ArrivalFenceTest {
@@ -49,18 +47,18 @@ class ArrivalFenceTest {
   void onlyAReportTellsAPartialCopyFromACrash() {
     var fence = start(MOVING);
 
-    fence.follow(MOVED, false);
+    fence.follow(MOVED);
     fence.check(ID, true);
     assertThat(replicas.isRolledBack(ID)).isFalse();
 
-    fence.follow(REPORTED, false);
+    fence.follow(REPORTED);
     assertThat(replicas.isRolledBack(ID)).isTrue();
   }
 
   @Test
   void missingFilesNeedNoReportAndStayKnownAfterARestart() {
     var fence = start(MOVING);
-    fence.follow(MOVED, false);
+    fence.follow(MOVED);
     assertThat(fence.advance()).as("before the replica is open").isEmpty();
 
     fence.check(ID, false);
@@ -79,19 +77,18 @@ class ArrivalFenceTest {
     assertThat(replicas.isRolledBack(ID)).isFalse();
   }
 
-  @ParameterizedTest
-  @CsvSource({"false, false, true", "true, false, false", "false, true, false"})
-  void aVolumeFromBeforeAHandOverNeedsNoReportUnlessThisProcessHasSeenThat(
-      boolean isLive, boolean wasAwaited, boolean isRolledBack) {
-    var before = CatalogFixtures.withShards(2);
-    var fence = start(before);
-    if (wasAwaited) {
-      replicas.markAwaited(ID);
-    }
+  @Test
+  void aRequestIsAnsweredOnlyByALaterReport() {
+    var request = new ArrivalRequest(COLLECTION_ID, List.of(ID.shard()), REPORTED.index());
+    var requested = committed(REPORTED, request.toCommand());
+    var fence = start(REPORTED);
 
-    fence.follow(CatalogFixtures.resharded(before, 1), isLive);
+    fence.follow(requested);
 
-    assertThat(replicas.isRolledBack(ID)).isEqualTo(isRolledBack);
+    assertThat(fence.isPending(ID)).isTrue();
+    assertThat(request.isAnsweredIn(requested)).isFalse();
+    var report = Arrivals.report(requested, SELF, Map.of(ID, requested.index()));
+    assertThat(request.isAnsweredIn(committed(requested, report))).isTrue();
   }
 
   private ArrivalFence start(CatalogState stored) {

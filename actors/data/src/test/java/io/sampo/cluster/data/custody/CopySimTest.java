@@ -21,9 +21,8 @@ class CopySimTest {
   void copiesSurviveFaultsThatReachEveryAction() {
     var counts = new TreeMap<String, Integer>();
 
-    assertThat(CopySimulation.failures(0, 50, Set.of(), false, counts)).isEmpty();
-    // Only one seed in fifty moves a copy to salvaged/.
-    assertThat(CopySimulation.failures(109, 1, Set.of(), false, counts)).isEmpty();
+    // Only a few seeds in a hundred reinstall a copy, or move one to salvaged/.
+    assertThat(CopySimulation.failures(70, 50, Set.of(), false, counts)).isEmpty();
 
     for (var action : Action.values()) {
       assertThat(counts.keySet())
@@ -38,7 +37,7 @@ class CopySimTest {
     "ALL_PEERS, 169, promoted an older copy",
     "OPERATIONS, 10, lost the last copy of a point by COVERED",
     "UNKNOWN_IS_NOT_ABSENT, 305, lost the last copy of a point by COVERED",
-    "HEIRS, 21, lost the last copy of a point by INHERITED"
+    "HEIRS, 39, lost the last copy of a point by INHERITED"
   })
   void failsOnlyWithoutTheGuard(Guard guard, long seed, String violation) {
     assertThat(failures(seed, Set.of())).isEmpty();

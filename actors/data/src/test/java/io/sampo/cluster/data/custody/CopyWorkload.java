@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.custody;
 
+import io.sampo.cluster.control.catalog.ArrivalRequest;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
@@ -280,6 +281,9 @@ final class CopyWorkload {
     if (stage.mayAbort()) {
       migrate(entry, ring(entry, shards.getFirst(), false), ring, stage.blocksWrites());
     }
+    if (stage == ReshardingStage.HANDING_OVER && !awaitArrivals(entry, resharding, ring)) {
+      return;
+    }
     var next =
         stage == ReshardingStage.MIGRATING_POINTS
             ? ReshardingStage.HANDING_OVER
@@ -289,6 +293,16 @@ final class CopyWorkload {
     cluster.commit(
         new CatalogCommand.AdvanceResharding(
             entry.uuid(), resharding.number(), resharding.since(), next));
+  }
+
+  /** Returns false if a target's replica has not reported, so that the handover is repeated. */
+  private boolean awaitArrivals(
+      CollectionEntry entry, ReshardingEntry resharding, List<ShardId> ring) {
+    var targets = resharding.up() ? resharding.shards() : ring;
+    var request = new ArrivalRequest(entry.uuid(), targets, cluster.catalog().index());
+    cluster.commit(request.toCommand());
+    cluster.peers(Status.UP).forEach(peer -> peer.fence.report());
+    return request.isAnsweredIn(cluster.catalog());
   }
 
   private void migrate(
@@ -379,11 +393,11 @@ final class CopyWorkload {
                 && copy.fault == Fault.NONE
                 && copy.record.isCurrentIn(entry, peer.self);
     if (isOpen
-        && CatalogStateMachine.decide(cluster.catalog(), peer.promotionOf(id), Long.MAX_VALUE)
+        && CatalogStateMachine.decide(cluster.catalog(), peer.promotionOf(id, 0), Long.MAX_VALUE)
             .rejection()
             .isEmpty()) {
       invariants.excuseAllBut(copy, Excuse.PROMOTION);
-      cluster.commit(peer.promotionOf(id));
+      cluster.commit(peer.promotionOf(id, 0));
     }
   }
 

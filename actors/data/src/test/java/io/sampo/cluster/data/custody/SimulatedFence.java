@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.custody;
 
+import io.sampo.cluster.control.catalog.ArrivalRequest;
 import io.sampo.cluster.control.catalog.ArrivalRules;
 import io.sampo.cluster.control.catalog.Arrivals;
 import io.sampo.cluster.control.catalog.CatalogState;
@@ -62,21 +63,11 @@ final class SimulatedFence {
 
   void follow(CatalogState before, List<CollectionChange> changes) {
     for (var change : changes) {
-      var arrivals = ArrivalRules.find(change, peer.self);
-      arrivals.forEach(this::add);
-      arrivals.keySet().stream().filter(this::hasMissedHandOver).forEach(rolledBack::add);
+      ArrivalRules.find(change, peer.self).forEach(this::add);
     }
+    ArrivalRequest.findNew(before, peer.catalog(), peer.self)
+        .forEach(id -> add(id, ArrivalRules.Change.FILLED));
     Arrivals.changed(before, peer.catalog(), peer.self).forEach(id -> check(id, true));
-  }
-
-  private boolean hasMissedHandOver(ReplicaId id) {
-    var catalog = peer.catalog();
-    return !peer.evidence().hasCaughtUp()
-        && catalog.stateAt(peer.self, id).filter(ReplicaState::isActive).isPresent()
-        && peer.stored
-            .collection(id.collection())
-            .filter(entry -> ArrivalRules.hasMissedHandOver(entry, catalog.require(id), id.shard()))
-            .isPresent();
   }
 
   private void add(ReplicaId id, ArrivalRules.Change change) {

@@ -34,7 +34,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -255,28 +254,12 @@ final class SimulatedPeer {
       if (state.isPresent()) {
         copy.record = copy.record.assignedIn(catalog().require(id), state.get());
       } else if (copy.record.isInSyncIn(basis, self) && !fence.isRolledBack(id)) {
-        var content = contentOfDeparted(basis.require(id), id.shard());
-        copy.record =
-            copy.record.withContent(content).withReason(Reason.DEPARTED, catalog().index());
+        copy.record = copy.record.departedFrom(basis.require(id), catalog().index());
       }
     }
     if (evidence().hasCaughtUp() && !changes.isEmpty()) {
       reconcile();
     }
-  }
-
-  /** The target of a resharding has the content of the new ring only after the handover. */
-  private static ShardContent contentOfDeparted(CollectionEntry entry, ShardId shard) {
-    var content = ShardContent.of(entry, shard);
-    var resharding = entry.resharding();
-    if (resharding == null
-        || !resharding.stage().mayAbort()
-        || !Objects.equals(resharding.key(), entry.keyOf(shard).orElse(null))
-        || resharding.up() != resharding.changes(shard.value())) {
-      return content;
-    }
-    int change = resharding.up() ? resharding.shards().size() : -resharding.shards().size();
-    return new ShardContent(content.incarnation(), content.ringSize() - change);
   }
 
   /** {@link ReshardingCopier}. */
@@ -485,7 +468,8 @@ final class SimulatedPeer {
             || status != Status.UP
             || !cluster.hasLeader();
     facts =
-        facts.retained(isInWindow && (copy.place == Place.RESHARDED || copy.record.ringSize() > 0));
+        facts.retained(
+            isInWindow && (copy.place == Place.RESHARDED || copy.record.ringSize() != 0));
     var rule = CopyRules.decide(facts);
     if (rule != copy.rule && !rule.action().vacates()) {
       fire(rule, copy, facts);
@@ -550,15 +534,16 @@ final class SimulatedPeer {
 
   /** {@link Repairs#promote}. */
   private void promote(SimulatedCopy copy) {
-    if (status == Status.UP && cluster.commit(promotionOf(copy.id()))) {
+    copy.record = copy.record.withArrival(catalog().index());
+    if (status == Status.UP && cluster.commit(promotionOf(copy.id(), catalog().index()))) {
       cluster.invariants.checkNewest(copy);
     }
   }
 
-  ReviveShard promotionOf(ReplicaId id) {
+  ReviveShard promotionOf(ReplicaId id, long arrival) {
     var lost = catalog().require(id).holders(id.shard(), IncarnationRules::isInSync).toList();
     return new ReviveShard(
-        id.collection(), id.shard(), self, new ReviveShard.Renewal.Promote(lost));
+        id.collection(), id.shard(), self, new ReviveShard.Renewal.Promote(lost, arrival));
   }
 
   /** {@link Repairs#reinstall}. */

@@ -190,7 +190,8 @@ class MembershipServiceTest {
         new UUID(6, token),
         PeerProtocolVersions.CURRENT,
         null,
-        List.of());
+        List.of(),
+        false);
   }
 
   /** Gives up after four attempts, however slow: each reading of its clock takes a second. */
@@ -217,7 +218,7 @@ class MembershipServiceTest {
   private @Nullable String joinWithProtocol(int protocol, long peer, String uri) {
     var request =
         new MembershipMessages.JoinRequest(
-            peer, uri, "1.19.0", null, new UUID(7, peer), protocol, null, List.of());
+            peer, uri, "1.19.0", null, new UUID(7, peer), protocol, null, List.of(), false);
     var reply =
         there
             .network()

@@ -1,6 +1,5 @@
 package io.sampo.cluster.placement.resharding;
 
-import io.sampo.cluster.control.catalog.ArrivalRules;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
@@ -62,7 +61,7 @@ import org.slf4j.LoggerFactory;
 /// 2. **Handing over.** Writes to moving points wait. It may assume that the targets are open, and
 ///    lack only recent changes. It gathers, marks the sources' and targets' replicas Dead that do
 ///    not respond, and migrates. If that fails or takes over 4 s, the job returns to stage 1, which
-///    lets writes go on.
+///    lets writes go on. Last, the targets report the arrival of their points.
 /// 3. **Read ring committed.** Reads use the new ring, and writes still wait. It may assume that
 ///    the targets have every write to a moving point that an in-sync replica had. It only waits, so
 ///    that no live peer reads from a source once writes go to the targets.
@@ -81,8 +80,8 @@ import org.slf4j.LoggerFactory;
 /// - Every step is idempotent, and the commit of an outdated attempt advances nothing. So an
 ///   attempt may fail anywhere, and may overlap with its successor.
 /// - Points migrate only out of sources, and never in stages 3 and 5.
-/// - A target's replica stays in sync beyond stage 2 only if its peer has applied that stage. So a
-///   volume from before it is {@linkplain ArrivalRules#hasMissedHandOver known} to lack points.
+/// - Reads switch only after the targets' reports, so every catalog with the new ring recognizes a
+///   volume from before the handover as rolled back.
 /// - Points are deleted only in stages 4 and 5, which no other stage follows. So the ring by which
 ///   they are deleted is final.
 /// - A source's points are deleted only after the writes of all its replicas, except a listener's,
@@ -275,6 +274,7 @@ final class ReshardingStageRunner {
                     rings.sourceShards(),
                     sourceShard -> gather(sourceShard).thenCompose(_ -> migrateFrom(sourceShard))));
     return port.within(HAND_OVER_TIMEOUT, given)
+        .thenCompose(_ -> port.awaitArrivals(entry.uuid(), rings.targetShards()))
         .thenCompose(_ -> advance(ReshardingStage.READ_HASH_RING_COMMITTED));
   }
 

@@ -81,6 +81,11 @@ class ReshardingStageRunnerTest {
     }
 
     @Override
+    public CompletionStage<Void> awaitArrivals(UUID collection, List<ShardId> shards) {
+      return note("%s have reported".formatted(shards));
+    }
+
+    @Override
     public CompletionStage<Void> awaitCatalogOnAll(long index) {
       return note("all know " + index);
     }
@@ -193,6 +198,7 @@ class ReshardingStageRunnerTest {
             "1 gives from 0",
             "2 knows 4",
             "2 gives from 1",
+            "[2] have reported",
             "ReadHashRingCommitted");
     assertThat(work()).containsExactly("all know 5", "WriteHashRingCommitted");
     assertThat(work())

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.remote.client;
 
+import io.sampo.cluster.control.catalog.ArrivalRequest;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -7,6 +8,7 @@ import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.resharding.ReshardingClusterClient;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
@@ -14,8 +16,11 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -61,6 +66,17 @@ public final class PeerReshardingClient implements ReshardingClusterClient {
   @Override
   public CompletionStage<Void> awaitCatalogOn(PeerId peer, ReplicaId replica, long index) {
     return ask(peer, replica, new ReplicationRequest.AwaitCatalog(index));
+  }
+
+  /** A sole peer reports no arrivals, and one of the previous release knows no such request. */
+  @Override
+  public CompletionStage<Void> awaitArrivals(UUID collection, List<ShardId> shards) {
+    if (others.known().size() == 1 || !commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_7)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    var request = new ArrivalRequest(collection, shards, catalog.state().index());
+    return commit(request.toCommand())
+        .thenCompose(_ -> catalog.await(request::isAnsweredIn, COMMIT_TIMEOUT));
   }
 
   @Override

@@ -105,7 +105,6 @@ record ReplicationHandler(
   /** A Partial replica must be open, because the resharding activates it next. */
   private CompletionStage<Void> opened(ReplicaId id) {
     var state = catalog.state().stateAt(replication.sets().self(), id);
-    state.ifPresent(_ -> replicas.registry().markAwaited(id));
     return state.equals(Optional.of(ReplicaState.PARTIAL))
         ? replicas.requireOpened(id)
         : replicas.openedOrDamaged(id);
