@@ -43,7 +43,8 @@ public final class ReceiptCodec {
   }
 
   public static List<Receipt> read(byte[] bytes) {
-    return readAll(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
+    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    return readEach(in, in.getInt());
   }
 
   public static void putTag(ByteBuffer out, WriteTag tag) {
@@ -88,10 +89,6 @@ public final class ReceiptCodec {
       putPoint(out, receipt.effect().missing());
       out.putLong(receipt.millis());
     }
-  }
-
-  static List<Receipt> readAll(ByteBuffer in) {
-    return readEach(in, in.getInt());
   }
 
   private static List<Receipt> readEach(ByteBuffer in, int count) {

@@ -1,5 +1,6 @@
 package io.sampo.shard.codec;
 
+import io.sampo.runtime.ByteReader;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaEvent.Adopted;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
@@ -77,7 +78,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
           buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation);
       case Adopted(var operation, var versionVector, var latestHlt) -> {
         buffer.order(ByteOrder.LITTLE_ENDIAN).putLong(operation).putLong(latestHlt);
-        VersionVectorCodec.put(buffer, versionVector);
+        buffer.put(VersionVectorCodec.write(versionVector));
       }
     }
   }
@@ -107,7 +108,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
         buffer.order(ByteOrder.LITTLE_ENDIAN);
         long operation = buffer.getLong();
         long latestHlt = buffer.getLong();
-        yield new Adopted(operation, VersionVectorCodec.read(buffer), latestHlt);
+        yield new Adopted(operation, VersionVectorCodec.read(new ByteReader(buffer)), latestHlt);
       }
       case RESTARTED_EMPTY -> new RestartedEmpty(buffer.order(ByteOrder.LITTLE_ENDIAN).getLong());
       default -> throw new IllegalArgumentException("unknown kind of replica event: " + manifest);

@@ -1,5 +1,7 @@
 package io.sampo.shard.codec;
 
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.model.Receipt;
 import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaFsmState;
@@ -9,8 +11,6 @@ import io.sampo.shard.model.VersionToWalOffsetIndex;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -25,37 +25,19 @@ public final class ReplicaStateCodec {
    */
   private static final byte WITHOUT_GAPS = 1;
 
-  private static final int HEAD_BYTES = 1 + 1 + 8 + 8;
-
   private ReplicaStateCodec() {}
 
   public static byte[] write(ReplicaFsmState replica) {
     var coverage = replica.coverage();
-    int size =
-        HEAD_BYTES
-            + VersionVectorCodec.size(replica.versionVector())
-            + VersionVectorCodec.size(coverage.merged())
-            + Integer.BYTES;
-    for (var mark : coverage.marks()) {
-      size += Long.BYTES + VersionVectorCodec.size(mark.versionVector());
-    }
+    var out = ByteWriter.littleEndian().int8(VERSION).int8(replica.state().code());
+    out.int64(replica.lastOperation()).int64(replica.latestHlt());
+    VersionVectorCodec.put(out, replica.versionVector());
+    VersionVectorCodec.put(out, coverage.merged());
+    out.list(
+        coverage.marks(),
+        mark -> VersionVectorCodec.put(out.int64(mark.operation()), mark.versionVector()));
     var receipts = replica.receipts().toList();
-    var trailer = receipts.isEmpty() ? new byte[0] : ReceiptCodec.write(receipts);
-    var buffer =
-        ByteBuffer.allocate(size + trailer.length)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .put(VERSION)
-            .put(replica.state().code())
-            .putLong(replica.lastOperation())
-            .putLong(replica.latestHlt());
-    VersionVectorCodec.put(buffer, replica.versionVector());
-    VersionVectorCodec.put(buffer, coverage.merged());
-    buffer.putInt(coverage.marks().size());
-    for (var mark : coverage.marks()) {
-      buffer.putLong(mark.operation());
-      VersionVectorCodec.put(buffer, mark.versionVector());
-    }
-    return buffer.put(trailer).array();
+    return (receipts.isEmpty() ? out : out.raw(ReceiptCodec.write(receipts))).toBytes();
   }
 
   /** Returns true if the FSM state stored in a shard snapshot is usable for a restore. */
@@ -95,29 +77,27 @@ public final class ReplicaStateCodec {
     if (bytes.length == 0) {
       return ReplicaFsmState.NEW;
     }
-    var buffer = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    byte version = buffer.get();
+    var in = ByteReader.littleEndian(bytes);
+    byte version = in.int8();
     if (version != VERSION && version != WITHOUT_GAPS) {
       throw new IllegalStateException("replica state of version " + version + " is not known");
     }
-    var state = ReplicaState.ofCode(buffer.get());
-    long lastOperation = buffer.getLong();
-    long latestHlt = buffer.getLong();
+    var state = ReplicaState.ofCode(in.int8());
+    long lastOperation = in.int64();
+    long latestHlt = in.int64();
     if (version == WITHOUT_GAPS) {
-      var versionVector = withoutGaps(buffer);
+      var versionVector = withoutGaps(in);
       var coverage =
           new VersionToWalOffsetIndex(
               List.of(new VersionToWalOffsetIndex.Checkpoint(lastOperation, versionVector)),
               VersionVector.NONE);
       return new ReplicaFsmState(state, versionVector, latestHlt, lastOperation, coverage);
     }
-    var versionVector = VersionVectorCodec.read(buffer);
-    var merged = VersionVectorCodec.read(buffer);
+    var versionVector = VersionVectorCodec.read(in);
+    var merged = VersionVectorCodec.read(in);
     var marks = new ArrayList<VersionToWalOffsetIndex.Checkpoint>();
-    for (int left = buffer.getInt(); left > 0; left--) {
-      marks.add(
-          new VersionToWalOffsetIndex.Checkpoint(
-              buffer.getLong(), VersionVectorCodec.read(buffer)));
+    for (int left = in.int32(); left > 0; left--) {
+      marks.add(new VersionToWalOffsetIndex.Checkpoint(in.int64(), VersionVectorCodec.read(in)));
     }
     return new ReplicaFsmState(
         state,
@@ -125,14 +105,14 @@ public final class ReplicaStateCodec {
         latestHlt,
         lastOperation,
         new VersionToWalOffsetIndex(marks, merged),
-        buffer.hasRemaining() ? Receipts.NONE.with(ReceiptCodec.readAll(buffer)) : Receipts.NONE);
+        in.hasRemaining() ? Receipts.NONE.with(ReceiptCodec.read(in.rest())) : Receipts.NONE);
   }
 
-  private static VersionVector withoutGaps(ByteBuffer buffer) {
+  private static VersionVector withoutGaps(ByteReader in) {
     var clocks = new HashMap<Clock, SequenceNumberSet>();
-    for (int left = buffer.getInt(); left > 0; left--) {
-      var clock = new Clock(new PeerId(buffer.getLong()), buffer.getInt());
-      clocks.put(clock, SequenceNumberSet.upTo(buffer.getLong()));
+    for (int left = in.int32(); left > 0; left--) {
+      var clock = new Clock(new PeerId(in.int64()), in.int32());
+      clocks.put(clock, SequenceNumberSet.upTo(in.int64()));
     }
     return new VersionVector(clocks);
   }

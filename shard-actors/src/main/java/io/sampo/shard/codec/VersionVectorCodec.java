@@ -1,11 +1,11 @@
 package io.sampo.shard.codec;
 
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.VersionVector.Clock;
 import io.sampo.storage.model.PeerId;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,46 +15,33 @@ public final class VersionVectorCodec {
   private VersionVectorCodec() {}
 
   public static byte[] write(VersionVector versionVector) {
-    var buffer = ByteBuffer.allocate(size(versionVector)).order(ByteOrder.LITTLE_ENDIAN);
-    put(buffer, versionVector);
-    return buffer.array();
+    var out = ByteWriter.littleEndian();
+    put(out, versionVector);
+    return out.toBytes();
   }
 
   public static VersionVector read(byte[] bytes) {
-    return read(ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN));
+    return read(ByteReader.littleEndian(bytes));
   }
 
-  /** Returns the number of bytes that {@link #put} writes. */
-  public static int size(VersionVector versionVector) {
-    int size = Integer.BYTES;
-    for (var ticks : versionVector.clocks().values()) {
-      size += 8 + 4 + 8 + 4 + 16 * ticks.beyond().size();
-    }
-    return size;
-  }
-
-  public static void put(ByteBuffer buffer, VersionVector versionVector) {
-    buffer.putInt(versionVector.clocks().size());
+  public static void put(ByteWriter out, VersionVector versionVector) {
+    out.int32(versionVector.clocks().size());
     versionVector
         .clocks()
         .forEach((clock, ticks) -> {
-          buffer
-              .putLong(clock.peer().value())
-              .putInt(clock.number())
-              .putLong(ticks.upTo())
-              .putInt(ticks.beyond().size());
-          ticks.beyond().forEach(run -> buffer.putLong(run.from()).putLong(run.to()));
+          out.int64(clock.peer().value()).int32(clock.number()).int64(ticks.upTo());
+          out.list(ticks.beyond(), run -> out.int64(run.from()).int64(run.to()));
         });
   }
 
-  public static VersionVector read(ByteBuffer buffer) {
+  public static VersionVector read(ByteReader in) {
     var clocks = new HashMap<Clock, SequenceNumberSet>();
-    for (int left = buffer.getInt(); left > 0; left--) {
-      var clock = new Clock(new PeerId(buffer.getLong()), buffer.getInt());
-      long upTo = buffer.getLong();
+    for (int left = in.int32(); left > 0; left--) {
+      var clock = new Clock(new PeerId(in.int64()), in.int32());
+      long upTo = in.int64();
       List<SequenceNumberSet.Run> beyond = new ArrayList<>();
-      for (int runs = buffer.getInt(); runs > 0; runs--) {
-        beyond.add(new SequenceNumberSet.Run(buffer.getLong(), buffer.getLong()));
+      for (int runs = in.int32(); runs > 0; runs--) {
+        beyond.add(new SequenceNumberSet.Run(in.int64(), in.int64()));
       }
       clocks.put(clock, new SequenceNumberSet(upTo, beyond));
     }

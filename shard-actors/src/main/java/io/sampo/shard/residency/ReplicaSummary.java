@@ -1,5 +1,7 @@
 package io.sampo.shard.residency;
 
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
@@ -19,10 +21,8 @@ import io.sampo.storage.shard.ShardStats.Tombstones;
 import io.sampo.storage.shard.ShardStatusAndSize;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -52,9 +52,6 @@ public record ReplicaSummary(
   private static final byte FORMAT = 3;
   private static final byte FORMAT_WITHOUT_TOMBSTONES = 2;
   private static final byte FORMAT_WITHOUT_SCHEMA = 1;
-
-  /** Covers the fields of a fixed size. */
-  private static final int HEADER_BYTES = 128;
 
   static ReplicaSummary of(
       ReplicaFsmState state,
@@ -146,59 +143,44 @@ public record ReplicaSummary(
   }
 
   public byte[] encode(ReplicaId id, long incarnation) {
-    var vector = position.versionVector();
-    var out =
-        ByteBuffer.allocate(
-                HEADER_BYTES
-                    + VersionVectorCodec.size(vector)
-                    + encodedSchema.length
-                    + details.length)
-            .order(ByteOrder.LITTLE_ENDIAN);
-    out.putInt(0)
-        .put(FORMAT)
-        .putLong(id.collection().getMostSignificantBits())
-        .putLong(id.collection().getLeastSignificantBits())
-        .putLong(incarnation);
-    out.putLong(lastOperation).putLong(position.latestHlt());
-    VersionVectorCodec.put(out, vector);
-    out.putLong(earliestDatetimeMicros);
-    ShardStatsCodec.putText(out, size.status().name());
-    out.putLong(size.points()).putLong(size.bytes());
-    out.putLong(tombstones.count()).putLong(tombstones.diskBytes());
-    out.putLong(settings).putInt(encodedSchema.length).put(encodedSchema).put(details);
-    var bytes = Arrays.copyOf(out.array(), out.position());
+    var out = ByteWriter.littleEndian();
+    out.int32(0).int8(FORMAT).uuid(id.collection()).int64(incarnation);
+    out.int64(lastOperation).int64(position.latestHlt());
+    VersionVectorCodec.put(out, position.versionVector());
+    out.int64(earliestDatetimeMicros);
+    out.text(size.status().name());
+    out.int64(size.points()).int64(size.bytes());
+    out.int64(tombstones.count()).int64(tombstones.diskBytes());
+    out.int64(settings).block(encodedSchema).raw(details);
+    var bytes = out.toBytes();
     ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(checksum(bytes));
     return bytes;
   }
 
   /** Returns empty if the bytes are torn, of another format, or of another collection. */
   public static Optional<Stored> decode(ReplicaId id, byte[] bytes) {
-    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    if (bytes.length <= Integer.BYTES || in.getInt() != checksum(bytes)) {
+    var in = ByteReader.littleEndian(bytes);
+    if (bytes.length <= Integer.BYTES || in.int32() != checksum(bytes)) {
       return Optional.empty();
     }
-    byte format = in.get();
-    if (format < FORMAT_WITHOUT_SCHEMA
-        || format > FORMAT
-        || !new UUID(in.getLong(), in.getLong()).equals(id.collection())) {
+    byte format = in.int8();
+    if (format < FORMAT_WITHOUT_SCHEMA || format > FORMAT || !in.uuid().equals(id.collection())) {
       return Optional.empty();
     }
-    long incarnation = in.getLong();
-    long lastOperation = in.getLong();
-    long latestHlt = in.getLong();
+    long incarnation = in.int64();
+    long lastOperation = in.int64();
+    long latestHlt = in.int64();
     var position = new ReplicaPosition(VersionVectorCodec.read(in), latestHlt);
-    long earliest = in.getLong();
+    long earliest = in.int64();
     var size =
-        new ShardStatusAndSize(
-            CollectionInfo.Status.valueOf(ShardStatsCodec.getText(in)), in.getLong(), in.getLong());
+        new ShardStatusAndSize(CollectionInfo.Status.valueOf(in.text()), in.int64(), in.int64());
     var tombstones =
         format > FORMAT_WITHOUT_TOMBSTONES
-            ? new Tombstones(in.getLong(), in.getLong())
+            ? new Tombstones(in.int64(), in.int64())
             : Tombstones.NONE;
-    long settings = format > FORMAT_WITHOUT_SCHEMA ? in.getLong() : SettingsHash.UNKNOWN;
-    var schema = new byte[format > FORMAT_WITHOUT_SCHEMA ? in.getInt() : 0];
-    in.get(schema);
-    var details = Arrays.copyOfRange(bytes, in.position(), bytes.length);
+    long settings = format > FORMAT_WITHOUT_SCHEMA ? in.int64() : SettingsHash.UNKNOWN;
+    var schema = format > FORMAT_WITHOUT_SCHEMA ? in.block() : new byte[0];
+    var details = in.rest();
     return Optional.of(
         new Stored(
             new ReplicaSummary(

@@ -1,5 +1,7 @@
 package io.sampo.cluster.raft;
 
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -99,16 +101,12 @@ public record LogHistory(List<Tenure> tenures, long end) {
   }
 
   ByteWriter writeTo(ByteWriter out) {
-    out.int32(tenures.size());
-    tenures.forEach(tenure -> out.int64(tenure.start).int32(tenure.term).int64(tenure.id));
+    out.list(tenures, tenure -> out.int64(tenure.start).int32(tenure.term).int64(tenure.id));
     return out.int64(end);
   }
 
   static LogHistory readFrom(ByteReader in) {
-    var tenures = new ArrayList<Tenure>();
-    for (int left = in.size(TENURE_BYTES); left > 0; left--) {
-      tenures.add(new Tenure(in.count(), in.term(), in.int64()));
-    }
+    var tenures = in.list(TENURE_BYTES, () -> new Tenure(in.count(), in.count32(), in.int64()));
     return new LogHistory(tenures, in.count());
   }
 }

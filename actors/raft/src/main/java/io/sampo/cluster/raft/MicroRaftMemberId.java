@@ -12,4 +12,13 @@ record MicroRaftMemberId(MemberId member) implements RaftEndpoint {
   static MemberId member(RaftEndpoint endpoint) {
     return ((MicroRaftMemberId) endpoint).member;
   }
+
+  /** Returns the number that encodes an endpoint. */
+  static long number(RaftEndpoint endpoint) {
+    return member(endpoint).value();
+  }
+
+  static RaftEndpoint of(long number) {
+    return new MicroRaftMemberId(new MemberId(number));
+  }
 }

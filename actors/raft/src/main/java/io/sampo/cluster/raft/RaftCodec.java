@@ -2,7 +2,6 @@ package io.sampo.cluster.raft;
 
 import static io.sampo.cluster.raft.RaftEntryAndSnapshotCodec.MODELS;
 
-import io.microraft.model.log.LogEntry;
 import io.microraft.model.message.AppendEntriesFailureResponse;
 import io.microraft.model.message.AppendEntriesRequest;
 import io.microraft.model.message.AppendEntriesSuccessResponse;
@@ -14,9 +13,10 @@ import io.microraft.model.message.RaftMessage;
 import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.microraft.model.message.VoteResponse;
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import java.nio.BufferUnderflowException;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -67,15 +67,12 @@ final class RaftCodec {
   /** Encodes a message. A response has no history. */
   byte[] encode(MemberId to, RaftMessage message, @Nullable LogHistory history) {
     var out = new ByteWriter();
-    out.int8(history == null ? VERSION : VERSION_WITH_HISTORY)
-        .int64(cluster.getMostSignificantBits())
-        .int64(cluster.getLeastSignificantBits())
-        .int64(to.value());
+    out.int8(history == null ? VERSION : VERSION_WITH_HISTORY).uuid(cluster).int64(to.value());
     switch (message) {
       case AppendEntriesRequest m -> {
         head(out, APPEND, m).int32(m.getPreviousLogTerm()).int64(m.getPreviousLogIndex());
-        out.int64(m.getCommitIndex()).int32(m.getLogEntries().size());
-        m.getLogEntries().forEach(entry -> RaftEntryAndSnapshotCodec.write(out, entry));
+        out.int64(m.getCommitIndex());
+        out.list(m.getLogEntries(), entry -> RaftEntryAndSnapshotCodec.write(out, entry));
         out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
       }
       case AppendEntriesSuccessResponse m ->
@@ -121,7 +118,9 @@ final class RaftCodec {
   }
 
   private static ByteWriter head(ByteWriter out, int kind, RaftMessage message) {
-    return out.int8(kind).member(message.getSender()).int32(message.getTerm());
+    return out.int8(kind)
+        .int64(MicroRaftMemberId.number(message.getSender()))
+        .int32(message.getTerm());
   }
 
   private static void snapshot(ByteWriter out, InstallSnapshotRequest m) {
@@ -134,7 +133,7 @@ final class RaftCodec {
     if (chunk != null) {
       RaftEntryAndSnapshotCodec.write(out, chunk);
     }
-    out.members(m.getSnapshottedMembers());
+    RaftEntryAndSnapshotCodec.write(out, m.getSnapshottedMembers());
     RaftEntryAndSnapshotCodec.write(out, m.getGroupMembersView());
     out.int64(m.getQuerySequenceNumber()).int64(m.getFlowControlSequenceNumber());
   }
@@ -143,11 +142,11 @@ final class RaftCodec {
   Incoming decode(byte[] bytes) {
     try {
       var in = new ByteReader(bytes);
-      var version = in.int8();
+      int version = in.int8();
       if (version != VERSION && version != VERSION_WITH_HISTORY) {
         return new Incoming.Damaged("version " + version);
       }
-      var from = new UUID(in.int64(), in.int64());
+      var from = in.uuid();
       if (!from.equals(cluster) || in.int64() != self.value()) {
         return new Incoming.Foreign();
       }
@@ -163,9 +162,9 @@ final class RaftCodec {
   }
 
   private static RaftMessage message(ByteReader in) {
-    var kind = in.int8();
-    var sender = in.member();
-    var term = in.term();
+    int kind = in.int8();
+    var sender = MicroRaftMemberId.of(in.int64());
+    var term = in.count32();
     return switch (kind) {
       case APPEND ->
           MODELS
@@ -173,10 +172,10 @@ final class RaftCodec {
               .setGroupId(GROUP)
               .setSender(sender)
               .setTerm(term)
-              .setPreviousLogTerm(in.term())
+              .setPreviousLogTerm(in.count32())
               .setPreviousLogIndex(in.count())
               .setCommitIndex(in.count())
-              .setLogEntries(entries(in))
+              .setLogEntries(in.list(MIN_ENTRY_BYTES, () -> RaftEntryAndSnapshotCodec.entry(in)))
               .setQuerySequenceNumber(in.count())
               .setFlowControlSequenceNumber(in.count())
               .build();
@@ -207,11 +206,11 @@ final class RaftCodec {
               .setSender(sender)
               .setTerm(term)
               .setSenderLeader(in.flag())
-              .setSnapshotTerm(in.term())
+              .setSnapshotTerm(in.count32())
               .setSnapshotIndex(in.count())
               .setTotalSnapshotChunkCount(in.int32())
               .setSnapshotChunk(in.flag() ? RaftEntryAndSnapshotCodec.chunk(in) : null)
-              .setSnapshottedMembers(in.members())
+              .setSnapshottedMembers(RaftEntryAndSnapshotCodec.members(in))
               .setGroupMembersView(RaftEntryAndSnapshotCodec.view(in))
               .setQuerySequenceNumber(in.count())
               .setFlowControlSequenceNumber(in.count())
@@ -233,7 +232,7 @@ final class RaftCodec {
               .setGroupId(GROUP)
               .setSender(sender)
               .setTerm(term)
-              .setLastLogTerm(in.term())
+              .setLastLogTerm(in.count32())
               .setLastLogIndex(in.count())
               .build();
       case PRE_VOTED ->
@@ -250,7 +249,7 @@ final class RaftCodec {
               .setGroupId(GROUP)
               .setSender(sender)
               .setTerm(term)
-              .setLastLogTerm(in.term())
+              .setLastLogTerm(in.count32())
               .setLastLogIndex(in.count())
               .build();
       case VOTE ->
@@ -259,7 +258,7 @@ final class RaftCodec {
               .setGroupId(GROUP)
               .setSender(sender)
               .setTerm(term)
-              .setLastLogTerm(in.term())
+              .setLastLogTerm(in.count32())
               .setLastLogIndex(in.count())
               .setSticky(in.flag())
               .build();
@@ -282,14 +281,5 @@ final class RaftCodec {
       tenures.add(new LogHistory.Tenure(start, (int) in.varint(Integer.MAX_VALUE), in.int64()));
     }
     return new LogHistory(tenures, in.varint(Long.MAX_VALUE));
-  }
-
-  private static List<LogEntry> entries(ByteReader in) {
-    var size = in.size(MIN_ENTRY_BYTES);
-    var entries = new ArrayList<LogEntry>(size);
-    for (var i = 0; i < size; i++) {
-      entries.add(RaftEntryAndSnapshotCodec.entry(in));
-    }
-    return entries;
   }
 }

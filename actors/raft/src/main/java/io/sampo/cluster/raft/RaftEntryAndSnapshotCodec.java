@@ -1,11 +1,16 @@
 package io.sampo.cluster.raft;
 
 import io.microraft.MembershipChangeMode;
+import io.microraft.RaftEndpoint;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.impl.DefaultRaftModelFactory;
 import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
+import java.util.Collection;
+import java.util.List;
 
 /**
  * Binary encoding of the structures shared by Raft messages and the log store.
@@ -44,7 +49,7 @@ final class RaftEntryAndSnapshotCodec {
     return MODELS
         .createLogEntryBuilder()
         .setIndex(in.count())
-        .setTerm(in.term())
+        .setTerm(in.count32())
         .setOperation(operation(in))
         .build();
   }
@@ -52,12 +57,11 @@ final class RaftEntryAndSnapshotCodec {
   private static void operation(ByteWriter out, Object operation) {
     switch (operation) {
       case byte[] bytes -> out.int8(OPERATION).block(bytes);
-      case UpdateRaftGroupMembersOp change ->
-          out.int8(MEMBERS)
-              .members(change.getMembers())
-              .members(change.getVotingMembers())
-              .member(change.getEndpoint())
-              .int8(code(change.getMode()));
+      case UpdateRaftGroupMembersOp change -> {
+        write(out.int8(MEMBERS), change.getMembers());
+        write(out, change.getVotingMembers());
+        out.int64(MicroRaftMemberId.number(change.getEndpoint())).int8(code(change.getMode()));
+      }
       case NoOpEntry entry when entry.equals(NoOpEntry.ENTRY) -> out.int8(NEW_TERM);
       case NoOpEntry(var tenure) -> out.int8(NEW_TENURE).int64(tenure);
       default -> throw new IllegalArgumentException("no operation: " + operation);
@@ -70,9 +74,9 @@ final class RaftEntryAndSnapshotCodec {
       case MEMBERS ->
           MODELS
               .createUpdateRaftGroupMembersOpBuilder()
-              .setMembers(in.members())
-              .setVotingMembers(in.members())
-              .setEndpoint(in.member())
+              .setMembers(members(in))
+              .setVotingMembers(members(in))
+              .setEndpoint(MicroRaftMemberId.of(in.int64()))
               .setMode(mode(in.int8()))
               .build();
       case NEW_TERM -> NoOpEntry.ENTRY;
@@ -98,16 +102,25 @@ final class RaftEntryAndSnapshotCodec {
     };
   }
 
+  static void write(ByteWriter out, Collection<RaftEndpoint> members) {
+    out.list(members, member -> out.int64(MicroRaftMemberId.number(member)));
+  }
+
+  static List<RaftEndpoint> members(ByteReader in) {
+    return in.list(Long.BYTES, () -> MicroRaftMemberId.of(in.int64()));
+  }
+
   static void write(ByteWriter out, RaftGroupMembersView view) {
-    out.int64(view.getLogIndex()).members(view.getMembers()).members(view.getVotingMembers());
+    write(out.int64(view.getLogIndex()), view.getMembers());
+    write(out, view.getVotingMembers());
   }
 
   static RaftGroupMembersView view(ByteReader in) {
     return MODELS
         .createRaftGroupMembersViewBuilder()
         .setLogIndex(in.count())
-        .setMembers(in.members())
-        .setVotingMembers(in.members())
+        .setMembers(members(in))
+        .setVotingMembers(members(in))
         .build();
   }
 
@@ -124,7 +137,7 @@ final class RaftEntryAndSnapshotCodec {
     return MODELS
         .createSnapshotChunkBuilder()
         .setIndex(in.count())
-        .setTerm(in.term())
+        .setTerm(in.count32())
         .setSnapshotChunkIndex(in.int32())
         .setSnapshotChunkCount(in.int32())
         .setGroupMembersView(view(in))

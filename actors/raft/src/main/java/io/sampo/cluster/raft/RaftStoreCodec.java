@@ -7,6 +7,8 @@ import io.microraft.model.log.LogEntry;
 import io.microraft.model.log.RaftGroupMembersView;
 import io.microraft.model.log.SnapshotChunk;
 import io.microraft.model.persistence.RaftTermPersistentState;
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.util.Collection;
 import java.util.UUID;
@@ -34,11 +36,7 @@ final class RaftStoreCodec {
   }
 
   static byte[] identity(MemberId self, UUID cluster) {
-    return writer()
-        .int64(self.value())
-        .int64(cluster.getMostSignificantBits())
-        .int64(cluster.getLeastSignificantBits())
-        .toBytes();
+    return writer().int64(self.value()).uuid(cluster).toBytes();
   }
 
   static byte[] voting(boolean votes) {
@@ -63,7 +61,10 @@ final class RaftStoreCodec {
   }
 
   static byte[] term(int term, @Nullable RaftEndpoint votedFor) {
-    return writer().int32(term).member(votedFor).toBytes();
+    return writer()
+        .int32(term)
+        .int64(votedFor == null ? 0 : MicroRaftMemberId.number(votedFor))
+        .toBytes();
   }
 
   /** Reads the stored term and vote. The term is 0 for a learner that no leader has contacted. */
@@ -74,7 +75,9 @@ final class RaftStoreCodec {
       return term.setTerm(0).build();
     }
     var in = reader(value);
-    return term.setTerm(in.term()).setVotedFor(in.memberOrNull()).build();
+    term.setTerm(in.count32());
+    long votedFor = in.int64();
+    return term.setVotedFor(votedFor == 0 ? null : MicroRaftMemberId.of(votedFor)).build();
   }
 
   static byte[] history(LogHistory history) {

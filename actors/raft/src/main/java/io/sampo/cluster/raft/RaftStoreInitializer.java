@@ -21,8 +21,7 @@ public final class RaftStoreInitializer {
   public static Optional<RaftStartMode.Restored> storedMember(KeyValueStore store) {
     return Optional.ofNullable(store.get(RaftStoreKeys.identity()))
         .map(RaftStoreCodec::reader)
-        .map(in ->
-            new RaftStartMode.Restored(new MemberId(in.int64()), new UUID(in.int64(), in.int64())));
+        .map(in -> new RaftStartMode.Restored(new MemberId(in.int64()), in.uuid()));
   }
 
   /** Returns the history of the entries that the state machine has applied, up to its index. */

@@ -1,6 +1,8 @@
 package io.sampo.cluster.raft;
 
 import io.microraft.statemachine.StateMachine;
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -19,6 +19,7 @@ import io.microraft.model.message.TriggerLeaderElectionRequest;
 import io.microraft.model.message.VoteRequest;
 import io.sampo.cluster.raft.ConsensusException.Kind;
 import io.sampo.cluster.raft.CrashingDisk.InjectedWriteResult;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.model.PeerId;
 import java.nio.ByteBuffer;

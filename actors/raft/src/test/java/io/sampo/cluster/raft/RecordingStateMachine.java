@@ -1,5 +1,6 @@
 package io.sampo.cluster.raft;
 
+import io.sampo.runtime.ByteWriter;
 import io.sampo.storage.keyvalue.KeyValueBatch;
 import io.sampo.storage.keyvalue.KeyValueStore;
 import java.nio.ByteBuffer;

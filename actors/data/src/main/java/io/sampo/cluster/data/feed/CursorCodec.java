@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.feed;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.codec.VersionVectorCodec;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.hash.Crc32c;
@@ -10,13 +10,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.EOFException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Base64;
@@ -25,7 +18,8 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes cursors as Base64 of a format byte, their fields and a CRC32C. */
@@ -49,29 +43,16 @@ final class CursorCodec {
   /** The flag of a cursor with a vector version. */
   private static final int HAS_VECTOR_VERSION = 2;
 
-  interface Writer {
-    void write(DataOutputStream out) throws IOException;
-  }
-
-  interface Reader<T> {
-    T read(DataInputStream in) throws IOException;
-  }
-
   private CursorCodec() {}
 
-  static String encode(byte format, Writer writer) {
-    var bytes = new ByteArrayOutputStream();
-    try (var out = new DataOutputStream(bytes)) {
-      out.writeByte(format);
-      writer.write(out);
-      out.writeInt(Crc32c.of(bytes.toByteArray()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes.toByteArray());
+  static String encode(byte format, Consumer<ByteWriter> writer) {
+    var out = new ByteWriter().int8(format);
+    writer.accept(out);
+    out.int32(Crc32c.of(out.toBytes()));
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(out.toBytes());
   }
 
-  static <T> T decode(byte format, String text, Reader<T> reader) {
+  static <T> T decode(byte format, String text, Function<ByteReader, T> reader) {
     try {
       var bytes = Base64.getUrlDecoder().decode(text);
       int end = bytes.length - Integer.BYTES;
@@ -80,72 +61,64 @@ final class CursorCodec {
           || ByteBuffer.wrap(bytes).getInt(end) != Crc32c.of(bytes, 0, end)) {
         throw new RejectedException(MALFORMED);
       }
-      var in = new DataInputStream(new ByteArrayInputStream(bytes, 1, end - 1));
-      var cursor = reader.read(in);
-      if (in.available() > 0) {
-        throw new RejectedException(MALFORMED);
-      }
+      var in = new ByteReader(ByteBuffer.wrap(bytes, 1, end - 1));
+      var cursor = reader.apply(in);
+      in.end();
       return cursor;
-    } catch (IOException | IllegalArgumentException | BufferUnderflowException _) {
+    } catch (IllegalArgumentException | BufferUnderflowException _) {
       throw new RejectedException(MALFORMED);
     }
   }
 
-  static void write(FeedCursor cursor, DataOutputStream out) throws IOException {
-    out.writeLong(cursor.collection().getMostSignificantBits());
-    out.writeLong(cursor.collection().getLeastSignificantBits());
-    out.writeLong(cursor.index());
+  static void write(FeedCursor cursor, ByteWriter out) {
+    out.uuid(cursor.collection()).int64(cursor.index());
     var keys = cursor.keys();
     long vectorVersion = cursor.vectorVersion();
-    out.writeByte((keys == null ? 0 : HAS_KEYS) | (vectorVersion == 0 ? 0 : HAS_VECTOR_VERSION));
+    out.int8((keys == null ? 0 : HAS_KEYS) | (vectorVersion == 0 ? 0 : HAS_VECTOR_VERSION));
     if (vectorVersion != 0) {
-      out.writeLong(vectorVersion);
+      out.int64(vectorVersion);
     }
     if (keys != null) {
-      out.writeInt(keys.size());
-      for (var key : keys) {
-        writeKey(key, out);
-      }
+      out.list(keys, key -> writeKey(key, out));
     }
-    out.writeLong(cursor.migration().ring());
-    out.writeInt(cursor.positions().size());
+    out.int64(cursor.migration().ring());
+    out.int32(cursor.positions().size());
     for (var position : cursor.positions().entrySet()) {
       var log = position.getKey();
-      out.writeInt(log.shard().value());
-      out.writeLong(log.incarnation());
+      out.int32(log.shard().value()).int64(log.incarnation());
       writeKey(log.key(), out);
       writeVersions(position.getValue(), out);
       var unconfirmed = cursor.migration().unconfirmed().get(log);
-      out.writeBoolean(unconfirmed != null);
+      out.flag(unconfirmed != null);
       if (unconfirmed != null) {
         writeVersions(unconfirmed, out);
       }
     }
   }
 
-  static FeedCursor readCursor(DataInputStream in) throws IOException {
-    var collection = new UUID(in.readLong(), in.readLong());
-    long index = in.readLong();
-    int flags = in.readByte();
-    long vectorVersion = (flags & HAS_VECTOR_VERSION) == 0 ? 0 : in.readLong();
+  static FeedCursor readCursor(ByteReader in) {
+    var collection = in.uuid();
+    long index = in.int64();
+    int flags = in.int8();
+    long vectorVersion = (flags & HAS_VECTOR_VERSION) == 0 ? 0 : in.int64();
     Set<ShardKey> keys = null;
     if ((flags & HAS_KEYS) != 0) {
       keys = new LinkedHashSet<>();
-      for (int left = in.readInt(); left > 0; left--) {
+      for (int left = in.int32(); left > 0; left--) {
         keys.add(Optional.ofNullable(readKey(in)).orElseThrow(IllegalArgumentException::new));
       }
     }
-    long ring = in.readLong();
+    long ring = in.int64();
     var positions = new TreeMap<ShardLog, VersionVector>();
     var unconfirmed = new HashMap<ShardLog, VersionVector>();
-    for (int left = in.readInt(); left > 0; left--) {
-      var log = new ShardLog(new ShardId(in.readInt()), in.readLong(), readKey(in));
+    for (int left = in.int32(); left > 0; left--) {
+      var log = new ShardLog(new ShardId(in.int32()), in.int64(), readKey(in));
       if (keys != null && !keys.contains(log.key())) {
         // A client's rights are checked against the keys, so no log may belong to another key.
         throw new RejectedException(MALFORMED);
       }
       positions.put(log, readVersions(in));
-      if (in.readBoolean()) {
+      if (in.flag()) {
         unconfirmed.put(log, readVersions(in));
       }
     }
@@ -153,83 +126,47 @@ final class CursorCodec {
         collection, index, keys, positions, new MigrationCheck(ring, unconfirmed), vectorVersion);
   }
 
-  static void writeVersions(VersionVector versions, DataOutputStream out) throws IOException {
-    writeBytes(VersionVectorCodec.write(versions), out);
+  static void writeVersions(VersionVector versions, ByteWriter out) {
+    out.block(VersionVectorCodec.write(versions));
   }
 
-  static VersionVector readVersions(DataInputStream in) throws IOException {
-    var bytes = readBytes(in);
+  static VersionVector readVersions(ByteReader in) {
+    var bytes = in.block();
     if (bytes.length > MAX_VERSIONS_BYTES) {
       throw new RejectedException(MALFORMED);
     }
     return VersionVectorCodec.read(bytes);
   }
 
-  static void writeText(String text, DataOutputStream out) throws IOException {
-    writeBytes(text.getBytes(UTF_8), out);
-  }
-
-  static String readText(DataInputStream in) throws IOException {
-    return new String(readBytes(in), UTF_8);
-  }
-
-  static void writeId(@Nullable PointId id, DataOutputStream out) throws IOException {
+  static void writeId(@Nullable PointId id, ByteWriter out) {
     switch (id) {
-      case null -> out.writeByte(ABSENT);
-      case PointId.Num(var number) -> {
-        out.writeByte(NUMBER);
-        out.writeLong(number);
-      }
-      case PointId.Uuid(var high, var low) -> {
-        out.writeByte(UUID_ID);
-        out.writeLong(high);
-        out.writeLong(low);
-      }
+      case null -> out.int8(ABSENT);
+      case PointId.Num(var number) -> out.int8(NUMBER).int64(number);
+      case PointId.Uuid(var high, var low) -> out.int8(UUID_ID).int64(high).int64(low);
     }
   }
 
-  static @Nullable PointId readId(DataInputStream in) throws IOException {
-    byte kind = in.readByte();
+  static @Nullable PointId readId(ByteReader in) {
+    byte kind = in.int8();
     if (kind == ABSENT) {
       return null;
     }
-    return kind == NUMBER
-        ? PointId.num(in.readLong())
-        : new PointId.Uuid(in.readLong(), in.readLong());
+    return kind == NUMBER ? PointId.num(in.int64()) : new PointId.Uuid(in.int64(), in.int64());
   }
 
-  private static void writeKey(@Nullable ShardKey key, DataOutputStream out) throws IOException {
+  private static void writeKey(@Nullable ShardKey key, ByteWriter out) {
     switch (key) {
-      case null -> out.writeByte(ABSENT);
-      case ShardKey.Num(var number) -> {
-        out.writeByte(NUMBER);
-        out.writeLong(number);
-      }
-      case ShardKey.Name(var name) -> {
-        out.writeByte(NAME);
-        writeText(name, out);
-      }
+      case null -> out.int8(ABSENT);
+      case ShardKey.Num(var number) -> out.int8(NUMBER).int64(number);
+      case ShardKey.Name(var name) -> out.int8(NAME).text(name);
     }
   }
 
-  private static @Nullable ShardKey readKey(DataInputStream in) throws IOException {
-    byte kind = in.readByte();
+  private static @Nullable ShardKey readKey(ByteReader in) {
+    byte kind = in.int8();
     if (kind == ABSENT) {
       return null;
     }
-    return kind == NUMBER ? new ShardKey.Num(in.readLong()) : new ShardKey.Name(readText(in));
-  }
-
-  private static void writeBytes(byte[] bytes, DataOutputStream out) throws IOException {
-    out.writeInt(bytes.length);
-    out.write(bytes);
-  }
-
-  private static byte[] readBytes(DataInputStream in) throws IOException {
-    int length = in.readInt();
-    if (length > in.available()) {
-      throw new EOFException();
-    }
-    return in.readNBytes(length);
+    return kind == NUMBER ? new ShardKey.Num(in.int64()) : new ShardKey.Name(in.text());
   }
 }

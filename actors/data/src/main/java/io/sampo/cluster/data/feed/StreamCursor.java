@@ -1,13 +1,12 @@
 package io.sampo.cluster.data.feed;
 
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Stamp;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -141,37 +140,37 @@ record StreamCursor(
     return CursorCodec.decode(FORMAT, text, StreamCursor::read);
   }
 
-  private void write(DataOutputStream out) throws IOException {
-    CursorCodec.writeText(name, out);
+  private void write(ByteWriter out) {
+    out.text(name);
     CursorCodec.write(feed, out);
 
     for (var log : feed.positions().keySet()) {
       var ahead = seen.get(log);
       boolean isAhead = ahead != null && !feed.known(log).covers(ahead);
-      out.writeBoolean(isAhead);
+      out.flag(isAhead);
       if (isAhead) {
         CursorCodec.writeVersions(required(log), out);
       }
 
       var begun = cuts.getOrDefault(log, List.of());
-      out.writeByte(begun.size());
+      out.int8(begun.size());
       for (var cut : begun) {
-        out.writeLong(cut.stamp().peer().value());
-        out.writeInt(cut.stamp().clock());
-        out.writeLong(cut.stamp().tick());
-        out.writeLong(cut.stamp().hlt());
-        out.writeInt(cut.points());
+        out.int64(cut.stamp().peer().value());
+        out.int32(cut.stamp().clock());
+        out.int64(cut.stamp().tick());
+        out.int64(cut.stamp().hlt());
+        out.int32(cut.points());
       }
     }
-    out.writeBoolean(scan != null);
+    out.flag(scan != null);
     if (scan != null) {
-      out.writeInt(scan.firstShard());
+      out.int32(scan.firstShard());
       CursorCodec.writeId(scan.after(), out);
     }
   }
 
-  private static StreamCursor read(DataInputStream in) throws IOException {
-    var name = CursorCodec.readText(in);
+  private static StreamCursor read(ByteReader in) {
+    var name = in.text();
     var feed = CursorCodec.readCursor(in);
     feed.migration().unconfirmed().values().forEach(StreamCursor::checkHoles);
     var seen = new HashMap<ShardLog, VersionVector>();
@@ -179,19 +178,18 @@ record StreamCursor(
     var cuts = new HashMap<ShardLog, List<Cut>>();
     for (var log : feed.positions().keySet()) {
       checkHoles(feed.known(log));
-      if (in.readBoolean()) {
+      if (in.flag()) {
         seen.put(log, checkHoles(CursorCodec.readVersions(in)));
       }
 
       var begun = new ArrayList<Cut>();
-      for (int left = in.readByte(); left > 0; left--) {
-        var stamp =
-            new Stamp(new PeerId(in.readLong()), in.readInt(), in.readLong(), in.readLong());
-        begun.add(new Cut(stamp, Math.max(0, in.readInt())));
+      for (int left = in.int8(); left > 0; left--) {
+        var stamp = new Stamp(new PeerId(in.int64()), in.int32(), in.int64(), in.int64());
+        begun.add(new Cut(stamp, Math.max(0, in.int32())));
       }
       cuts.put(log, List.copyOf(begun));
     }
-    var scan = in.readBoolean() ? new Scan(in.readInt(), CursorCodec.readId(in)) : null;
+    var scan = in.flag() ? new Scan(in.int32(), CursorCodec.readId(in)) : null;
     return new StreamCursor(name, feed, seen, cuts, scan);
   }
 

@@ -1,5 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
@@ -135,8 +137,7 @@ public final class ReplicationCodec {
   }
 
   public static byte[] results(List<Result> results) {
-    var rejections = new ArrayList<byte[]>();
-    int size = 1 + Integer.BYTES;
+    var out = ByteWriter.littleEndian().int8(VERSION).int32(results.size());
     for (var result : results) {
       var rejection =
           result
@@ -144,30 +145,18 @@ public final class ReplicationCodec {
               .map(
                   error -> ShardCodec.write(new ShardResponse.Rejected(error), ShardResponse.class))
               .orElse(new byte[0]);
-      rejections.add(rejection);
-      size += Long.BYTES + Integer.BYTES + rejection.length;
+      out.int64(result.operation()).block(rejection);
     }
-    var out =
-        ByteBuffer.allocate(size)
-            .order(ByteOrder.LITTLE_ENDIAN)
-            .put(VERSION)
-            .putInt(results.size());
-    for (int i = 0; i < results.size(); i++) {
-      out.putLong(results.get(i).operation())
-          .putInt(rejections.get(i).length)
-          .put(rejections.get(i));
-    }
-    return out.array();
+    return out.toBytes();
   }
 
   public static List<Result> results(byte[] bytes) {
-    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    checkVersion(in.get());
+    var in = ByteReader.littleEndian(bytes);
+    checkVersion(in.int8());
     var results = new ArrayList<Result>();
-    for (int left = in.getInt(); left > 0; left--) {
-      long operation = in.getLong();
-      var rejection = new byte[in.getInt()];
-      in.get(rejection);
+    for (int left = in.int32(); left > 0; left--) {
+      long operation = in.int64();
+      var rejection = in.block();
       results.add(
           new Result(
               operation,

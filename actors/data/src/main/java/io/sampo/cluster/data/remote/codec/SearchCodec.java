@@ -1,7 +1,7 @@
 package io.sampo.cluster.data.remote.codec;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
@@ -16,12 +16,10 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +50,9 @@ public final class SearchCodec {
   private static final int SHARD_KEY = 4;
   private static final int ORDER_VALUE = 8;
 
+  /** Holds a search with a dense vector of 768 dimensions. */
+  private static final int FIRST_BYTES = 4096;
+
   private SearchCodec() {}
 
   /** Returns whether the message is a search request. */
@@ -73,9 +74,9 @@ public final class SearchCodec {
           when call.ask() instanceof ReadRequest.Find(var search, var payload, var vectors) ->
           request(call, search, payload, vectors, true);
       case ShardResponse.Hits(var points) -> {
-        var out = new GrowableBuffer().put(HITS).putInt(points.size());
+        var out = new ByteWriter(FIRST_BYTES).int8(HITS).int32(points.size());
         points.forEach(point -> hit(out, point));
-        yield out.toArray();
+        yield out.toBytes();
       }
       default -> null;
     };
@@ -88,11 +89,10 @@ public final class SearchCodec {
    */
   static Object read(byte[] bytes) {
     try {
-      var in = ByteBuffer.wrap(bytes);
-      return switch (in.get()) {
+      var in = new ByteReader(bytes);
+      return switch (in.int8()) {
         case REQUEST -> request(in, null);
-        case LEASED_REQUEST ->
-            request(in, new ViewLease(in.getLong(), in.getLong(), in.get() == ALL));
+        case LEASED_REQUEST -> request(in, new ViewLease(in.int64(), in.int64(), in.int8() == ALL));
         default -> hits(in);
       };
     } catch (BufferUnderflowException e) {
@@ -106,88 +106,83 @@ public final class SearchCodec {
       PayloadSelector payload,
       VectorSelector vectors,
       boolean finds) {
-    var out = new GrowableBuffer();
+    var out = new ByteWriter(FIRST_BYTES);
     if (request.lease() instanceof ViewLease(var holder, var number, var isGranted)) {
-      out.put(LEASED_REQUEST).putLong(holder).putLong(number).put(isGranted ? ALL : NONE);
+      out.int8(LEASED_REQUEST).int64(holder).int64(number).int8(isGranted ? ALL : NONE);
     } else {
-      out.put(REQUEST);
+      out.int8(REQUEST);
     }
-    out.putLong(request.collection().getMostSignificantBits())
-        .putLong(request.collection().getLeastSignificantBits())
-        .putInt(request.shard())
-        .putLong(request.limitMillis());
-    text(out, request.operation());
-    text(out, search.using());
-    if (search.query() instanceof VectorValue.Dense(var values)) {
-      floats(out.put(ALL), values);
-    } else {
-      part(out.put(OTHER), search.query(), VectorValue.class);
-    }
+    out.uuid(request.collection()).int32(request.shard()).int64(request.limitMillis());
+    out.text(request.operation());
+    out.text(search.using());
+    vector(out, search.query());
     if (search.filter().equals(Filter.ALL)) {
-      out.put(ALL);
+      out.int8(ALL);
     } else {
-      part(out.put(OTHER), search.filter(), Filter.class);
+      part(out.int8(OTHER), search.filter(), Filter.class);
     }
     params(out, search.params());
     var threshold = search.scoreThreshold();
-    out.put(threshold == null ? NONE : ALL);
+    out.int8(threshold == null ? NONE : ALL);
     if (threshold != null) {
-      out.putInt(Float.floatToRawIntBits(threshold));
+      out.int32(Float.floatToRawIntBits(threshold));
     }
-    out.putInt(search.limit()).put(finds ? ALL : NONE);
+    out.int32(search.limit()).int8(finds ? ALL : NONE);
     if (finds) {
       switch (payload) {
-        case PayloadSelector.None() -> out.put(NONE);
-        case PayloadSelector.All() -> out.put(ALL);
+        case PayloadSelector.None() -> out.int8(NONE);
+        case PayloadSelector.All() -> out.int8(ALL);
         case PayloadSelector.Include _, PayloadSelector.Exclude _ ->
-            part(out.put(OTHER), payload, PayloadSelector.class);
+            part(out.int8(OTHER), payload, PayloadSelector.class);
       }
       switch (vectors) {
-        case VectorSelector.None() -> out.put(NONE);
-        case VectorSelector.All() -> out.put(ALL);
-        case VectorSelector.Named _ -> part(out.put(OTHER), vectors, VectorSelector.class);
+        case VectorSelector.None() -> out.int8(NONE);
+        case VectorSelector.All() -> out.int8(ALL);
+        case VectorSelector.Named _ -> part(out.int8(OTHER), vectors, VectorSelector.class);
       }
     }
     // The optional fields come last, so that the end of the message shows their absence.
     var share = search.share();
     if (share != null || (finds && request.maxContentBytes() != null)) {
-      out.putLong(Objects.requireNonNullElse(request.maxContentBytes(), Deadline.ALL_CONTENT));
+      out.int64(Objects.requireNonNullElse(request.maxContentBytes(), Deadline.ALL_CONTENT));
     }
     if (share != null) {
-      out.putLong(Double.doubleToRawLongBits(share.fraction()))
-          .putInt(share.mergedLimit())
-          .putLong(share.merge());
+      out.int64(Double.doubleToRawLongBits(share.fraction()))
+          .int32(share.mergedLimit())
+          .int64(share.merge());
     }
-    return out.toArray();
+    return out.toBytes();
   }
 
-  private static RequestEnvelope request(ByteBuffer in, @Nullable ViewLease lease) {
-    var collection = new UUID(in.getLong(), in.getLong());
-    int shard = in.getInt();
-    long limitMillis = in.getLong();
-    var operation = text(in);
-    var using = text(in);
-    var query = in.get() == ALL ? new VectorValue.Dense(floats(in)) : part(in, VectorValue.class);
-    var filter = in.get() == ALL ? Filter.ALL : part(in, Filter.class);
+  private static RequestEnvelope request(ByteReader in, @Nullable ViewLease lease) {
+    var collection = in.uuid();
+    int shard = in.int32();
+    long limitMillis = in.int64();
+    var operation = in.text();
+    var using = in.text();
+    var query = vector(in);
+    var filter = in.int8() == ALL ? Filter.ALL : part(in, Filter.class);
     var params = params(in);
-    @Nullable Float threshold = in.get() == NONE ? null : Float.intBitsToFloat(in.getInt());
-    var search = new ShardVectorSearchRequest(using, query, filter, params, threshold, in.getInt());
-    boolean finds = in.get() == ALL;
+    @Nullable Float threshold = in.int8() == NONE ? null : Float.intBitsToFloat(in.int32());
+    var search = new ShardVectorSearchRequest(using, query, filter, params, threshold, in.int32());
+    boolean finds = in.int8() == ALL;
     var payload =
-        switch (finds ? in.get() : NONE) {
+        switch (finds ? in.int8() : NONE) {
           case NONE -> PayloadSelector.NONE;
           case ALL -> PayloadSelector.ALL;
           default -> part(in, PayloadSelector.class);
         };
     var vectors =
-        switch (finds ? in.get() : NONE) {
+        switch (finds ? in.int8() : NONE) {
           case NONE -> VectorSelector.NONE;
           case ALL -> VectorSelector.ALL;
           default -> part(in, VectorSelector.class);
         };
-    long contentBytes = in.hasRemaining() ? in.getLong() : Deadline.ALL_CONTENT;
+    long contentBytes = in.hasRemaining() ? in.int64() : Deadline.ALL_CONTENT;
     if (in.hasRemaining()) {
-      search = search.withShare(new ShardShare(in.getDouble(), in.getInt(), in.getLong()));
+      search =
+          search.withShare(
+              new ShardShare(Double.longBitsToDouble(in.int64()), in.int32(), in.int64()));
     }
     return new RequestEnvelope(
         collection,
@@ -199,32 +194,31 @@ public final class SearchCodec {
         lease);
   }
 
-  private static void params(GrowableBuffer out, SearchParams params) {
+  private static void params(ByteWriter out, SearchParams params) {
     if (params.quantization() != null
         || params.acorn() != null
         || params.idfCorpus() != null
         || params.maxSparseDims() != null) {
-      part(out.put((byte) OTHER_PARAMS), params, SearchParams.class);
+      part(out.int8(OTHER_PARAMS), params, SearchParams.class);
       return;
     }
     var ef = params.hnswEf();
-    out.put(
-        (byte)
-            ((params.exact() ? EXACT : 0)
-                | (params.indexedOnly() ? INDEXED_ONLY : 0)
-                | (ef == null ? 0 : WITH_EF)));
+    out.int8(
+        (params.exact() ? EXACT : 0)
+            | (params.indexedOnly() ? INDEXED_ONLY : 0)
+            | (ef == null ? 0 : WITH_EF));
     if (ef != null) {
-      out.putLong(ef);
+      out.int64(ef);
     }
   }
 
-  private static SearchParams params(ByteBuffer in) {
-    int flags = in.get();
+  private static SearchParams params(ByteReader in) {
+    int flags = in.int8();
     if ((flags & OTHER_PARAMS) != 0) {
       return part(in, SearchParams.class);
     }
     return new SearchParams(
-        (flags & WITH_EF) == 0 ? null : in.getLong(),
+        (flags & WITH_EF) == 0 ? null : in.int64(),
         (flags & EXACT) != 0,
         (flags & INDEXED_ONLY) != 0,
         null,
@@ -232,35 +226,27 @@ public final class SearchCodec {
         null);
   }
 
-  private static void hit(GrowableBuffer out, ScoredPoint point) {
+  private static void hit(ByteWriter out, ScoredPoint point) {
     var payload = point.payload();
     var vectors = point.vectors();
     var key = point.shardKey();
     var order = point.orderValue();
-    out.put(
-        (byte)
-            ((payload == null ? 0 : PAYLOAD)
-                | (vectors == null ? 0 : VECTORS)
-                | (key == null ? 0 : SHARD_KEY)
-                | (order == null ? 0 : ORDER_VALUE)));
+    out.int8(
+        (payload == null ? 0 : PAYLOAD)
+            | (vectors == null ? 0 : VECTORS)
+            | (key == null ? 0 : SHARD_KEY)
+            | (order == null ? 0 : ORDER_VALUE));
     switch (point.id()) {
-      case PointId.Num(var value) -> out.put(NUMBER).putLong(value);
-      case PointId.Uuid(var high, var low) -> out.put(NAME).putLong(high).putLong(low);
+      case PointId.Num(var value) -> out.int8(NUMBER).int64(value);
+      case PointId.Uuid(var high, var low) -> out.int8(NAME).int64(high).int64(low);
     }
-    out.putLong(point.version()).putInt(Float.floatToRawIntBits(point.score()));
+    out.int64(point.version()).int32(Float.floatToRawIntBits(point.score()));
     if (payload != null) {
-      out.putInt(payload.cbor().length).put(payload.cbor());
+      out.block(payload.cbor());
     }
     if (vectors != null) {
-      out.putInt(vectors.size());
-      vectors.forEach((name, value) -> {
-        text(out, name);
-        if (value instanceof VectorValue.Dense(var values)) {
-          floats(out.put(ALL), values);
-        } else {
-          part(out.put(OTHER), value, VectorValue.class);
-        }
-      });
+      out.int32(vectors.size());
+      vectors.forEach((name, value) -> vector(out.text(name), value));
     }
     if (key != null) {
       part(out, key, ShardKey.class);
@@ -270,21 +256,19 @@ public final class SearchCodec {
     }
   }
 
-  private static ShardResponse.Hits hits(ByteBuffer in) {
-    int number = in.getInt();
+  private static ShardResponse.Hits hits(ByteReader in) {
+    int number = in.int32();
     var points = new ArrayList<ScoredPoint>();
     for (int i = 0; i < number; i++) {
-      int flags = in.get();
+      int flags = in.int8();
       var id =
-          in.get() == NUMBER
-              ? PointId.num(in.getLong())
-              : new PointId.Uuid(in.getLong(), in.getLong());
+          in.int8() == NUMBER ? PointId.num(in.int64()) : new PointId.Uuid(in.int64(), in.int64());
       points.add(
           new ScoredPoint(
               id,
-              in.getLong(),
-              Float.intBitsToFloat(in.getInt()),
-              (flags & PAYLOAD) == 0 ? null : new Payload(bytes(in)),
+              in.int64(),
+              Float.intBitsToFloat(in.int32()),
+              (flags & PAYLOAD) == 0 ? null : new Payload(in.block()),
               (flags & VECTORS) == 0 ? null : vectors(in),
               (flags & SHARD_KEY) == 0 ? null : part(in, ShardKey.class),
               (flags & ORDER_VALUE) == 0 ? null : part(in, OrderValue.class)));
@@ -292,103 +276,31 @@ public final class SearchCodec {
     return new ShardResponse.Hits(points);
   }
 
-  private static Map<String, VectorValue> vectors(ByteBuffer in) {
+  private static Map<String, VectorValue> vectors(ByteReader in) {
     var vectors = new HashMap<String, VectorValue>();
-    for (int left = in.getInt(); left > 0; left--) {
-      var name = text(in);
-      vectors.put(
-          name, in.get() == ALL ? new VectorValue.Dense(floats(in)) : part(in, VectorValue.class));
+    for (int left = in.int32(); left > 0; left--) {
+      vectors.put(in.text(), vector(in));
     }
     return vectors;
   }
 
-  private static void text(GrowableBuffer out, String text) {
-    var bytes = text.getBytes(UTF_8);
-    out.putInt(bytes.length).put(bytes);
+  private static void vector(ByteWriter out, VectorValue vector) {
+    if (vector instanceof VectorValue.Dense(var values)) {
+      out.int8(ALL).floats(values);
+    } else {
+      part(out.int8(OTHER), vector, VectorValue.class);
+    }
   }
 
-  private static String text(ByteBuffer in) {
-    return new String(bytes(in), UTF_8);
+  private static VectorValue vector(ByteReader in) {
+    return in.int8() == ALL ? new VectorValue.Dense(in.floats()) : part(in, VectorValue.class);
   }
 
-  private static void floats(GrowableBuffer out, float[] values) {
-    out.putInt(values.length * Float.BYTES).put(values);
+  private static void part(ByteWriter out, Object value, Class<?> as) {
+    out.block(ShardCodec.writeCbor(value, as));
   }
 
-  private static float[] floats(ByteBuffer in) {
-    int length = length(in);
-    var values = new float[length / Float.BYTES];
-    in.slice(in.position(), length).asFloatBuffer().get(values);
-    in.position(in.position() + length);
-    return values;
-  }
-
-  private static void part(GrowableBuffer out, Object value, Class<?> as) {
-    var bytes = ShardCodec.writeCbor(value, as);
-    out.putInt(bytes.length).put(bytes);
-  }
-
-  private static <T> T part(ByteBuffer in, Class<T> as) {
-    return ShardCodec.readCbor(bytes(in), as);
-  }
-
-  private static byte[] bytes(ByteBuffer in) {
-    var bytes = new byte[length(in)];
-    in.get(bytes);
-    return bytes;
-  }
-
-  /** Reads a length and checks it against the remaining bytes, before anything is allocated. */
-  private static int length(ByteBuffer in) {
-    int length = in.getInt();
-    if (length < 0 || length > in.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    return length;
-  }
-
-  private static final class GrowableBuffer {
-    private ByteBuffer buffer = ByteBuffer.allocate(4096);
-
-    private ByteBuffer room(int bytes) {
-      if (buffer.remaining() < bytes) {
-        int wanted = Math.max(buffer.capacity() * 2, Math.addExact(buffer.position(), bytes));
-        buffer = ByteBuffer.allocate(wanted).put(buffer.flip());
-      }
-      return buffer;
-    }
-
-    GrowableBuffer put(byte value) {
-      room(1).put(value);
-      return this;
-    }
-
-    GrowableBuffer putInt(int value) {
-      room(Integer.BYTES).putInt(value);
-      return this;
-    }
-
-    GrowableBuffer putLong(long value) {
-      room(Long.BYTES).putLong(value);
-      return this;
-    }
-
-    GrowableBuffer put(byte[] bytes) {
-      room(bytes.length).put(bytes);
-      return this;
-    }
-
-    GrowableBuffer put(float[] values) {
-      int bytes = values.length * Float.BYTES;
-      room(bytes).slice(buffer.position(), bytes).asFloatBuffer().put(values);
-      buffer.position(buffer.position() + bytes);
-      return this;
-    }
-
-    byte[] toArray() {
-      var all = new byte[buffer.position()];
-      buffer.flip().get(all);
-      return all;
-    }
+  private static <T> T part(ByteReader in, Class<T> as) {
+    return ShardCodec.readCbor(in.block(), as);
   }
 }

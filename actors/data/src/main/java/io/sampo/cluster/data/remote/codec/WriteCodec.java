@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
+import io.sampo.runtime.ByteReader;
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteOptions.Ordering;
@@ -130,7 +132,10 @@ public final class WriteCodec {
           throw new IllegalArgumentException("a write message has two shard keys");
         }
         yield read(
-            in, in.get() == SOME ? new ShardKey.Name(text(in)) : new ShardKey.Num(in.getLong()));
+            in,
+            in.get() == SOME
+                ? new ShardKey.Name(new ByteReader(in).text())
+                : new ShardKey.Num(in.getLong()));
       }
       default -> updated(in);
     };
@@ -140,24 +145,10 @@ public final class WriteCodec {
     return switch (write instanceof ShardWriteRequest.Points points ? points.target() : null) {
       case null -> new byte[0];
       case ShardKey.Num(var number) ->
-          ByteBuffer.allocate(2 + Long.BYTES).put(FALLBACK).put(NONE).putLong(number).array();
-      case ShardKey.Name(var name) -> {
-        var text = name.getBytes(UTF_8);
-        yield ByteBuffer.allocate(2 + Integer.BYTES + text.length)
-            .put(FALLBACK)
-            .put(SOME)
-            .putInt(text.length)
-            .put(text)
-            .array();
-      }
+          new ByteWriter().int8(FALLBACK).int8(NONE).int64(number).toBytes();
+      case ShardKey.Name(var name) ->
+          new ByteWriter().int8(FALLBACK).int8(SOME).text(name).toBytes();
     };
-  }
-
-  private static String text(ByteBuffer in) {
-    int length = in.getInt();
-    var text = UTF_8.decode(in.slice(in.position(), length)).toString();
-    in.position(in.position() + length);
-    return text;
   }
 
   private static byte[] request(
@@ -238,7 +229,7 @@ public final class WriteCodec {
     var collection = new UUID(in.getLong(), in.getLong());
     int shard = in.getInt();
     long limitMillis = in.getLong();
-    var name = text(in);
+    var name = new ByteReader(in).text();
     boolean await = in.get() == SOME;
     var ordering = ORDERINGS.get(in.get());
     var timeoutMillis = number(in);
