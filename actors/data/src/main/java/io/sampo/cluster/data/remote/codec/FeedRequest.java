@@ -10,53 +10,23 @@ import java.util.Map;
 /** A call of a {@link FeedPeer}. Version vectors are encoded by {@code VersionVectorCodec}. */
 public sealed interface FeedRequest<R> extends ShardRequest<R> {
   /** Requests the heads of several shards. The envelope's shard is ignored. */
-  record GetHeads(long index, List<ShardId> shards) implements FeedRequest<FeedPeer.Heads> {
-    @Override
-    public ShardResponseMapper<FeedPeer.Heads> responseType() {
-      return ShardResponseMapper.HEADS;
-    }
-  }
+  record GetHeads(long index, List<ShardId> shards) implements FeedRequest<FeedPeer.Heads> {}
 
   /** Waits for a change of several shards. The envelope's shard is ignored. */
-  record AwaitChange(long index, Map<Integer, byte[]> heads) implements FeedRequest<Void> {
-    @Override
-    public ShardResponseMapper<Void> responseType() {
-      return ShardResponseMapper.ACK;
-    }
-  }
+  record AwaitChange(long index, Map<Integer, byte[]> heads) implements FeedRequest<Void> {}
 
   /** Waits until the replica's operations are committed. */
-  record AwaitCommitted() implements FeedRequest<Void> {
-    @Override
-    public ShardResponseMapper<Void> responseType() {
-      return ShardResponseMapper.ACK;
-    }
-  }
+  record AwaitCommitted() implements FeedRequest<Void> {}
 
   /** Searches the peer's WAL. */
   record SearchHistory(byte[] known, byte[] wanted, long maxBytes, int maxPoints)
-      implements FeedRequest<ShardResponse.WalDelta> {
-    @Override
-    public ShardResponseMapper<ShardResponse.WalDelta> responseType() {
-      return ShardResponseMapper.of(ShardResponse.WalDelta.class);
-    }
-  }
+      implements FeedRequest<ShardResponse.WalDelta> {}
 
   /** Reads stored points. */
   record ReadPoints(long incarnation, long ring, byte[] required, FeedPeer.Selection selection)
-      implements FeedRequest<FeedPeer.Points> {
-    @Override
-    public ShardResponseMapper<FeedPeer.Points> responseType() {
-      return ShardResponseMapper.VERSIONED_RECORDS;
-    }
-  }
+      implements FeedRequest<FeedPeer.Points> {}
 
   /** Reads the stamps of points and tombstones. */
   record ReadStamps(long incarnation, long ring, byte[] required, List<PointId> ids)
-      implements FeedRequest<List<ReplicatedPoint>> {
-    @Override
-    public ShardResponseMapper<List<ReplicatedPoint>> responseType() {
-      return ShardResponseMapper.STATES;
-    }
-  }
+      implements FeedRequest<List<ReplicatedPoint>> {}
 }

@@ -27,20 +27,10 @@ import org.jspecify.annotations.Nullable;
 /** A request that reads a replica. Most mirror the {@link ShardReadRequest} of the same name. */
 public sealed interface ReadRequest<R> extends ShardRequest<R> {
   /** A read that returns scored points. */
-  sealed interface ForHits extends ReadRequest<List<ScoredPoint>> {
-    @Override
-    default ShardResponseMapper<List<ScoredPoint>> responseType() {
-      return ShardResponseMapper.HITS;
-    }
-  }
+  sealed interface ForHits extends ReadRequest<List<ScoredPoint>> {}
 
   /** A read that returns points without scores. */
-  sealed interface ForRecords extends ReadRequest<List<PointRecord>> {
-    @Override
-    default ShardResponseMapper<List<PointRecord>> responseType() {
-      return ShardResponseMapper.RECORDS;
-    }
-  }
+  sealed interface ForRecords extends ReadRequest<List<PointRecord>> {}
 
   record Retrieve(List<PointId> ids, PayloadSelector payload, VectorSelector vectors)
       implements ForRecords {}
@@ -92,26 +82,11 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
       Filter filter,
       int limit,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FacetPage page)
-      implements ReadRequest<List<FacetHit>> {
-    @Override
-    public ShardResponseMapper<List<FacetHit>> responseType() {
-      return ShardResponseMapper.FACETS;
-    }
-  }
+      implements ReadRequest<List<FacetHit>> {}
 
-  record Count(Filter filter, boolean exact) implements ReadRequest<Long> {
-    @Override
-    public ShardResponseMapper<Long> responseType() {
-      return ShardResponseMapper.COUNT;
-    }
-  }
+  record Count(Filter filter, boolean exact) implements ReadRequest<Long> {}
 
-  record Matching(Filter filter) implements ReadRequest<List<PointId>> {
-    @Override
-    public ShardResponseMapper<List<PointId>> responseType() {
-      return ShardResponseMapper.IDS;
-    }
-  }
+  record Matching(Filter filter) implements ReadRequest<List<PointId>> {}
 
   /**
    * Requests a page of points with their version stamps, including tombstones.
@@ -126,29 +101,14 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
     public States(@Nullable PointId after, int limit) {
       this(after, limit, null);
     }
-
-    @Override
-    public ShardResponseMapper<List<ReplicatedPoint>> responseType() {
-      return ShardResponseMapper.STATES;
-    }
   }
 
   /** Like {@link States}, for the points that match a filter on ids, from a replica that serves. */
   record StatesAmong(@Nullable PointId after, int limit, Filter among)
-      implements ReadRequest<List<ReplicatedPoint>> {
-    @Override
-    public ShardResponseMapper<List<ReplicatedPoint>> responseType() {
-      return ShardResponseMapper.STATES;
-    }
-  }
+      implements ReadRequest<List<ReplicatedPoint>> {}
 
   /** Requests the digest of all points, to compare replicas. */
-  record GetDigest() implements ReadRequest<Digest> {
-    @Override
-    public ShardResponseMapper<Digest> responseType() {
-      return ShardResponseMapper.DIGEST;
-    }
-  }
+  record GetDigest() implements ReadRequest<Digest> {}
 
   /**
    * Requests the replica's status and counts.
@@ -157,26 +117,11 @@ public sealed interface ReadRequest<R> extends ShardRequest<R> {
    *     build must not wait for more points.
    */
   record GetStats(@JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsIndexing)
-      implements ReadRequest<ReplicaStatusAndCounts> {
-    @Override
-    public ShardResponseMapper<ReplicaStatusAndCounts> responseType() {
-      return ShardResponseMapper.STATS;
-    }
-  }
+      implements ReadRequest<ReplicaStatusAndCounts> {}
 
   /** Requests the operation number up to which all of the replica's writes are visible to reads. */
-  record GetVisibility() implements ReadRequest<WriteVisibilityWatermark> {
-    @Override
-    public ShardResponseMapper<WriteVisibilityWatermark> responseType() {
-      return ShardResponseMapper.VISIBILITY;
-    }
-  }
+  record GetVisibility() implements ReadRequest<WriteVisibilityWatermark> {}
 
   /** Runs a read and also reports its hardware usage. */
-  record Metered(ReadRequest<?> read) implements ReadRequest<ShardResponse.Metered> {
-    @Override
-    public ShardResponseMapper<ShardResponse.Metered> responseType() {
-      return ShardResponseMapper.of(ShardResponse.Metered.class);
-    }
-  }
+  record Metered(ReadRequest<?> read) implements ReadRequest<ShardResponse.Metered> {}
 }

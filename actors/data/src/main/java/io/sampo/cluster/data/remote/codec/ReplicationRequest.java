@@ -26,54 +26,24 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
       WriteOptions.Ordering ordering,
       @Nullable Long timeoutMillis,
       @Nullable Handover handover)
-      implements ReplicationRequest<UpdateResult> {
-    @Override
-    public ShardResponseMapper<UpdateResult> responseType() {
-      return ShardResponseMapper.UPDATE;
-    }
-  }
+      implements ReplicationRequest<UpdateResult> {}
 
   /** Waits until the peer has applied catalog entry {@code index} and opened the replica. */
-  record AwaitCatalog(long index) implements ReplicationRequest<Void> {
-    @Override
-    public ShardResponseMapper<Void> responseType() {
-      return ShardResponseMapper.ACK;
-    }
-  }
+  record AwaitCatalog(long index) implements ReplicationRequest<Void> {}
 
   /** Requests the replica's version vector. */
-  record GetVersions() implements ReplicationRequest<ReplicaClient.ReplicaVersion> {
-    @Override
-    public ShardResponseMapper<ReplicaClient.ReplicaVersion> responseType() {
-      return ShardResponseMapper.VERSIONS;
-    }
-  }
+  record GetVersions() implements ReplicationRequest<ReplicaClient.ReplicaVersion> {}
 
   /**
    * Requests the replica's version vector once the peer has applied catalog entry {@code index}.
    */
-  record Fence(long index) implements ReplicationRequest<ReplicaClient.ReplicaVersion> {
-    @Override
-    public ShardResponseMapper<ReplicaClient.ReplicaVersion> responseType() {
-      return ShardResponseMapper.VERSIONS;
-    }
-  }
+  record Fence(long index) implements ReplicationRequest<ReplicaClient.ReplicaVersion> {}
 
   /** Makes the replica stop serving reads until it has caught up. It is answered from memory. */
-  record Withdraw() implements ReplicationRequest<Void> {
-    @Override
-    public ShardResponseMapper<Void> responseType() {
-      return ShardResponseMapper.ACK;
-    }
-  }
+  record Withdraw() implements ReplicationRequest<Void> {}
 
   /** Requests the replica's receipts of one request, or all if {@code of} is {@code null}. */
-  record GetReceipts(@Nullable RequestId of) implements ReplicationRequest<List<Receipt>> {
-    @Override
-    public ShardResponseMapper<List<Receipt>> responseType() {
-      return ShardResponseMapper.RECEIPTS;
-    }
-  }
+  record GetReceipts(@Nullable RequestId of) implements ReplicationRequest<List<Receipt>> {}
 
   /**
    * Requests the operations in the replica's WAL that the sender's replica lacks.
@@ -83,54 +53,29 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
    * @param mostBytes the size limit of the response
    */
   record ReadWal(long asker, byte[] known, long mostBytes)
-      implements ReplicationRequest<ShardResponse.WalDelta> {
-    @Override
-    public ShardResponseMapper<ShardResponse.WalDelta> responseType() {
-      return ShardResponseMapper.of(ShardResponse.WalDelta.class);
-    }
-  }
+      implements ReplicationRequest<ShardResponse.WalDelta> {}
 
   /**
    * Makes the replica fetch the operations that it lacks from the WAL of peer {@code source}. The
    * result is {@code DONE} or {@code WAL_TRUNCATED}.
    */
-  record Pull(long source) implements ReplicationRequest<StepResult> {
-    @Override
-    public ShardResponseMapper<StepResult> responseType() {
-      return ShardResponseMapper.PULL;
-    }
-  }
+  record Pull(long source) implements ReplicationRequest<StepResult> {}
 
   /**
    * Requests the peer's {@link io.sampo.cluster.data.routing.replica.SchemaProgress} for the
    * replica's whole collection, once its catalog has {@code index}.
    */
-  record GetSchemaProgress(long index) implements ReplicationRequest<Long> {
-    @Override
-    public ShardResponseMapper<Long> responseType() {
-      return ShardResponseMapper.COUNT;
-    }
-  }
+  record GetSchemaProgress(long index) implements ReplicationRequest<Long> {}
 
   /**
    * One step of a {@code stream_records} transfer: the replica copies the next points from peer
    * {@code source}. The sender repeats the request until all are copied.
    */
-  record PointCopy(long source, long transfer) implements ReplicationRequest<StepResult> {
-    @Override
-    public ShardResponseMapper<StepResult> responseType() {
-      return ShardResponseMapper.STEP;
-    }
-  }
+  record PointCopy(long source, long transfer) implements ReplicationRequest<StepResult> {}
 
   /**
    * Makes an in-sync replica merge the next points from peer {@code source} by last-write-wins. The
    * sender repeats the request until all are merged.
    */
-  record PointJoin(long source, long transfer) implements ReplicationRequest<StepResult> {
-    @Override
-    public ShardResponseMapper<StepResult> responseType() {
-      return ShardResponseMapper.STEP;
-    }
-  }
+  record PointJoin(long source, long transfer) implements ReplicationRequest<StepResult> {}
 }

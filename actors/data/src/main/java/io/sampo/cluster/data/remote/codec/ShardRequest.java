@@ -11,7 +11,9 @@ import java.util.concurrent.CompletionStage;
 public sealed interface ShardRequest<R>
     permits FeedRequest, ReadRequest, ReplicationRequest, TransferRequest {
   /** Returns the mapping between the result and the response on the wire. */
-  ShardResponseMapper<R> responseType();
+  default ShardResponseMapper<R> responseType() {
+    return ShardResponseMapper.forRequest(this);
+  }
 
   /** Encodes the result of this request once it is available. */
   default CompletionStage<ShardResponse> respond(CompletionStage<R> result) {

@@ -109,8 +109,56 @@ public final class ShardResponseMapper<R> {
     this.decoder = decoder;
   }
 
+  @SuppressWarnings("unchecked") // the compiler checks each case through `answering`
+  static <R> ShardResponseMapper<R> forRequest(ShardRequest<R> request) {
+    return (ShardResponseMapper<R>) select(request);
+  }
+
+  private static ShardResponseMapper<?> select(ShardRequest<?> request) {
+    return switch (request) {
+      case ReadRequest.ForHits r -> HITS.answering(r);
+      case ReadRequest.ForRecords r -> RECORDS.answering(r);
+      case ReadRequest.Facet r -> FACETS.answering(r);
+      case ReadRequest.Count r -> COUNT.answering(r);
+      case ReadRequest.Matching r -> IDS.answering(r);
+      case ReadRequest.States r -> STATES.answering(r);
+      case ReadRequest.StatesAmong r -> STATES.answering(r);
+      case ReadRequest.GetDigest r -> DIGEST.answering(r);
+      case ReadRequest.GetStats r -> STATS.answering(r);
+      case ReadRequest.GetVisibility r -> VISIBILITY.answering(r);
+      case ReadRequest.Metered r -> of(ShardResponse.Metered.class).answering(r);
+      case ReplicationRequest.Write r -> UPDATE.answering(r);
+      case ReplicationRequest.AwaitCatalog r -> ACK.answering(r);
+      case ReplicationRequest.GetVersions r -> VERSIONS.answering(r);
+      case ReplicationRequest.Fence r -> VERSIONS.answering(r);
+      case ReplicationRequest.Withdraw r -> ACK.answering(r);
+      case ReplicationRequest.GetReceipts r -> RECEIPTS.answering(r);
+      case ReplicationRequest.ReadWal r -> of(ShardResponse.WalDelta.class).answering(r);
+      case ReplicationRequest.Pull r -> PULL.answering(r);
+      case ReplicationRequest.GetSchemaProgress r -> COUNT.answering(r);
+      case ReplicationRequest.PointCopy r -> STEP.answering(r);
+      case ReplicationRequest.PointJoin r -> STEP.answering(r);
+      case TransferRequest.Step r -> STEP.answering(r);
+      case TransferRequest.Merge r -> ACK.answering(r);
+      case TransferRequest.Freeze r -> MANIFEST.answering(r);
+      case TransferRequest.Release r -> ACK.answering(r);
+      case TransferRequest.GetProgress r -> PROGRESS.answering(r);
+      case FeedRequest.GetHeads r -> HEADS.answering(r);
+      case FeedRequest.AwaitChange r -> ACK.answering(r);
+      case FeedRequest.AwaitCommitted r -> ACK.answering(r);
+      case FeedRequest.SearchHistory r -> of(ShardResponse.WalDelta.class).answering(r);
+      case FeedRequest.ReadPoints r -> VERSIONED_RECORDS.answering(r);
+      case FeedRequest.ReadStamps r -> STATES.answering(r);
+    };
+  }
+
+  /** Returns this mapper. A call compiles only if the request has the same result type. */
+  ShardResponseMapper<R> answering(ShardRequest<R> request) {
+    return this;
+  }
+
   /** Returns a response type that passes the wire response to the caller without conversion. */
-  static <W extends ShardResponse> ShardResponseMapper<W> of(Class<W> wire) {
+  private static <W extends ShardResponse> ShardResponseMapper<W> of(Class<W> wire) {
     return new ShardResponseMapper<>(Function.identity(), wire::cast);
   }
 

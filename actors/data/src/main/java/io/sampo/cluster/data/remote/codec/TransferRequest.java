@@ -10,12 +10,7 @@ import java.util.Optional;
 /** A request that moves a replica's files to another peer, or its points to another shard. */
 public sealed interface TransferRequest<R> extends ShardRequest<R> {
   /** A request that runs one bounded step of long work. The caller repeats it until done. */
-  sealed interface Step extends TransferRequest<StepResult> {
-    @Override
-    default ShardResponseMapper<StepResult> responseType() {
-      return ShardResponseMapper.STEP;
-    }
-  }
+  sealed interface Step extends TransferRequest<StepResult> {}
 
   /** Downloads the files of the replica on peer {@code source}. */
   record TakeFiles(long source, long transfer) implements Step {}
@@ -40,34 +35,14 @@ public sealed interface TransferRequest<R> extends ShardRequest<R> {
    */
   record Merge(
       List<ReplicatedPoint> points, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long lastDrop)
-      implements TransferRequest<Void> {
-    @Override
-    public ShardResponseMapper<Void> responseType() {
-      return ShardResponseMapper.ACK;
-    }
-  }
+      implements TransferRequest<Void> {}
 
   /** Pins the replica's current files for a transfer or a backup, and returns their manifest. */
-  record Freeze(long transfer) implements TransferRequest<byte[]> {
-    @Override
-    public ShardResponseMapper<byte[]> responseType() {
-      return ShardResponseMapper.MANIFEST;
-    }
-  }
+  record Freeze(long transfer) implements TransferRequest<byte[]> {}
 
   /** Releases the point-in-time copy of a replica's files that {@link Freeze} created. */
-  record Release(long transfer) implements TransferRequest<Void> {
-    @Override
-    public ShardResponseMapper<Void> responseType() {
-      return ShardResponseMapper.ACK;
-    }
-  }
+  record Release(long transfer) implements TransferRequest<Void> {}
 
   /** Requests the progress of the replica's file download, if one is running. */
-  record GetProgress() implements TransferRequest<Optional<FileTransferProgress>> {
-    @Override
-    public ShardResponseMapper<Optional<FileTransferProgress>> responseType() {
-      return ShardResponseMapper.PROGRESS;
-    }
-  }
+  record GetProgress() implements TransferRequest<Optional<FileTransferProgress>> {}
 }
