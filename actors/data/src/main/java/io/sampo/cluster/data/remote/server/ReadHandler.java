@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param reads continues a read that had to wait for its replica
  */
 record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Executor reads) {
-  /** The replica that a request reads, and the lease that names its view. */
-  private record Target(ReplicaHandle replica, @Nullable ViewLease lease) {}
+  /** The replica that a request reads, the lease that names its view, and its deadline. */
+  private record Call(ReplicaHandle replica, @Nullable ViewLease lease, Deadline deadline) {}
 
   /** What a lease keeps. The replica may no longer be registered. */
   record View(ReplicaHandle replica, LocalShardReader reader, ViewKeeper keeper) {
@@ -67,7 +67,7 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
         lease != null && lease.isGranted()
             ? leases.get(lease).replica()
             : replicas.get(envelope.replica());
-    return handle(new Target(replica, lease), request, deadline);
+    return handle(new Call(replica, lease, deadline), request);
   }
 
   /** Updates, transfers and repairs must not fail because clients overload this peer. */
@@ -81,73 +81,45 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
     return isInternal ? ReadTicket.INTERNAL : ReadTicket.ofPeer(envelope.collection(), tenant);
   }
 
-  private CompletionStage<ShardResponse> handle(
-      Target target, ReadRequest<?> request, Deadline deadline) {
-    var replica = target.replica();
+  private CompletionStage<ShardResponse> handle(Call call, ReadRequest<?> request) {
+    var replica = call.replica();
+    var deadline = call.deadline();
     return switch (request) {
-      case ReadRequest.Search r ->
-          r.respond(read(target, ShardReadRequest.Search.bare(r.search()), deadline));
+      case ReadRequest.Search r -> serve(call, r, ShardReadRequest.Search.bare(r.search()));
       case ReadRequest.Find r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.Search(r.search(), r.payload(), r.vectors()),
-                  deadline));
+          serve(call, r, new ShardReadRequest.Search(r.search(), r.payload(), r.vectors()));
       case ReadRequest.Complete r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.LoadContent(r.hits(), r.payload(), r.vectors()),
-                  deadline));
+          serve(call, r, new ShardReadRequest.LoadContent(r.hits(), r.payload(), r.vectors()));
       case ReadRequest.Retrieve r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.Retrieve(r.ids(), r.payload(), r.vectors()),
-                  deadline));
+          serve(call, r, new ShardReadRequest.Retrieve(r.ids(), r.payload(), r.vectors()));
       case ReadRequest.Scroll r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.Scroll(
-                      r.from(), r.limit(), r.filter(), r.payload(), r.vectors()),
-                  deadline));
+          serve(
+              call,
+              r,
+              new ShardReadRequest.Scroll(
+                  r.from(), r.limit(), r.filter(), r.payload(), r.vectors()));
       case ReadRequest.Ordered r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.OrderedScrollRead(
-                      r.order(), r.limit(), r.filter(), r.payload(), r.vectors()),
-                  deadline));
+          serve(
+              call,
+              r,
+              new ShardReadRequest.OrderedScrollRead(
+                  r.order(), r.limit(), r.filter(), r.payload(), r.vectors()));
       case ReadRequest.Sample r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.Sample(r.seed(), r.filter(), r.limit(), r.mayDraw()),
-                  deadline));
-      case ReadRequest.ByExamples r ->
-          r.respond(read(target, new ShardReadRequest.ByExamples(r.search()), deadline));
-      case ReadRequest.Ranked r ->
-          r.respond(read(target, new ShardReadRequest.SearchText(r.search()), deadline));
+          serve(call, r, new ShardReadRequest.Sample(r.seed(), r.filter(), r.limit(), r.mayDraw()));
+      case ReadRequest.ByExamples r -> serve(call, r, new ShardReadRequest.ByExamples(r.search()));
+      case ReadRequest.Ranked r -> serve(call, r, new ShardReadRequest.SearchText(r.search()));
       case ReadRequest.Evaluate r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.EvaluateFormula(
-                      r.formula(), r.defaults(), r.candidates(), r.scoreThreshold(), r.limit()),
-                  deadline));
+          serve(
+              call,
+              r,
+              new ShardReadRequest.EvaluateFormula(
+                  r.formula(), r.defaults(), r.candidates(), r.scoreThreshold(), r.limit()));
       case ReadRequest.Facet r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.Facet(r.key(), r.filter(), r.limit(), r.page()),
-                  deadline));
-      case ReadRequest.Count r ->
-          r.respond(read(target, new ShardReadRequest.Count(r.filter(), r.exact()), deadline));
-      case ReadRequest.Matching r ->
-          r.respond(read(target, new ShardReadRequest.MatchingIds(r.filter()), deadline));
+          serve(call, r, new ShardReadRequest.Facet(r.key(), r.filter(), r.limit(), r.page()));
+      case ReadRequest.Count r -> serve(call, r, new ShardReadRequest.Count(r.filter(), r.exact()));
+      case ReadRequest.Matching r -> serve(call, r, new ShardReadRequest.MatchingIds(r.filter()));
       case ReadRequest.States r when r.stampsOf() != null ->
-          r.respond(stamps(target, Objects.requireNonNull(r.stampsOf()), deadline));
+          r.respond(stamps(call, Objects.requireNonNull(r.stampsOf())));
       case ReadRequest.States r -> {
         // Bypass the request memory budget, so that memory pressure cannot fail a shard transfer.
         var unreserved = deadline.reserving(Reservation.UNLIMITED);
@@ -155,11 +127,7 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
         yield r.respond(readInTurn(replica.reads().data(), states, unreserved));
       }
       case ReadRequest.StatesAmong r ->
-          r.respond(
-              read(
-                  target,
-                  new ShardReadRequest.ReadPointStates(r.after(), r.limit(), r.among()),
-                  deadline));
+          serve(call, r, new ShardReadRequest.ReadPointStates(r.after(), r.limit(), r.among()));
       case ReadRequest.GetDigest r ->
           r.respond(
               readInTurn(replica.reads().data(), new ShardReadRequest.ComputeDigest(), deadline));
@@ -174,16 +142,20 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
       case ReadRequest.Metered r -> {
         var usage = new InMemoryHardwareUsageCounter();
         yield r.respond(
-            handle(target, r.read(), deadline.chargedTo(usage))
+            handle(new Call(replica, call.lease(), deadline.chargedTo(usage)), r.read())
                 .thenApply(response -> new ShardResponse.Metered(response, usage.sums())));
       }
     };
   }
 
+  private <A> CompletionStage<ShardResponse> serve(
+      Call call, ReadRequest<A> request, ShardReadRequest<A> read) {
+    return request.respond(read(call, read));
+  }
+
   /** Returns a state without content for each id, even for those that the replica never saw. */
-  private CompletionStage<List<ReplicatedPoint>> stamps(
-      Target target, List<PointId> ids, Deadline deadline) {
-    return read(target, ShardReadRequest.ReadPointStates.of(ids), deadline)
+  private CompletionStage<List<ReplicatedPoint>> stamps(Call call, List<PointId> ids) {
+    return read(call, ShardReadRequest.ReadPointStates.of(ids))
         .thenApply(states -> {
           var stamps = new HashMap<PointId, PointWriteTimestamps>();
           states.forEach(state -> stamps.put(state.id(), state.stamps()));
@@ -195,23 +167,23 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
   }
 
   /** Runs a client's read, which only an in-sync replica may serve. */
-  private <A> CompletionStage<A> read(Target target, ShardReadRequest<A> read, Deadline deadline) {
-    var arrival = target.replica().reads().arrival().toCompletableFuture();
+  private <A> CompletionStage<A> read(Call call, ShardReadRequest<A> read) {
+    var arrival = call.replica().reads().arrival().toCompletableFuture();
     if (arrival.isDone()) {
-      return readNow(target, read, deadline);
+      return readNow(call, read);
     }
     // Wait for the new replica: the sender learned that it is Active before this peer did.
     return replicas
         .scheduler()
-        .within(deadline.allowed(), arrival)
+        .within(call.deadline().allowed(), arrival)
         .exceptionally(_ -> null)
-        .thenComposeAsync(_ -> readNow(target, read, deadline), reads);
+        .thenComposeAsync(_ -> readNow(call, read), reads);
   }
 
-  private <A> CompletionStage<A> readNow(
-      Target target, ShardReadRequest<A> read, Deadline deadline) {
-    var replica = target.replica();
-    var lease = target.lease();
+  private <A> CompletionStage<A> readNow(Call call, ShardReadRequest<A> read) {
+    var replica = call.replica();
+    var deadline = call.deadline();
+    var lease = call.lease();
     if (lease == null) {
       return readNow(replica, currentView(replica), read, deadline);
     }
