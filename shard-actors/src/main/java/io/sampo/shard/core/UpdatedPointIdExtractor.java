@@ -27,13 +27,7 @@ public final class UpdatedPointIdExtractor {
       case UpdateOperation.ClearPayload(var ids) -> ids;
       case UpdateOperation.MergePoints(var points) ->
           points.stream().map(ReplicatedPoint::id).toList();
-      case UpdateOperation.CreateFieldIndex _,
-          UpdateOperation.DeleteFieldIndex _,
-          UpdateOperation.CreateVectorName _,
-          UpdateOperation.DeleteVectorName _,
-          UpdateOperation.SetSchema _,
-          UpdateOperation.Reset _ ->
-          List.of();
+      case UpdateOperation.OfShard _ -> List.of();
     };
   }
 }

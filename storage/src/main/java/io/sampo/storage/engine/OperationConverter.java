@@ -71,13 +71,7 @@ public final class OperationConverter {
               .filter(state -> !state.stamps().existence().marksMove())
               .map(this::fitted)
               .toList();
-      case UpdateOperation.CreateFieldIndex _,
-          UpdateOperation.DeleteFieldIndex _,
-          UpdateOperation.CreateVectorName _,
-          UpdateOperation.DeleteVectorName _,
-          UpdateOperation.SetSchema _,
-          UpdateOperation.Reset _ ->
-          List.of();
+      case UpdateOperation.OfShard _ -> List.of();
     };
   }
 
@@ -101,12 +95,7 @@ public final class OperationConverter {
           UpdateOperation.OverwritePayload _,
           UpdateOperation.ClearPayload _,
           UpdateOperation.PutPayloadKeys _,
-          UpdateOperation.CreateFieldIndex _,
-          UpdateOperation.DeleteFieldIndex _,
-          UpdateOperation.CreateVectorName _,
-          UpdateOperation.DeleteVectorName _,
-          UpdateOperation.SetSchema _,
-          UpdateOperation.Reset _ ->
+          UpdateOperation.OfShard _ ->
           true;
     };
   }

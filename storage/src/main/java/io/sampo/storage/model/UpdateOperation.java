@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  * affects the same points. An empty id list is logged but changes nothing.
  */
 public sealed interface UpdateOperation {
+  /** An operation on the shard as a whole, which names no points. */
+  sealed interface OfShard extends UpdateOperation {}
+
   /** Inserts or replaces whole points. If an id repeats, the last one wins. */
   record Upsert(List<Point> points) implements UpdateOperation {}
 
@@ -42,22 +45,22 @@ public sealed interface UpdateOperation {
   record ClearPayload(List<PointId> ids) implements UpdateOperation {}
 
   /** Creates or replaces a payload index. */
-  record CreateFieldIndex(JsonPath field, FieldSchema schema) implements UpdateOperation {}
+  record CreateFieldIndex(JsonPath field, FieldSchema schema) implements OfShard {}
 
   /** Drops a payload index; one that does not exist is ignored. */
-  record DeleteFieldIndex(JsonPath field) implements UpdateOperation {}
+  record DeleteFieldIndex(JsonPath field) implements OfShard {}
 
   /** Adds a named vector that no point has yet. */
-  record CreateVectorName(String name, NewVector vector) implements UpdateOperation {}
+  record CreateVectorName(String name, NewVector vector) implements OfShard {}
 
   /** Drops a named vector and its data. */
-  record DeleteVectorName(String name) implements UpdateOperation {}
+  record DeleteVectorName(String name) implements OfShard {}
 
   /**
    * Gives the shard these vectors and payload indexes, and drops all others. Each replica logs it
    * for itself. The four operations above occur only in the logs of 0.4.0 and earlier.
    */
-  record SetSchema(ShardSchema schema) implements UpdateOperation {}
+  record SetSchema(ShardSchema schema) implements OfShard {}
 
   /**
    * Merges points copied from another replica by last-writer-wins, using their own timestamps and
@@ -66,5 +69,5 @@ public sealed interface UpdateOperation {
   record MergePoints(List<ReplicatedPoint> points) implements UpdateOperation {}
 
   /** Drops all points and tombstones, however recent. Vector names and payload indexes remain. */
-  record Reset() implements UpdateOperation {}
+  record Reset() implements OfShard {}
 }

@@ -64,13 +64,7 @@ public final class OperationSizeEstimator {
             }
             yield sum;
           }
-          case UpdateOperation.CreateFieldIndex _,
-              UpdateOperation.DeleteFieldIndex _,
-              UpdateOperation.CreateVectorName _,
-              UpdateOperation.DeleteVectorName _,
-              UpdateOperation.SetSchema _,
-              UpdateOperation.Reset _ ->
-              0L;
+          case UpdateOperation.OfShard _ -> 0L;
         };
   }
 
@@ -88,12 +82,7 @@ public final class OperationSizeEstimator {
           UpdateOperation.OverwritePayload _,
           UpdateOperation.DeletePayload _,
           UpdateOperation.ClearPayload _,
-          UpdateOperation.CreateFieldIndex _,
-          UpdateOperation.DeleteFieldIndex _,
-          UpdateOperation.CreateVectorName _,
-          UpdateOperation.DeleteVectorName _,
-          UpdateOperation.SetSchema _,
-          UpdateOperation.Reset _ ->
+          UpdateOperation.OfShard _ ->
           0L;
     };
   }

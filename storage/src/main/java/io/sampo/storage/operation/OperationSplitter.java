@@ -53,13 +53,7 @@ public final class OperationSplitter {
           halves(points, UpdateOperation.PutPayloadKeys::new, fits);
       case UpdateOperation.MergePoints(var points) ->
           halves(points, UpdateOperation.MergePoints::new, fits);
-      case UpdateOperation.CreateFieldIndex _,
-          UpdateOperation.DeleteFieldIndex _,
-          UpdateOperation.CreateVectorName _,
-          UpdateOperation.DeleteVectorName _,
-          UpdateOperation.SetSchema _,
-          UpdateOperation.Reset _ ->
-          Stream.of(operation);
+      case UpdateOperation.OfShard _ -> Stream.of(operation);
     };
   }
 

@@ -171,7 +171,11 @@ class OperationCodecTest {
   void theCasesAboveCoverEveryKindOfOperation() {
     var covered = operations().map(Object::getClass).collect(Collectors.toSet());
 
-    assertThat(covered).containsExactlyInAnyOrder(UpdateOperation.class.getPermittedSubclasses());
+    var kinds =
+        Stream.of(UpdateOperation.class, UpdateOperation.OfShard.class)
+            .<Class<?>>flatMap(type -> Stream.of(type.getPermittedSubclasses()))
+            .filter(Class::isRecord);
+    assertThat(covered).containsExactlyInAnyOrderElementsOf(kinds.toList());
   }
 
   @Test
