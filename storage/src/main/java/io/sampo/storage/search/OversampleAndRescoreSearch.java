@@ -6,39 +6,25 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorFieldStorage;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 
-/** Oversamples candidates by quantized score and rescores them with the original vectors. */
-final class OversampleAndRescoreSearch implements SegmentSearchStrategy {
+/**
+ * Oversamples candidates by quantized score and rescores them with the original vectors.
+ *
+ * @param wanted number of candidates to rescore
+ * @param query the preprocessed query vector
+ * @param segment index of the segment in the searched list, recorded in hits
+ */
+record OversampleAndRescoreSearch(
+    SegmentSearchStrategy estimating,
+    int wanted,
+    VectorFieldStorage vectors,
+    VectorValue query,
+    int segment)
+    implements SegmentSearchStrategy {
   /**
    * Minimum rows that a parallel task scans for each candidate that it rescores. Every task
    * rescores its own candidates, so smaller tasks would together read most original vectors.
    */
   private static final long MIN_ROWS_PER_CANDIDATE = 32;
-
-  private final SegmentSearchStrategy estimating;
-  private final int wanted;
-  private final VectorFieldStorage vectors;
-  private final VectorValue query;
-  private final int segment;
-
-  /**
-   * Wraps an approximate searcher.
-   *
-   * @param wanted number of candidates to rescore
-   * @param query the preprocessed query vector
-   * @param segment index of the segment in the searched list, recorded in hits
-   */
-  OversampleAndRescoreSearch(
-      SegmentSearchStrategy estimating,
-      int wanted,
-      VectorFieldStorage vectors,
-      VectorValue query,
-      int segment) {
-    this.estimating = estimating;
-    this.wanted = wanted;
-    this.vectors = vectors;
-    this.query = query;
-    this.segment = segment;
-  }
 
   @Override
   public int size() {
@@ -70,15 +56,6 @@ final class OversampleAndRescoreSearch implements SegmentSearchStrategy {
     var estimated = hits.another(wanted);
     estimating.search(from, to, estimated, tally);
     rescore(estimated, hits, tally);
-  }
-
-  /** Returns the search that finds the candidates. */
-  SegmentSearchStrategy estimating() {
-    return estimating;
-  }
-
-  int wanted() {
-    return wanted;
   }
 
   /** Scores those candidates that are in this segment, and offers them to {@code hits}. */

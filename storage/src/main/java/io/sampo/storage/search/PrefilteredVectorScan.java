@@ -12,47 +12,25 @@ import org.roaringbitmap.RoaringBitmap;
 /**
  * Scores the candidate rows of a selective filter, one block at a time. Designed for the quantized
  * vectors of a graph, which are a quarter of the original size.
+ *
+ * @param segment index of the segment in the searched list, recorded in hits
+ * @param candidates the filter plan's candidate rows
+ * @param newScorer creates a scorer for each thread
  */
-final class PrefilteredVectorScan implements SegmentSearchStrategy {
+record PrefilteredVectorScan(
+    NearestQuery query,
+    SegmentView view,
+    int segment,
+    int slot,
+    FilterPlan plan,
+    RoaringBitmap candidates,
+    long bytesPerRow,
+    Supplier<VectorBatchScorer> newScorer)
+    implements SegmentSearchStrategy {
   /** Rows per block. Their vectors are fetched together so that cache misses overlap. */
   private static final int BLOCK = 16;
 
   private static final int PART = 4_096;
-
-  private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final int slot;
-  private final FilterPlan plan;
-  private final RoaringBitmap candidates;
-  private final long bytesPerRow;
-  private final Supplier<VectorBatchScorer> newScorer;
-
-  /**
-   * Creates the scan for one segment.
-   *
-   * @param segment index of the segment in the searched list, recorded in hits
-   * @param candidates the filter plan's candidate rows
-   * @param newScorer creates a scorer for each thread
-   */
-  PrefilteredVectorScan(
-      NearestQuery query,
-      SegmentView view,
-      int segment,
-      int slot,
-      FilterPlan plan,
-      RoaringBitmap candidates,
-      long bytesPerRow,
-      Supplier<VectorBatchScorer> newScorer) {
-    this.query = query;
-    this.view = view;
-    this.segment = segment;
-    this.slot = slot;
-    this.plan = plan;
-    this.candidates = candidates;
-    this.bytesPerRow = bytesPerRow;
-    this.newScorer = newScorer;
-  }
 
   @Override
   public int size() {

@@ -13,36 +13,19 @@ import org.roaringbitmap.RoaringBitmap;
  * An exact scan that skips rows whose score upper bound, computed from compact {@link
  * QuantizedScanPrefilter}, cannot beat the current worst hit.
  */
-final class PrunedExactScan implements SegmentSearchStrategy {
+record PrunedExactScan(
+    NearestQuery query,
+    SegmentView view,
+    int segment,
+    int slot,
+    FilterPlan plan,
+    DenseFieldStorage dense,
+    QuantizedScanPrefilter pruningVectors)
+    implements SegmentSearchStrategy {
   private static final int BLOCK = 64;
 
   /** Rows per parallel task, about 0.25 ms of work. */
   private static final int PART = 128 * BLOCK;
-
-  private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final int slot;
-  private final FilterPlan plan;
-  private final DenseFieldStorage dense;
-  private final QuantizedScanPrefilter pruningVectors;
-
-  PrunedExactScan(
-      NearestQuery query,
-      SegmentView view,
-      int segment,
-      int slot,
-      FilterPlan plan,
-      DenseFieldStorage dense,
-      QuantizedScanPrefilter pruningVectors) {
-    this.query = query;
-    this.view = view;
-    this.segment = segment;
-    this.slot = slot;
-    this.plan = plan;
-    this.dense = dense;
-    this.pruningVectors = pruningVectors;
-  }
 
   @Override
   public int size() {

@@ -16,8 +16,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * Scans multivectors in two steps. It first computes an upper bound on each row's MaxSim score from
  * binary-quantized vectors. It then computes exact scores for the rows that could be top hits.
+ *
+ * @param segment index of the segment in the searched list, recorded in hits
+ * @param nanosPerPoint estimated cost of scoring one point exactly
  */
-final class QuantizedMultivectorScan implements SegmentSearchStrategy {
+record QuantizedMultivectorScan(
+    NearestQuery query,
+    SegmentView view,
+    int segment,
+    MultivectorFieldStorage vectors,
+    FilterPlan plan,
+    long nanosPerPoint)
+    implements SegmentSearchStrategy {
   /** Error margin in standard errors. One estimate in 160 exceeds it and may be missed. */
   private static final float ERROR_MARGIN = 2.5f;
 
@@ -34,34 +44,6 @@ final class QuantizedMultivectorScan implements SegmentSearchStrategy {
 
   /** Rows between deadline checks. */
   private static final int CHECK_EVERY = 256;
-
-  private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final MultivectorFieldStorage vectors;
-  private final FilterPlan plan;
-  private final long nanosPerPoint;
-
-  /**
-   * Creates the scan for one segment.
-   *
-   * @param segment index of the segment in the searched list, recorded in hits
-   * @param nanosPerPoint estimated cost of scoring one point exactly
-   */
-  QuantizedMultivectorScan(
-      NearestQuery query,
-      SegmentView view,
-      int segment,
-      MultivectorFieldStorage vectors,
-      FilterPlan plan,
-      long nanosPerPoint) {
-    this.query = query;
-    this.view = view;
-    this.segment = segment;
-    this.vectors = vectors;
-    this.plan = plan;
-    this.nanosPerPoint = nanosPerPoint;
-  }
 
   @Override
   public int size() {

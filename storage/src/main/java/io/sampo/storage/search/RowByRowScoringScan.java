@@ -7,28 +7,27 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.SparseFieldStorage;
 import java.util.function.Supplier;
 
-/** Scores matching rows one at a time with a {@code RowScorer}. Works for any vector type. */
-final class RowByRowScoringScan implements SegmentSearchStrategy {
+/**
+ * Scores matching rows one at a time with a {@code RowScorer}. Works for any vector type.
+ *
+ * @param segment index of the segment in the searched list, recorded in hits
+ * @param nanosPerRow estimated cost of scoring one row
+ * @param bytesPerRow bytes read to score one row
+ * @param newScorer creates a scorer for each thread
+ */
+record RowByRowScoringScan(
+    NearestQuery query,
+    SegmentView view,
+    int segment,
+    int slot,
+    FilterPlan plan,
+    long nanosPerRow,
+    long bytesPerRow,
+    Supplier<RowScorer> newScorer)
+    implements SegmentSearchStrategy {
   private static final long PART_NANOS = 250_000;
 
-  private final NearestQuery query;
-  private final SegmentView view;
-  private final int segment;
-  private final int slot;
-  private final FilterPlan plan;
-  private final long nanosPerRow;
-  private final long bytesPerRow;
-  private final Supplier<RowScorer> newScorer;
-
-  /** True for sparse vectors, where a score of 0 means no overlap and is not a hit. */
-  private final boolean isSparse;
-
-  /**
-   * Creates an exact scan of the original vectors.
-   *
-   * @param segment index of the segment in the searched list, recorded in hits
-   * @param nanosPerRow estimated cost of scoring one row
-   */
+  /** Creates an exact scan of the original vectors. */
   RowByRowScoringScan(
       NearestQuery query,
       SegmentView view,
@@ -45,32 +44,6 @@ final class RowByRowScoringScan implements SegmentSearchStrategy {
         nanosPerRow,
         view.segment().vectors(slot).averageBytes(),
         () -> view.segment().vectors(slot).scorer(query.vector()));
-  }
-
-  /**
-   * Creates a scan with a custom scorer.
-   *
-   * @param bytesPerRow bytes read to score one row
-   * @param newScorer creates a scorer for each thread
-   */
-  RowByRowScoringScan(
-      NearestQuery query,
-      SegmentView view,
-      int segment,
-      int slot,
-      FilterPlan plan,
-      long nanosPerRow,
-      long bytesPerRow,
-      Supplier<RowScorer> newScorer) {
-    this.query = query;
-    this.view = view;
-    this.segment = segment;
-    this.slot = slot;
-    this.plan = plan;
-    this.nanosPerRow = nanosPerRow;
-    this.bytesPerRow = bytesPerRow;
-    this.newScorer = newScorer;
-    isSparse = view.segment().vectors(slot) instanceof SparseFieldStorage;
   }
 
   @Override
@@ -102,6 +75,8 @@ final class RowByRowScoringScan implements SegmentSearchStrategy {
     var matching = new FilterMatchingRows(view, plan, tally);
     var rows = view.segment().rows();
     var scorer = newScorer.get();
+    // For sparse vectors, a score of 0 means no overlap and is not a hit.
+    boolean isSparse = view.segment().vectors(slot) instanceof SparseFieldStorage;
     long compared = 0;
     for (int row = matching.nextCandidate(from); row < to; row = matching.nextCandidate(row + 1)) {
       boolean scoresFirst = isScoringCheap() && hits.floor() > Float.NEGATIVE_INFINITY;
