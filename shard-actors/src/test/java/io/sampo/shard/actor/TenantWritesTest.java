@@ -75,7 +75,8 @@ class TenantWritesTest {
             () -> false,
             MemoryBudget.unlimited(),
             new PageCache(() -> 1L << 40, (_, _) -> 0, _ -> {}, () -> 0),
-            UUID::randomUUID);
+            UUID::randomUUID,
+            _ -> {});
     engine = SegmentedShard.open(folder, ReplicaFixture.config(), settings);
     for (var operation :
         List.of(

@@ -66,40 +66,6 @@ public record EngineSettings(
     }
   }
 
-  /** Creates settings with which damage is only logged. */
-  public EngineSettings(
-      Disk disk,
-      Executor search,
-      int searchParallelism,
-      Executor flush,
-      Executor background,
-      Executor helpers,
-      int buildThreads,
-      long vectorChunkBytes,
-      long sealBytes,
-      InstantSource clock,
-      BooleanSupplier mergesPaused,
-      MemoryBudget memory,
-      PageCache cache,
-      Supplier<UUID> ids) {
-    this(
-        disk,
-        search,
-        searchParallelism,
-        flush,
-        background,
-        helpers,
-        buildThreads,
-        vectorChunkBytes,
-        sealBytes,
-        clock,
-        mergesPaused,
-        memory,
-        cache,
-        ids,
-        _ -> {});
-  }
-
   public EngineSettings reportingTo(Consumer<StorageFailure> listener) {
     return new EngineSettings(
         disk,
@@ -119,7 +85,7 @@ public record EngineSettings(
         listener);
   }
 
-  /** Returns settings with default sizes on the local disk. */
+  /** Returns settings with default sizes on the local disk, with which damage is only logged. */
   public static EngineSettings of(
       Executor search,
       int searchParallelism,
@@ -146,6 +112,7 @@ public record EngineSettings(
         mergesPaused,
         memory,
         cache,
-        ids);
+        ids,
+        _ -> {});
   }
 }

@@ -99,7 +99,8 @@ class ConcurrencyTest {
             () -> false,
             MemoryBudget.unlimited(),
             PageCache.unlimited(Runnable::run),
-            UUID::randomUUID);
+            UUID::randomUUID,
+            _ -> {});
     var done = new AtomicBoolean();
     try (var engine = SegmentedShard.open(folder, config, settings)) {
       engine.apply(1, stamp(1), everything(1));

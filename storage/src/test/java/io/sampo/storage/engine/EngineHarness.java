@@ -112,7 +112,8 @@ public final class EngineHarness implements AutoCloseable {
                 (_, _) -> inlineRoomBytes,
                 reviews::add,
                 () -> Duration.between(NOW, now).toNanos()),
-            UUID::randomUUID);
+            UUID::randomUUID,
+            _ -> {});
     engine = SegmentedShard.open(folder, config, settings);
     operation = engine.flushedOperation();
   }

@@ -47,7 +47,8 @@ class FailedFsyncTest {
             () -> false,
             MemoryBudget.unlimited(),
             new PageCache(() -> 1L << 30, (_, _) -> 0, never, () -> 0),
-            UUID::randomUUID);
+            UUID::randomUUID,
+            _ -> {});
     var shard =
         SegmentedShard.open(
             folder.resolve("shard"), EngineHarness.plain(2, Distance.DOT), settings);

@@ -162,7 +162,8 @@ class InterruptedBuildTest {
         holdsRewrites,
         MemoryBudget.unlimited(),
         PageCache.unlimited(Runnable::run),
-        UUID::randomUUID);
+        UUID::randomUUID,
+        _ -> {});
   }
 
   @Test

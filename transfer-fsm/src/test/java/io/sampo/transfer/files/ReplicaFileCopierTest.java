@@ -92,7 +92,8 @@ class ReplicaFileCopierTest {
           () -> false,
           MemoryBudget.unlimited(),
           PageCache.unlimited(Runnable::run),
-          UUID::randomUUID);
+          UUID::randomUUID,
+          _ -> {});
 
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
   private static final ReplicaId SHARD = new ReplicaId(new UUID(0, 1), new ShardId(0));

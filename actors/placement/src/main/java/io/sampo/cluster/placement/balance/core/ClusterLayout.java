@@ -18,8 +18,4 @@ public record ClusterLayout(
     shards = List.copyOf(shards);
     capacities = Map.copyOf(capacities);
   }
-
-  public ClusterLayout(List<ReplicaPlacementCandidate> sites, List<ShardPlacement> shards) {
-    this(sites, shards, Map.of());
-  }
 }

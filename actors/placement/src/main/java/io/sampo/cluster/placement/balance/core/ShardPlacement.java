@@ -33,17 +33,6 @@ public record ShardPlacement(
     replicas = Collections.unmodifiableSortedMap(byPeer(replicas));
   }
 
-  public ShardPlacement(
-      ReplicaId shard,
-      int wanted,
-      boolean exact,
-      SortedMap<PeerId, ReplicaHealth> replicas,
-      long bytes,
-      double traffic,
-      boolean busy) {
-    this(shard, wanted, exact, replicas, bytes, traffic, busy, Set.of());
-  }
-
   /** Returns true if a replica on this peer is where the shard belongs. */
   boolean allows(PeerId peer) {
     return listed.isEmpty() || listed.contains(peer);

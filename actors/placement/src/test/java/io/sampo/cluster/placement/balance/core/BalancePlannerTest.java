@@ -16,6 +16,7 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -146,7 +147,7 @@ class BalancePlannerTest {
     sites.set(0, new ReplicaPlacementCandidate(ONE, "", true, false, false, true));
     var shards = layout(sites, 2, ReplicaHealth.COMPLETE, ReplicaHealth.COMPLETE).shards();
 
-    assertThat(plan(new ClusterLayout(sites, shards), false)).isNotEmpty();
+    assertThat(plan(new ClusterLayout(sites, shards, Map.of()), false)).isNotEmpty();
     assertThat(
             plan(
                 new ClusterLayout(sites, shards, Map.of(THREE, DiskCapacity.UNKNOWN.closed())),
@@ -156,7 +157,7 @@ class BalancePlannerTest {
 
   private static ShardPlacement sized(int shard, PeerId peer, long bytes) {
     var id = new ReplicaId(SHARD.collection(), new ShardId(shard));
-    return new ShardPlacement(id, 1, true, replicas(peer), bytes, 0, false);
+    return new ShardPlacement(id, 1, true, replicas(peer), bytes, 0, false, Set.of());
   }
 
   private static ClusterLayout end(ClusterLayout begin) {
@@ -217,8 +218,10 @@ class BalancePlannerTest {
                 replicas(number < 4 ? ONE : TWO),
                 (number < 4 ? 40L : 1L) << 30,
                 0,
-                false);
-    var layout = new ClusterLayout(sites(2), IntStream.range(0, 8).mapToObj(shard).toList());
+                false,
+                Set.of());
+    var layout =
+        new ClusterLayout(sites(2), IntStream.range(0, 8).mapToObj(shard).toList(), Map.of());
     var large =
         end(layout).shards().stream()
             .filter(it -> it.bytes() > 1L << 32)
@@ -274,9 +277,10 @@ class BalancePlannerTest {
     assertThat(plan(layout, false)).singleElement().isInstanceOf(Drop.class);
     var kept =
         layout.shards().stream()
-            .map(it -> new ShardPlacement(it.shard(), 1, false, it.replicas(), 0, 0, false))
+            .map(it ->
+                new ShardPlacement(it.shard(), 1, false, it.replicas(), 0, 0, false, Set.of()))
             .toList();
-    assertThat(plan(new ClusterLayout(layout.sites(), kept), false)).isEmpty();
+    assertThat(plan(new ClusterLayout(layout.sites(), kept, Map.of()), false)).isEmpty();
   }
 
   @Test
@@ -291,17 +295,18 @@ class BalancePlannerTest {
                     replicas(ONE),
                     0,
                     0,
-                    false))
+                    false,
+                    Set.of()))
             .collect(Collectors.toCollection(ArrayList::new));
-    assertThat(plan(new ClusterLayout(sites(3), shards), true)).hasSize(4);
-    assertThat(plan(new ClusterLayout(sites(3), shards), false)).isEmpty();
+    assertThat(plan(new ClusterLayout(sites(3), shards, Map.of()), true)).hasSize(4);
+    assertThat(plan(new ClusterLayout(sites(3), shards, Map.of()), false)).isEmpty();
 
     var away = new ArrayList<>(sites(3));
     away.set(2, new ReplicaPlacementCandidate(THREE, "", false, false, false, false));
     var behind = new TreeMap<>(replicas(ONE));
     behind.put(THREE, ReplicaHealth.BEHIND);
-    shards.set(0, new ShardPlacement(SHARD, 2, true, behind, 0, 0, false));
-    assertThat(plan(new ClusterLayout(away, shards), true)).isEmpty();
+    shards.set(0, new ShardPlacement(SHARD, 2, true, behind, 0, 0, false, Set.of()));
+    assertThat(plan(new ClusterLayout(away, shards, Map.of()), true)).isEmpty();
   }
 
   @Test
@@ -319,8 +324,10 @@ class BalancePlannerTest {
                             replicas(number % 2 == 0 ? ONE : TWO),
                             0,
                             0,
-                            false))
-                    .toList()),
+                            false,
+                            Set.of()))
+                    .toList(),
+                Map.of()),
             true);
     assertThat(plan).hasSize(12);
     assertThat(throttle(List.of(), 3).next(plan)).as("one from each of two peers").hasSize(2);
@@ -383,6 +390,8 @@ class BalancePlannerTest {
       replicas.put(sites.get(i).peer(), held[i]);
     }
     return new ClusterLayout(
-        sites, List.of(new ShardPlacement(SHARD, wanted, true, replicas, 0, 0, false)));
+        sites,
+        List.of(new ShardPlacement(SHARD, wanted, true, replicas, 0, 0, false, Set.of())),
+        Map.of());
   }
 }

@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -33,7 +35,7 @@ final class GeneratedLayout {
           new ReplicaPlacementCandidate(
               new PeerId(peer), zone(random, zones), heard, takes, false, leaves));
     }
-    return new ClusterLayout(sites, shards(random, sites, true));
+    return new ClusterLayout(sites, shards(random, sites, true), Map.of());
   }
 
   /** Generates a layout with all peers online and all replicas in sync, placed at random. */
@@ -45,7 +47,7 @@ final class GeneratedLayout {
           new ReplicaPlacementCandidate(
               new PeerId(peer), zone(random, zones), true, true, false, false));
     }
-    return new ClusterLayout(sites, shards(random, sites, false));
+    return new ClusterLayout(sites, shards(random, sites, false), Map.of());
   }
 
   /** Gives the shards random sizes, and the peers disks that their replicas fill or overfill. */
@@ -60,9 +62,10 @@ final class GeneratedLayout {
                     it.replicas(),
                     random.nextLong(1L << 30),
                     0,
-                    it.busy()))
+                    it.busy(),
+                    Set.of()))
             .toList();
-    var sized = new ClusterLayout(layout.sites(), shards);
+    var sized = new ClusterLayout(layout.sites(), shards, Map.of());
     var capacities = new HashMap<PeerId, DiskCapacity>();
     for (var site : layout.sites()) {
       long maxBytes = heldBytes(sized, site.peer()) + random.nextLong(-4L << 30, 8L << 30);
@@ -103,7 +106,8 @@ final class GeneratedLayout {
                 replicas,
                 0,
                 0,
-                troubled && random.nextInt(10) == 0));
+                troubled && random.nextInt(10) == 0,
+                Set.of()));
       }
     }
     return shards;
@@ -179,7 +183,14 @@ final class GeneratedLayout {
             .map(it ->
                 it.shard().equals(id)
                     ? new ShardPlacement(
-                        id, it.wanted(), it.exact(), replicas, it.bytes(), it.traffic(), it.busy())
+                        id,
+                        it.wanted(),
+                        it.exact(),
+                        replicas,
+                        it.bytes(),
+                        it.traffic(),
+                        it.busy(),
+                        Set.of())
                     : it)
             .toList(),
         layout.capacities());
