@@ -201,6 +201,10 @@ public record ShardSearcher(
 
   @Override
   public ShardSearcher withoutExpired(ExpiryCutoff cutoff) {
+    return copy(usage, cutoff);
+  }
+
+  private ShardSearcher copy(ShardIoUsageMeter usage, @Nullable ExpiryCutoff expiry) {
     return new ShardSearcher(
         operation,
         schema,
@@ -212,7 +216,7 @@ public record ShardSearcher(
         usage,
         recovery,
         generation,
-        cutoff);
+        expiry);
   }
 
   @Override
@@ -246,20 +250,7 @@ public record ShardSearcher(
 
   private ShardSearcher charged(Deadline deadline) {
     var account = deadline.usage();
-    return account == null
-        ? this
-        : new ShardSearcher(
-            operation,
-            schema,
-            segments,
-            seen,
-            deferred,
-            tombstones,
-            settings,
-            usage.charging(account),
-            recovery,
-            generation,
-            expiry);
+    return account == null ? this : copy(usage.charging(account), expiry);
   }
 
   private <A> A respond(ShardReadRequest.SingleThreaded<A> request, Deadline deadline) {

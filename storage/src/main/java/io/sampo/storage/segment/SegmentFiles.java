@@ -188,21 +188,14 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   VariableLengthRows variableRows(SegmentIo place, VectorField field, boolean growing) {
     var content = vectors(field);
     var ends = ends(field);
-    return growing
-        ? VariableLengthRows.open(
-            place.disk(),
-            place.file(content),
-            extent(content),
-            place.file(ends),
-            extent(ends),
-            place.vectorChunkBytes())
-        : VariableLengthRows.openSealed(
-            place.disk(),
-            place.file(content),
-            extent(content),
-            place.file(ends),
-            extent(ends),
-            place.vectorChunkBytes());
+    return VariableLengthRows.open(
+        place.disk(),
+        place.file(content),
+        extent(content),
+        place.file(ends),
+        extent(ends),
+        place.vectorChunkBytes(),
+        growing);
   }
 
   /**

@@ -24,30 +24,22 @@ public record VariableLengthRows(AppendFile content, AppendFile ends) {
         AppendFile.create(disk, content, chunkBytes), AppendFile.create(disk, ends, ENDS_CHUNK));
   }
 
-  /** Opens files made by {@link #create}, for appending. */
+  /** Opens files made by {@link #create}: for appending if {@code growing}, otherwise read-only. */
   public static VariableLengthRows open(
       Disk disk,
       Path content,
       FileLengthAndChecksums bytes,
       Path ends,
       FileLengthAndChecksums rows,
-      long chunkBytes) {
-    return new VariableLengthRows(
-        AppendFile.open(disk, content, chunkBytes, bytes),
-        AppendFile.open(disk, ends, ENDS_CHUNK, rows));
-  }
-
-  /** Opens sealed files, read-only. */
-  public static VariableLengthRows openSealed(
-      Disk disk,
-      Path content,
-      FileLengthAndChecksums bytes,
-      Path ends,
-      FileLengthAndChecksums rows,
-      long chunkBytes) {
-    return new VariableLengthRows(
-        AppendFile.openSealed(disk, content, chunkBytes, bytes),
-        AppendFile.openSealed(disk, ends, ENDS_CHUNK, rows));
+      long chunkBytes,
+      boolean growing) {
+    return growing
+        ? new VariableLengthRows(
+            AppendFile.open(disk, content, chunkBytes, bytes),
+            AppendFile.open(disk, ends, ENDS_CHUNK, rows))
+        : new VariableLengthRows(
+            AppendFile.openSealed(disk, content, chunkBytes, bytes),
+            AppendFile.openSealed(disk, ends, ENDS_CHUNK, rows));
   }
 
   /** Returns the number of rows. Writer thread only, unless the files are sealed. */
