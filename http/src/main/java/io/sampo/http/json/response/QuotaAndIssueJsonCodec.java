@@ -114,180 +114,122 @@ public final class QuotaAndIssueJsonCodec {
               .object("solution", all -> all.object("immediate", it -> index(issue, it)));
       case Issue.PeerFault fault -> peerFault(fault, members);
       case Issue.DivergedReplicas(var collection, var shard, var peer, var from, _) ->
-          members
-              .field("id", "DIFFERING_REPLICAS/%s.%d.%s".formatted(collection, shard, peer))
-              .field(
-                  "description",
-                  "The replicas of shard %d of `%s` on peers %s and %s hold different points"
-                      .formatted(shard, collection, from, peer))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "They are made equal by their latest writes. If this stays, one is"
-                              + " damaged: drop that replica, and copy the other"));
+          describe(
+              members,
+              "DIFFERING_REPLICAS/%s.%d.%s".formatted(collection, shard, peer),
+              "The replicas of shard %d of `%s` on peers %s and %s hold different points"
+                  .formatted(shard, collection, from, peer),
+              "They are made equal by their latest writes. If this stays, one is"
+                  + " damaged: drop that replica, and copy the other");
       case Issue.UnopenableShard(var collection, var shard, var reason, var isBlocked, _) ->
-          members
-              .field(
-                  "id",
-                  (isBlocked ? "SHARD_BLOCKED/" : "SHARD_SET_ASIDE/") + collection + "/" + shard)
-              .field(
-                  "description",
-                  "Shard %s of `%s` does not serve on this peer: %s"
-                      .formatted(shard, collection, reason))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          isBlocked
-                              ? "Remove the cause. The node tries again at least every 30 seconds"
-                              : "A shard with a healthy replica on another peer is recovered"
-                                  + " automatically. Otherwise remove the cause and restart the node,"
-                                  + " restore a snapshot, or run 'sampo salvage %s %s'"
-                                      .formatted(collection, shard)));
+          describe(
+              members,
+              (isBlocked ? "SHARD_BLOCKED/" : "SHARD_SET_ASIDE/") + collection + "/" + shard,
+              "Shard %s of `%s` does not serve on this peer: %s"
+                  .formatted(shard, collection, reason),
+              isBlocked
+                  ? "Remove the cause. The node tries again at least every 30 seconds"
+                  : "A shard with a healthy replica on another peer is recovered"
+                      + " automatically. Otherwise remove the cause and restart the node,"
+                      + " restore a snapshot, or run 'sampo salvage %s %s'"
+                          .formatted(collection, shard));
       case Issue.DamagedFile(var file, var reason, _) ->
-          members
-              .field("id", "DAMAGED_FILE/" + file)
-              .field("description", "This peer has found damage: " + reason)
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "Check the disk. The repair is automatic, unless a shard stays set aside"));
+          describe(
+              members,
+              "DAMAGED_FILE/" + file,
+              "This peer has found damage: " + reason,
+              "Check the disk. The repair is automatic, unless a shard stays set aside");
       case Issue.KeptFiles(var folder, var reason, _) ->
-          members
-              .field("id", "KEPT_FILES/" + folder)
-              .field("description", "This peer keeps %s: %s".formatted(folder, reason))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "Start all peers, and remove the cause of any error. If the folder stays, follow the advice of 'sampo status'"));
+          describe(
+              members,
+              "KEPT_FILES/" + folder,
+              "This peer keeps %s: %s".formatted(folder, reason),
+              "Start all peers, and remove the cause of any error. If the folder stays, follow the advice of 'sampo status'");
       case Issue.MissingPoints(var collection, var shard, var cause, _) ->
-          members
-              .field("id", "MISSING_POINTS/" + collection + "/" + shard)
-              .field(
-                  "description",
-                  "Shard %s of `%s` may lack points, because %s"
-                      .formatted(shard, collection, cause))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "Write them again, or import them from a backup or a folder that 'sampo status' names. Then acknowledge this with DELETE /issues"));
+          describe(
+              members,
+              "MISSING_POINTS/" + collection + "/" + shard,
+              "Shard %s of `%s` may lack points, because %s".formatted(shard, collection, cause),
+              "Write them again, or import them from a backup or a folder that 'sampo status' names. Then acknowledge this with DELETE /issues");
       case Issue.FailedIndex(var collection, var field, var reason, _) ->
-          members
-              .field("id", "FAILED_INDEX/" + collection + "/" + field)
-              .field(
-                  "description",
-                  "Collection `%s` reads payloads instead of using an index: %s"
-                      .formatted(collection, reason))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "Restart the node with a larger heap, or delete this or another index"));
+          describe(
+              members,
+              "FAILED_INDEX/" + collection + "/" + field,
+              "Collection `%s` reads payloads instead of using an index: %s"
+                  .formatted(collection, reason),
+              "Restart the node with a larger heap, or delete this or another index");
       case Issue.IneffectiveSetting(var collection, var setting, _) ->
-          members
-              .field("id", "IGNORED_SETTING/" + collection + "/" + setting.key())
-              .field("description", setting.description())
-              .object("solution", all -> all.field("refactor", setting.remedy()));
+          describe(
+              members,
+              "IGNORED_SETTING/" + collection + "/" + setting.key(),
+              setting.description(),
+              setting.remedy());
       case Issue.MisplacedShardKey(var collection, var key, var peers, _) ->
-          members
-              .field("id", "MISPLACED_SHARD_KEY/" + collection + "/" + key.shown())
-              .field(
-                  "description",
-                  "Shard key %s of `%s` has replicas outside its placement, on peers %s"
-                      .formatted(key.shown(), collection, peers))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "No listed peer could take them. Bring one back and follow GET /cluster/plan,"
-                              + " drop those that are surplus, or use move_shard, which adds its target to the placement"));
+          describe(
+              members,
+              "MISPLACED_SHARD_KEY/" + collection + "/" + key.shown(),
+              "Shard key %s of `%s` has replicas outside its placement, on peers %s"
+                  .formatted(key.shown(), collection, peers),
+              "No listed peer could take them. Bring one back and follow GET /cluster/plan,"
+                  + " drop those that are surplus, or use move_shard, which adds its target to the placement");
       case Issue.SmallShards(var collection, var shards, var points, var advised, _) ->
-          members
-              .field("id", "SMALL_SHARDS/" + collection)
-              .field(
-                  "description",
-                  "Collection `%s` has about %d points in %d shards, and each search pays for every shard"
-                      .formatted(collection, points, shards))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          ("Unless it will grow much, reshard it to a shard_number of %d, and"
-                                  + " raise replication_factor to spread searches over the peers")
-                              .formatted(advised)));
+          describe(
+              members,
+              "SMALL_SHARDS/" + collection,
+              "Collection `%s` has about %d points in %d shards, and each search pays for every shard"
+                  .formatted(collection, points, shards),
+              ("Unless it will grow much, reshard it to a shard_number of %d, and"
+                      + " raise replication_factor to spread searches over the peers")
+                  .formatted(advised));
       case Issue.LinkedBackup(var backup, var reason, _) ->
-          members
-              .field("id", "LINKED_BACKUP/" + backup)
-              .field(
-                  "description",
-                  "Backup %s shares files with live data, so damage to one affects both: %s"
-                      .formatted(backup, reason))
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "Free space in snapshots_path, and the files are copied within a minute."
-                              + " If one is damaged, take a new backup and delete this one"));
+          describe(
+              members,
+              "LINKED_BACKUP/" + backup,
+              "Backup %s shares files with live data, so damage to one affects both: %s"
+                  .formatted(backup, reason),
+              "Free space in snapshots_path, and the files are copied within a minute."
+                  + " If one is damaged, take a new backup and delete this one");
       case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
       case Issue.IncompleteListener listener -> incompleteListener(listener, members);
       case Issue.LowRecall(var report, _) -> lowRecall(report, members);
       case Issue.TooManyCollections(var collections, _) ->
-          members
-              .field("id", "TOO_MANY_COLLECTIONS/")
-              .field(
-                  "description",
-                  "There are " + collections + " collections; each has its own segments and files")
-              .object(
-                  "solution",
-                  all ->
-                      all.field(
-                          "refactor",
-                          "Keep points of one kind in one collection, and tell them apart by an"
-                              + " indexed field with is_tenant"));
+          describe(
+              members,
+              "TOO_MANY_COLLECTIONS/",
+              "There are " + collections + " collections; each has its own segments and files",
+              "Keep points of one kind in one collection, and tell them apart by an"
+                  + " indexed field with is_tenant");
     }
     members
         .field("timestamp", issue.seen().toString())
         .optional("related_collection", issue.relatedCollection());
   }
 
+  /** Writes an issue whose solution is advice, not a request. */
+  private static JsonObjectWriter describe(
+      JsonObjectWriter members, String id, String description, String advice) throws IOException {
+    return members
+        .field("id", id)
+        .field("description", description)
+        .object("solution", all -> all.field("refactor", advice));
+  }
+
   private static void incompleteListener(Issue.IncompleteListener issue, JsonObjectWriter members)
       throws IOException {
     var shards = issue.shards();
-    members
-        .field("id", "INCOMPLETE_LISTENER/" + issue.collection() + "/" + issue.peer())
-        .field(
-            "description",
-            "Listener %s lacks %d of the shards of `%s`, starting with shard %s"
-                .formatted(issue.peer(), shards.size(), issue.collection(), shards.getFirst()))
-        .object(
-            "solution",
-            all ->
-                all.field(
-                    "refactor",
-                    "Its Dead replicas recover while it is up. Send replicate_shard for each"
-                        + " shard of which it has no replica"));
+    describe(
+        members,
+        "INCOMPLETE_LISTENER/" + issue.collection() + "/" + issue.peer(),
+        "Listener %s lacks %d of the shards of `%s`, starting with shard %s"
+            .formatted(issue.peer(), shards.size(), issue.collection(), shards.getFirst()),
+        "Its Dead replicas recover while it is up. Send replicate_shard for each"
+            + " shard of which it has no replica");
   }
 
   private static void peerFault(Issue.PeerFault issue, JsonObjectWriter members)
       throws IOException {
     var finding = issue.finding();
-    members
-        .field("id", finding.id())
-        .field("description", finding.description())
-        .object("solution", all -> all.field("refactor", finding.remedy()))
+    describe(members, finding.id(), finding.description(), finding.remedy())
         .field("cause", finding.cause().name())
         .field("severity", finding.cause().severity())
         .field("peer_id", finding.peer().value())
@@ -310,21 +252,17 @@ public final class QuotaAndIssueJsonCodec {
           case REMOVED -> "Write the vector of these points again, unless you had deleted it";
           case DOUBTFUL -> "Delete the vector again if you had deleted it";
         };
-    members
-        .field(
-            "id",
-            "DAMAGED_VECTORS/%s/%s/%s"
-                .formatted(issue.collection(), repair.vector(), repair.outcome()))
-        .field(
-            "description",
-            "In collection `%s`, the sparse vector `%s` of these points %s: %s%s"
-                .formatted(
-                    issue.collection(),
-                    repair.vector(),
-                    repair.outcome().description(),
-                    repair.points(),
-                    issue.hasMorePoints() ? ", and more that the log names" : ""))
-        .object("solution", all -> all.field("refactor", remedy));
+    describe(
+        members,
+        "DAMAGED_VECTORS/%s/%s/%s".formatted(issue.collection(), repair.vector(), repair.outcome()),
+        "In collection `%s`, the sparse vector `%s` of these points %s: %s%s"
+            .formatted(
+                issue.collection(),
+                repair.vector(),
+                repair.outcome().description(),
+                repair.points(),
+                issue.hasMorePoints() ? ", and more that the log names" : ""),
+        remedy);
   }
 
   private static void lowRecall(RecallReport report, JsonObjectWriter members) throws IOException {
@@ -334,13 +272,12 @@ public final class QuotaAndIssueJsonCodec {
         report.target() == 0
             ? "Set `sampo_recall` in the collection's metadata, or raise `hnsw_ef`"
             : "Send no `hnsw_ef`, so that `sampo_recall` applies. If no beam reaches it, rescore quantized vectors with more oversampling, or raise `m`";
-    members
-        .field("id", "LOW_RECALL/" + report.collection() + "/" + report.vector() + "/" + kind)
-        .field(
-            "description",
-            "The %s searches of `%s`%s find %d %% of the nearest points"
-                .formatted(kind, report.collection(), vector, Math.round(100 * report.recall())))
-        .object("solution", all -> all.field("refactor", remedy));
+    describe(
+        members,
+        "LOW_RECALL/" + report.collection() + "/" + report.vector() + "/" + kind,
+        "The %s searches of `%s`%s find %d %% of the nearest points"
+            .formatted(kind, report.collection(), vector, Math.round(100 * report.recall())),
+        remedy);
   }
 
   private static void index(Issue issue, JsonObjectWriter members) throws IOException {

@@ -17,18 +17,9 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 
 /** Opens shard engines in this node's {@link ShardFolders}. */
-public final class LocalShardEngineFactory implements EngineFactory {
-  private final EngineSettings settings;
-  private final Scrubber scrubber;
-  private final BiConsumer<UUID, VectorRepair> repairs;
-
-  public LocalShardEngineFactory(
-      EngineSettings settings, Scrubber scrubber, BiConsumer<UUID, VectorRepair> repairs) {
-    this.settings = settings;
-    this.scrubber = scrubber;
-    this.repairs = repairs;
-  }
-
+public record LocalShardEngineFactory(
+    EngineSettings settings, Scrubber scrubber, BiConsumer<UUID, VectorRepair> repairs)
+    implements EngineFactory {
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
     closed(folder).deleteSummary();
