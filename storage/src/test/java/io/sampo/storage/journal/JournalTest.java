@@ -292,7 +292,7 @@ class JournalTest {
       write(journal, "a", 1, 1);
       assertThatThrownBy(() -> open(folder))
           .isInstanceOf(StorageException.class)
-          .hasMessageContaining("another journal");
+          .hasMessageContaining("its folder is in use");
     }
     open(folder).close();
   }
