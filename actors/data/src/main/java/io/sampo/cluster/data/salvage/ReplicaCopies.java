@@ -109,10 +109,10 @@ public final class ReplicaCopies {
   }
 
   /**
-   * Does the same without the files that cannot even be linked, which must not hold up a repair.
+   * Does the same without the files that are too damaged to link, which must not hold up a repair.
    */
   void copyReadable(ReplicaId id, Path folder, Path copy) {
-    copyClosed(id, folder, copy, failure -> !failure.isDiskFull());
+    copyClosed(id, folder, copy, StorageException::isDamage);
   }
 
   private void copyClosed(
