@@ -32,16 +32,12 @@ final class QdrantStorageDetector {
   /** Fails startup if the folder holds Qdrant's data. Call it before writing anything there. */
   static void reject(Path storage) throws StartFailure {
     var raftState = raftState(storage);
-    boolean isOwn = raftState.contains("\"applied\""); // only Sampo writes this field
-    var found = qdrantFile(storage, raftState, isOwn ? MAX_CHECKED_IN_OWN_FOLDER : Long.MAX_VALUE);
-    if (found.isEmpty()) {
+    if (raftState.contains("\"applied\"")) { // only Sampo writes this field
+      warnOfQdrantFiles(storage, raftState);
       return;
     }
-    if (isOwn) {
-      LOG.warn(
-          "{} was written by Qdrant. Sampo has run in this folder before, and does not read"
-              + " Qdrant's data: move Qdrant's files out of it",
-          found.get());
+    var found = qdrantFile(storage, raftState, Long.MAX_VALUE);
+    if (found.isEmpty()) {
       return;
     }
     throw new StartFailure(
@@ -49,6 +45,20 @@ final class QdrantStorageDetector {
                 + " The folder was left untouched. To move the data, start Sampo with an empty"
                 + " storage.storage_path, and run: sampo import %s")
             .formatted(storage, storage.relativize(found.get()), storage));
+  }
+
+  private static void warnOfQdrantFiles(Path storage, String raftState) {
+    try {
+      qdrantFile(storage, raftState, MAX_CHECKED_IN_OWN_FOLDER)
+          .ifPresent(file ->
+              LOG.warn(
+                  "{} was written by Qdrant. Sampo has run in this folder before, and does not read"
+                      + " Qdrant's data: move Qdrant's files out of it",
+                  file));
+    } catch (StorageException e) {
+      // A shard that cannot be read is reported when it opens, and must not stop the others.
+      LOG.debug("Cannot look for Qdrant's files", e);
+    }
   }
 
   private static Optional<Path> qdrantFile(Path storage, String raftState, long maxChecked) {

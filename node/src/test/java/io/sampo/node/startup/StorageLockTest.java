@@ -59,6 +59,17 @@ class StorageLockTest {
   }
 
   @Test
+  void aFolderInWhichSampoAlreadyRunsOpensDespiteAShardThatCannotBeRead() throws Exception {
+    write("raft_state.json", "{\"state\":{},\"applied\":3}");
+    var collection = Files.createDirectories(storage.resolve("collections/c"));
+    Files.createSymbolicLink(collection.resolve("0"), Path.of("0")); // a loop, even for root
+
+    StorageLock.take(storage).close();
+
+    assertThat(storage.resolve(".lock")).exists();
+  }
+
+  @Test
   void aFolderThatMayBeQdrantsIsRejected() throws IOException {
     Files.createSymbolicLink(storage.resolve("raft_state.json"), Path.of("raft_state.json"));
     var before = files();
