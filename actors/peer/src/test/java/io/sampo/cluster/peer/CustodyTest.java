@@ -16,8 +16,11 @@ import io.sampo.cluster.control.catalog.Arrivals;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.data.custody.CopyRecords;
+import io.sampo.cluster.data.hosting.ShardFolders;
+import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.CheckedFile;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
@@ -30,10 +33,15 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.schema.Distance;
+import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.VectorParams;
+import io.sampo.transfer.model.TransferMethod;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -144,6 +152,79 @@ class CustodyTest {
     start(1);
     awaitCount(ANN, 10);
     assertThat(storage(1).resolve("orphans")).isEmptyDirectory();
+  }
+
+  @Test
+  void aShardThatCannotBeReadIsReportedByItsOwnFolder() throws IOException {
+    startWithCollection(1);
+    createKey(ANN, 10, 1);
+    createKey(BOB, 20, 1);
+    stopAll();
+    var record = shardFolder(1, 1).resolve("copy");
+    var hidden = Files.move(record, folder.resolve("hidden"));
+    Files.createSymbolicLink(record, record.getFileName());
+
+    start(1);
+
+    awaitCount(BOB, 20);
+    Polling.await(() -> !issues(1, Issue.KeptFiles.class).isEmpty());
+    assertThat(peer(1).node().dataPlane().custody().reports().keySet())
+        .singleElement()
+        .asString()
+        .endsWith("collections/c/1");
+    Files.move(hidden, record, StandardCopyOption.ATOMIC_MOVE);
+    awaitCount(ANN, 10);
+  }
+
+  @Test
+  void aCopyInAnotherShardsFolderBecomesAnOrphanWithTheWritesOfItsWal() throws IOException {
+    start(1);
+    awaitPeers();
+    var rareFlushes = new OptimizersConfig(null, null, null, null, null, null, 3600L, null, null);
+    peer(1).create(1, 1, ShardingMethod.CUSTOM, VectorParams.of(2, Distance.EUCLID), rareFlushes);
+    createKey(ANN, 15, 1);
+    createKey(BOB, 20, 1);
+    copy("peer-1/collections/c/1", "killed-shard");
+    copy("peer-1/journal", "killed-journal");
+    stopAll();
+    for (var replaced :
+        List.of(shardFolder(1, 1), shardFolder(1, 2), storage(1).resolve("journal"))) {
+      LocalDisk.INSTANCE.delete(replaced);
+    }
+    copy("killed-journal", "peer-1/journal");
+    copy("killed-shard", "peer-1/collections/c/1");
+    copy("killed-shard", "peer-1/collections/c/2");
+
+    start(1);
+
+    var orphans = storage(1).resolve("orphans");
+    Polling.await(() -> !issues(1, Issue.KeptFiles.class).isEmpty());
+    var orphan = ShardFolders.subfolders(orphans).getFirst().resolve("2");
+    assertThat(ReplicaCopies.hasSavedWal(LocalDisk.INSTANCE, orphan)).isTrue();
+    awaitCount(ANN, 15);
+    assertThat(count(BOB)).isNegative();
+  }
+
+  @Test
+  @Tag("extended")
+  void aShardMovesBackToItsRetainedCopyBesideWrites() {
+    startWithCollection(2);
+    createKey(MOVED, 10, 1);
+    for (int move = 0; move < 6; move++) {
+      var from = peer(1 + move % 2).id();
+      var to = peer(2 - move % 2).id();
+      var route = new ReplicaChangeRequest.TransferRoute(shard(MOVED), null, from, to);
+      var transfer = new ReplicaChangeRequest.Transfer(route, false, TransferMethod.STREAM_RECORDS);
+      var begun =
+          peer(1).node().collections().changeShards("c", transfer, PATIENCE).toCompletableFuture();
+      while (!begun.isDone() || !entry().transfers().isEmpty()) {
+        upsert(MOVED, 10);
+      }
+
+      assertThat(entry().holders(shard(MOVED), ReplicaState::isActive)).containsExactly(to);
+      var source = shardFolder((int) from.value(), 1);
+      Polling.await(() -> record(source).contains("SPARE"));
+    }
   }
 
   @Test

@@ -77,14 +77,34 @@ public final class CopyRecords {
 
   /** Returns the copies two levels below a folder, such as {@code collections/}. */
   List<Copy> list(Path root, Place place) {
-    return ShardFolders.subfolders(root).stream()
-        .flatMap(parent -> ShardFolders.shardsIn(parent).stream())
-        .flatMap(folder -> read(folder, place).stream())
-        .toList();
+    return foldersIn(root).flatMap(folder -> read(folder, place).stream()).toList();
   }
 
   List<Copy> list(Place place) {
     return list(place.in(folders), place);
+  }
+
+  /** Returns the folders of {@link #list}, also those whose own content cannot be read. */
+  static Stream<Path> foldersIn(Path root) {
+    return ShardFolders.subfolders(root).stream()
+        .flatMap(parent -> ShardFolders.shardsIn(parent).stream());
+  }
+
+  /**
+   * Reads those records in {@code collections/} that can be read now. The visits report the rest.
+   */
+  void readAhead() {
+    tryReading(() ->
+        foldersIn(folders.collections())
+            .forEach(folder -> tryReading(() -> read(folder, Place.COLLECTIONS))));
+  }
+
+  private static void tryReading(Runnable reading) {
+    try {
+      reading.run();
+    } catch (StorageException e) {
+      LOG.debug("Cannot read the records of all replicas yet", e);
+    }
   }
 
   /** Returns the copies outside {@code collections/}. */

@@ -104,10 +104,11 @@ final class CopySurvey {
       ShardFolders.subfolders(root).forEach(this::surveyFormer);
     } else if (!surveyed.contains(place)) {
       store.finishDeletions(root);
-      records.list(place).forEach(copy -> custodian.watchIfNew(copy.folder(), place));
+      CopyRecords.foldersIn(root).forEach(folder -> custodian.watchIfNew(folder, place));
       surveyed.add(place);
     } else if (place == Place.ORPHANS || place == Place.SALVAGED) {
-      records.list(place).forEach(copy -> custodian.watch(copy.folder(), place)); // they are idle
+      CopyRecords.foldersIn(root)
+          .forEach(folder -> custodian.watch(folder, place)); // they are idle
     }
   }
 

@@ -38,16 +38,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Assembles this package for one peer, and tells its parts about each change of the catalog.
  * Thread-safe.
  */
 public final class Custody {
-  private static final Logger LOG = LoggerFactory.getLogger(Custody.class);
-
   /** Bounds each kind in a report. The others appear as those listed are dealt with. */
   private static final int MAX_LISTED = 100;
 
@@ -109,11 +105,7 @@ public final class Custody {
     followed = stored;
     var peers = dependencies.probe().peers();
     var store = new CopyStore(dependencies.records(), dependencies.descriptions());
-    try {
-      dependencies.records().list(Place.COLLECTIONS);
-    } catch (StorageException e) {
-      LOG.warn("Cannot read the records of all replicas yet: {}", e.getMessage());
-    }
+    dependencies.records().readAhead();
     arrivals =
         new ArrivalFence(
             dependencies.records(),

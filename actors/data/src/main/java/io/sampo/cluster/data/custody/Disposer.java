@@ -82,6 +82,9 @@ record Disposer(Custody.Dependencies dependencies, CopyStore store) {
       if (!mayReturn) {
         Futures.join(dependencies.wal().truncateAll(owner.persistenceId()));
       }
+    } else if (record != null) {
+      // A copy in another shard's folder may be its own shard's only one, or a mere duplicate.
+      dependencies.contents().saveWal(record.id(), copy.folder());
     }
     var moved = store.setAside(new Copy(copy.folder(), copy.place(), record), place, mayReturn);
     // A replica that should have these points must not start empty, so it keeps its twin.

@@ -101,14 +101,17 @@ final class HostedCopies implements ReplicaFolders {
 
   /** Also reports the damage, since no engine opens that would. An orphan is no damage. */
   private StorageException vanished(ReplicaId id, Path folder) {
-    if (records.list(Place.ORPHANS).stream().noneMatch(orphan -> orphan.isOf(id))) {
+    var orphan = records.list(Place.ORPHANS).stream().filter(copy -> copy.isOf(id)).findAny();
+    if (orphan.isEmpty()) {
       var manifest = folder.resolve(ShardSnapshotFileEntry.MANIFEST);
       dependencies.onDamage().accept(new StorageFailure.Lost(manifest, "the file is missing"));
     }
+    var detail =
+        orphan
+            .map(copy -> "a copy of it is in " + copy.parent())
+            .orElse("there is no " + ShardSnapshotFileEntry.MANIFEST);
     return new StorageException(
-        new StorageFailure.Lost(
-            folder,
-            "the shard's files have vanished: there is no " + ShardSnapshotFileEntry.MANIFEST));
+        new StorageFailure.Lost(folder, "the shard's files have vanished: " + detail));
   }
 
   @Override

@@ -9,9 +9,12 @@ import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.core.ReplicaStateMachine;
+import io.sampo.shard.handle.ReplicaStatus;
 import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
+import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.port.StaleLeaderException;
@@ -99,7 +102,7 @@ public final class ReplicationServer {
     var replica =
         replicas
             .find(batch.replica())
-            .filter(found -> found.isOpen() || found.damage().isPresent());
+            .filter(found -> found.isOpen() || isSetAside(found, batch.replica()));
     if (replica.isPresent()) {
       return CompletableFuture.completedFuture(submit(replica.get().writes(), batch));
     }
@@ -116,6 +119,15 @@ public final class ReplicationServer {
     var paused = new CompletableFuture<Void>();
     scheduler.later(POLL, executor, () -> paused.complete(null));
     return paused.thenCompose(_ -> submit(batch, pollsLeft - 1));
+  }
+
+  /** A transfer's target is merely not open yet while its earlier files make way. */
+  private boolean isSetAside(ReplicaStatus replica, ReplicaId id) {
+    if (replica.damage().isEmpty()) {
+      return false;
+    }
+    var set = sets.of(id);
+    return set.states().getOrDefault(set.self(), ReplicaState.DEAD).holdsData();
   }
 
   /** Submits a replicated batch to the local replica, regardless of that replica's state. */
