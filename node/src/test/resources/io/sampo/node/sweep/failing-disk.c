@@ -296,9 +296,20 @@ int stat64(const char *path, struct stat64 *to) { return stat(path, (struct stat
 int lstat64(const char *path, struct stat64 *to) { return lstat(path, (struct stat *) to); }
 
 // Programs that were built with a glibc before 2.33 call these instead.
-int __xstat(int version, const char *path, struct stat *to) { return stat(path, to); }
-int __xstat64(int version, const char *path, struct stat *to) { return stat(path, to); }
-int __lxstat64(int version, const char *path, struct stat *to) { return lstat(path, to); }
+int __xstat(int version, const char *path, struct stat *to) {
+  (void) version;
+  return stat(path, to);
+}
+
+int __xstat64(int version, const char *path, struct stat *to) {
+  (void) version;
+  return stat(path, to);
+}
+
+int __lxstat64(int version, const char *path, struct stat *to) {
+  (void) version;
+  return lstat(path, to);
+}
 
 int access(const char *path, int mode) {
   return ON_PATH(STAT, path, SYS_faccessat, AT_FDCWD, path, mode);
