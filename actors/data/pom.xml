@@ -13,4 +13,16 @@
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-control</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Writes the class path for ./dev sim. -->
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
+        <executions><execution>
+          <id>class-path-of-programs</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>
+          <configuration><outputFile>${project.build.directory}/test-classpath</outputFile></configuration>
+        </execution></executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
