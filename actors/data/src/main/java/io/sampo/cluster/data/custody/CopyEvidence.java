@@ -68,7 +68,7 @@ record CopyEvidence(
       role = roleOf(record.id(), fit == Fit.SUPERSEDED ? Health.OUTDATED : health);
     }
     // The heirs have just confirmed their points to a resharding that this process has followed.
-    // An aborted one has asked nobody, and leaves the ring older than the shard that it had added.
+    // An aborted one has no confirmation, and leaves the ring older than the shard it had added.
     boolean isWitnessed =
         copy.place() == Place.COLLECTIONS
             && removal.filter(deletion -> deletion.index() > caughtUpAt).isPresent()

@@ -64,7 +64,7 @@ record CopyFacts(Place place, Shard shard, Role role, Fit fit, Answer answer, bo
 
   /** What the peers say of the shard's in-sync replicas or, after a resharding, its heirs. */
   enum Answer {
-    /** Nobody was asked, or those who could tell are silent. */
+    /** No peer was queried, or the relevant peers have not responded. */
     UNKNOWN,
     /** One has all acknowledged writes of the copy. */
     COVERED,

@@ -91,7 +91,7 @@ final class CopyProbe {
       return CompletableFuture.completedFuture(Answer.UNKNOWN);
     }
     var members = inSync.peers().known();
-    // The first question goes only to the shard's own peers, and usually settles the matter.
+    // The shard's own peers are queried first, because their responses usually suffice.
     return isLost(id)
         .thenCompose(isLost ->
             !isLost

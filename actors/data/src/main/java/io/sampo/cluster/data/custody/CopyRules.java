@@ -49,7 +49,7 @@ final class CopyRules {
     };
   }
 
-  /** A copy that nobody can identify leaves its folder only if a replica needs that. */
+  /** An unidentified copy is moved only if a replica needs its folder. */
   private static CopyRule foreign(CopyFacts copy) {
     return switch (copy.place()) {
       case SALVAGED, ORPHANS, FORMER -> CopyRule.KEPT;

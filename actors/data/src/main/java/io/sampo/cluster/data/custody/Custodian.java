@@ -232,7 +232,7 @@ final class Custodian {
 
   private CompletionStage<Answer> ask(Watch watch, Copy copy, CopyFacts facts) {
     var id = copy.known().id();
-    if (dependencies.probe().peers().isRemoved()) { // nobody answers any more
+    if (dependencies.probe().peers().isRemoved()) { // a removed peer gets no responses
       return CompletableFuture.completedFuture(watch.wasCovered ? Answer.COVERED : Answer.UNKNOWN);
     }
     if (copy.place() == Place.REPLACED) {

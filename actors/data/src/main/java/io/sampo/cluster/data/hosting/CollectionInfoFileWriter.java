@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  * Writes informational JSON files for operators: {@value #CONFIG} per collection, {@value
  * #KEY_MAPPING} with custom sharding, and {@value #REPLICA_STATE} per shard. They have no effect on
  * the shards that are served, and may lag; a write failure only logs a warning. Files are written
- * only into existing folders, so that deleted ones are not recreated. Whoever moves or deletes such
- * a folder holds this object's monitor. Thread-safe.
+ * only into existing folders, so that deleted ones are not recreated. Code that moves or deletes
+ * such a folder must hold this object's monitor. Thread-safe.
  */
 public final class CollectionInfoFileWriter {
   public static final String CONFIG = "config.json";
