@@ -28,6 +28,7 @@ import io.sampo.node.pod.LocalPeerDrainer;
 import io.sampo.node.pod.ScaleDownPeerDrainer;
 import io.sampo.node.startup.ClusterArguments;
 import io.sampo.node.startup.ClusterJoinSettings;
+import io.sampo.node.startup.DataPermissions;
 import io.sampo.node.startup.PortAvailabilityCheck;
 import io.sampo.node.startup.StartFailure;
 import io.sampo.node.startup.StartupSnapshotRestore;
@@ -130,6 +131,7 @@ final class Node {
       @Nullable ScaleDownPeerDrainer scaleDown)
       throws StartFailure {
     var storageLock = StorageLock.take(settings.storagePath());
+    DataPermissions.restrict(settings.config());
     // Start the actor system while the metadata is being read. Both take about the same time.
     var system =
         CompletableFuture.supplyAsync(

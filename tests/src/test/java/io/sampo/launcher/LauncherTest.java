@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -86,6 +87,17 @@ class LauncherTest {
                   + " engine\",\"version\":\"1.21.0\",\"commit\":\"[0-9a-f]{40}\"}");
       awaitLine(server, "All shards are ready");
       assertThat(sharedFolder.resolve(".qdrant-initialized")).isEmptyFile();
+    }
+  }
+
+  @Test
+  void otherAccountsHaveNoAccessToWhatTheServerCreates() throws IOException {
+    store(sharedServer(), 1);
+    var storage = sharedFolder.resolve("storage");
+    for (var path :
+        List.of(storage, storage.resolve("collections/kept"), storage.resolve(".lock"))) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+          .endsWith("---");
     }
   }
 
