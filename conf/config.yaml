@@ -156,7 +156,8 @@ storage:
       access_key: null
       # If unset, `AWS_SECRET_ACCESS_KEY`.
       secret_key: null
-      # If unset, `AWS_ENDPOINT`, then `AWS_ENDPOINT_URL`, then Amazon's endpoint for the region.
+      # If unset, `AWS_ENDPOINT_URL_S3`, then `AWS_ENDPOINT`, then `AWS_ENDPOINT_URL`, then Amazon's
+      # endpoint for the region.
       endpoint_url: null
     gcs_config:
       # Name of the bucket. Required for `gcs`. If unset, `GOOGLE_BUCKET`, then

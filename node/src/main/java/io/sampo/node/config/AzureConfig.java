@@ -92,6 +92,7 @@ record AzureConfig(MergedConfig from, Map<String, String> environment, Path work
   public List<ConfigError> faults() {
     var faults = new ArrayList<>(missing(List.of(ACCOUNT, CONTAINER)));
     faults.addAll(baseUrlFaults(ENDPOINT_URL));
+    faults.addAll(unsupported("AZURE"));
     faults.addAll(mismatch(ACCOUNT, "[A-Za-z0-9]+", "must have only letters and digits"));
     faults.addAll(mismatch(CONTAINER, "[$a-z0-9-]+", "must have only a-z, 0-9 and hyphens"));
     faults.addAll(

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Reads the section of one cloud in {@code storage.snapshots_config}. As in Qdrant, that cloud's
@@ -47,6 +48,33 @@ sealed interface BucketConfig permits S3Config, GcsConfig, AzureConfig {
     return Optional.ofNullable(environment().get(name))
         .map(String::strip)
         .filter(text -> !text.isEmpty());
+  }
+
+  /** Reads a variable as Qdrant's library does. Returns empty for a text that is no boolean. */
+  default Optional<Boolean> flag(String name) {
+    return variable(name)
+        .filter(text -> text.matches("(?i)1|true|on|yes|y|0|false|off|no|n"))
+        .map(text -> text.matches("(?i)1|true|on|yes|y"));
+  }
+
+  /** Returns an error for each variable that is set and has such a name. It shows no value. */
+  default List<ConfigError> refused(Predicate<String> names, String reason) {
+    return environment().keySet().stream()
+        .filter(name -> names.test(name) && flag(name).orElse(variable(name).isPresent()))
+        .sorted()
+        .map(name -> new ConfigError(name + " " + reason))
+        .toList();
+  }
+
+  /**
+   * Refuses the variables with which Qdrant's library protects a cloud's data, and Sampo cannot.
+   */
+  default List<ConfigError> unsupported(String cloud) {
+    return refused(
+        name ->
+            name.matches(
+                cloud + "_(PROXY_URL|DISABLE_SYSTEM_CERTIFICATES|(STORAGE_)?ENCRYPTION_KEY)"),
+        "is not supported: use HTTPS_PROXY, a trust store or the bucket's own encryption, and unset it");
   }
 
   /** Returns the name of the key or the variable that supplies the key's value. */

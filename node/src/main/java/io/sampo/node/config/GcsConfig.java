@@ -57,6 +57,7 @@ record GcsConfig(MergedConfig from, Map<String, String> environment, Path workin
   public List<ConfigError> faults() {
     var faults = new ArrayList<>(missing(List.of(BUCKET)));
     faults.addAll(baseUrlFaults(ENDPOINT_URL));
+    faults.addAll(unsupported("GOOGLE"));
     if (from.get(ACCOUNT_PATH).isPresent() && from.get(ACCOUNT_KEY).isPresent()) {
       faults.add(new ConfigError(ACCOUNT_PATH + " and " + ACCOUNT_KEY + " exclude each other"));
     }

@@ -4,6 +4,7 @@ import static io.sampo.runtime.settings.ConfigType.TEXT;
 
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.backup.store.S3Credentials;
+import io.sampo.cluster.backup.store.S3Encryption;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
@@ -32,12 +33,24 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
   private static final String ROLE = "AWS_ROLE_ARN";
   private static final String STS_ENDPOINT = "AWS_ENDPOINT_URL_STS";
   private static final String METADATA_ENDPOINT = "AWS_EC2_METADATA_SERVICE_ENDPOINT";
+  private static final String ENCRYPTION = "AWS_SERVER_SIDE_ENCRYPTION";
+  private static final String KMS_KEY = "AWS_SSE_KMS_KEY_ID";
+  private static final String BUCKET_KEY = "AWS_SSE_BUCKET_KEY_ENABLED";
+  private static final String CUSTOMER_KEY = "AWS_SSE_CUSTOMER_KEY_BASE64";
+
+  /** The values of {@link #ENCRYPTION}, and the variables that each one uses. */
+  private static final Map<String, List<String>> ALGORITHMS =
+      Map.of(
+          "AES256", List.of(),
+          "aws:kms", List.of(KMS_KEY, BUCKET_KEY),
+          "aws:kms:dsse", List.of(KMS_KEY, BUCKET_KEY),
+          "sse-c", List.of(CUSTOMER_KEY));
 
   @Override
   public Map<ConfigKey<Optional<String>>, List<String>> variables() {
     return Map.of(
         REGION, List.of("AWS_REGION", "AWS_DEFAULT_REGION"),
-        ENDPOINT_URL, List.of("AWS_ENDPOINT", "AWS_ENDPOINT_URL"),
+        ENDPOINT_URL, List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT", "AWS_ENDPOINT_URL"),
         ACCESS_KEY, List.of("AWS_ACCESS_KEY_ID"),
         SECRET_KEY, List.of("AWS_SECRET_ACCESS_KEY"));
   }
@@ -51,7 +64,41 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
       faults.addAll(roleFaults());
     }
     faults.addAll(urlFaults(ENDPOINT_URL));
+    faults.addAll(unsupported("AWS"));
+    encryptionFault().map(ConfigError::new).ifPresent(faults::add);
+    var used = ALGORITHMS.getOrDefault(variable(ENCRYPTION).orElse(""), List.of());
+    faults.addAll(
+        refused(
+            name ->
+                name.matches("AWS_(SSE|SERVER_SIDE).*")
+                    && !name.equals(ENCRYPTION)
+                    && !used.contains(name),
+            "has no effect with %s=%s".formatted(ENCRYPTION, variable(ENCRYPTION).orElse(""))));
     return faults;
+  }
+
+  private Optional<String> encryptionFault() {
+    var algorithm = variable(ENCRYPTION);
+    if (algorithm.isPresent() && !ALGORITHMS.containsKey(algorithm.get())) {
+      return Optional.of(ENCRYPTION + " must be AES256, aws:kms, aws:kms:dsse or sse-c");
+    }
+    if (algorithm.equals(Optional.of("sse-c"))
+        && !variable(CUSTOMER_KEY).orElse("").matches("[A-Za-z0-9+/]{43}=")) {
+      return Optional.of(ENCRYPTION + "=sse-c needs 32 bytes in Base64 as " + CUSTOMER_KEY);
+    }
+    return variable(BUCKET_KEY)
+        .filter(_ -> flag(BUCKET_KEY).isEmpty())
+        .map(_ -> BUCKET_KEY + " must be true or false");
+  }
+
+  private S3Encryption encryption() {
+    var algorithm = variable(ENCRYPTION).orElse("");
+    return switch (algorithm) {
+      case "" -> S3Encryption.DEFAULT;
+      case "AES256" -> S3Encryption.managed(algorithm, Optional.empty(), Optional.empty());
+      case "sse-c" -> S3Encryption.customer(variable(CUSTOMER_KEY).orElseThrow());
+      default -> S3Encryption.managed(algorithm, variable(KMS_KEY), flag(BUCKET_KEY));
+    };
   }
 
   @Override
@@ -61,7 +108,8 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
         value(PREFIX).orElse(""),
         value(REGION).orElse(DEFAULT_REGION),
         credentials(),
-        value(ENDPOINT_URL).flatMap(BucketConfig::toUrl));
+        value(ENDPOINT_URL).flatMap(BucketConfig::toUrl),
+        encryption());
   }
 
   private boolean usesKeys() {

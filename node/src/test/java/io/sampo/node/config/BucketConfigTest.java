@@ -215,6 +215,15 @@ class BucketConfigTest {
         .doesNotContain("hidden");
   }
 
+  @ParameterizedTest
+  @CsvSource({"azure, AZURE_STORAGE_ENCRYPTION_KEY", "gcs, GOOGLE_PROXY_URL"})
+  void anUnsupportedProtectionIsAnError(String cloud, String variable) {
+    select(cloud);
+    environment.put(variable, "hidden");
+
+    assertThat(load()).asString().contains(variable + " is not supported").doesNotContain("hidden");
+  }
+
   @Test
   void twoKeysOfAServiceAccountAreAnError() throws IOException {
     select("gcs");

@@ -13,6 +13,7 @@ import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.backup.store.S3Credentials;
+import io.sampo.cluster.backup.store.S3Encryption;
 import io.sampo.cluster.data.collection.CollectionDefaults;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.node.network.TestCertificates;
@@ -114,7 +115,8 @@ class ConfigLoaderTest {
                 "",
                 "us-east-1",
                 new S3Credentials.Keys("who", "4242424242", Optional.empty()),
-                Optional.of(URI.create("http://minio:9000"))));
+                Optional.of(URI.create("http://minio:9000")),
+                S3Encryption.DEFAULT));
     assertThat(settings.toString()).contains("s3://b").doesNotContain("4242424242");
   }
 

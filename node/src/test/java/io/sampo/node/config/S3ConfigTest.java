@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.backup.store.S3BucketSettings;
 import io.sampo.cluster.backup.store.S3Credentials;
+import io.sampo.cluster.backup.store.S3Encryption;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class S3ConfigTest {
   private static final String S3 = "QDRANT__STORAGE__SNAPSHOTS_CONFIG__S3_CONFIG__";
+  private static final String CUSTOMER_KEY = "SECRETAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
 
   private final Map<String, String> environment =
       new HashMap<>(
@@ -50,7 +52,8 @@ class S3ConfigTest {
                 "",
                 "eu-west-1",
                 new S3Credentials.Keys("temporary", "secret", Optional.of("token")),
-                Optional.of(URI.create("http://minio_1:9000"))));
+                Optional.of(URI.create("http://minio_1:9000")),
+                S3Encryption.DEFAULT));
 
     environment.put("AWS_REGION", "eu-north-1");
     assertThat(bucket().settings().region()).isEqualTo("eu-north-1");
@@ -101,6 +104,65 @@ class S3ConfigTest {
     environment.keySet().removeIf(name -> name.contains("ACCESS_KEY"));
     environment.put(variable, "true");
     assertThat(bucket().faults()).singleElement().asString().contains(variable);
+  }
+
+  @Test
+  void theEncryptionVariablesOfQdrantAreRead() {
+    set("AWS_SERVER_SIDE_ENCRYPTION=aws:kms AWS_SSE_KMS_KEY_ID=id AWS_SSE_BUCKET_KEY_ENABLED=Y");
+    assertThat(bucket().faults()).isEmpty();
+    assertThat(bucket().settings().encryption())
+        .isEqualTo(S3Encryption.managed("aws:kms", Optional.of("id"), Optional.of(true)));
+
+    set("AWS_SERVER_SIDE_ENCRYPTION=AES256 AWS_SSE_KMS_KEY_ID= AWS_SSE_BUCKET_KEY_ENABLED=false");
+    assertThat(bucket().faults()).isEmpty();
+    assertThat(bucket().settings().encryption().headers())
+        .isEqualTo(Map.of("x-amz-server-side-encryption", "AES256"));
+
+    set("AWS_SERVER_SIDE_ENCRYPTION=sse-c AWS_SSE_CUSTOMER_KEY_BASE64=" + CUSTOMER_KEY);
+    assertThat(bucket().faults()).isEmpty();
+    assertThat(bucket().settings().encryption())
+        .isEqualTo(S3Encryption.customer(CUSTOMER_KEY))
+        .asString()
+        .doesNotContain(CUSTOMER_KEY);
+  }
+
+  /** The error names the last variable. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "AWS_SERVER_SIDE_ENCRYPTION=kms",
+        "AWS_SERVER_SIDE_ENCRYPTION=sse-c",
+        "AWS_SSE_KMS_KEY_ID=SECRET",
+        "AWS_SSE_CUSTOMER_KEY_BASE64=" + CUSTOMER_KEY,
+        "AWS_SERVER_SIDE_ENCRYPTION=sse-c AWS_SSE_CUSTOMER_KEY_BASE64=SECRET",
+        "AWS_SERVER_SIDE_ENCRYPTION=AES256 AWS_SSE_KMS_KEY_ID=SECRET",
+        "AWS_SERVER_SIDE_ENCRYPTION=aws:kms AWS_SSE_CUSTOMER_KEY_BASE64=" + CUSTOMER_KEY,
+        "AWS_SERVER_SIDE_ENCRYPTION=aws:kms AWS_SSE_BUCKET_KEY_ENABLED=perhaps",
+        "AWS_SERVER_SIDE_ENCRYPTION=aws:kms AWS_SSE_KMS_KEY=SECRET",
+        "AWS_PROXY_URL=http://me:SECRET@proxy",
+        "AWS_DISABLE_SYSTEM_CERTIFICATES=true"
+      })
+  void aProtectionThatWouldBeIgnoredIsAnError(String variables) {
+    set(variables);
+    var last = variables.substring(variables.lastIndexOf(' ') + 1).split("=", 2)[0];
+    assertThat(bucket().faults())
+        .singleElement()
+        .asString()
+        .contains(last)
+        .doesNotContain("SECRET");
+  }
+
+  @Test
+  void theEndpointOfS3WinsOverThatOfAllServices() {
+    set("AWS_ENDPOINT_URL_S3=https://own");
+    assertThat(bucket().settings().endpoint()).contains(URI.create("https://own"));
+  }
+
+  private void set(String variables) {
+    for (var variable : variables.split(" ", -1)) {
+      var parts = variable.split("=", 2);
+      environment.put(parts[0], parts[1]);
+    }
   }
 
   private S3Credentials credentials() {

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -67,7 +70,10 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
   public Optional<StoredFile> find(String key) throws IOException {
     return call(() -> {
       try {
-        var found = client.headObject(request -> request.bucket(settings.bucket()).key(key));
+        var found =
+            read(headers ->
+                client.headObject(request ->
+                    request.bucket(settings.bucket()).key(key).overrideConfiguration(headers)));
         return Optional.of(
             new StoredFile(
                 name(key),
@@ -86,8 +92,14 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
     var content =
         call(() -> {
           try {
-            return client.getObject(
-                request -> request.bucket(settings.bucket()).key(key).range(range).ifMatch(tag));
+            return read(headers ->
+                client.getObject(request ->
+                    request
+                        .bucket(settings.bucket())
+                        .key(key)
+                        .range(range)
+                        .ifMatch(tag)
+                        .overrideConfiguration(headers)));
           } catch (InvalidObjectStateException _) {
             throw new RejectedException(
                 new Rejection.BadInput(
@@ -107,13 +119,29 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
         response.eTag());
   }
 
+  /** S3 answers 400 to a customer key for an object that was stored before that key was set. */
+  private <T> T read(Function<Consumer<AwsRequestOverrideConfiguration.Builder>, T> request) {
+    try {
+      return request.apply(settings.encryption()::onAccess);
+    } catch (S3Exception e) {
+      if (e.statusCode() != 400 || !settings.encryption().hasCustomerKey()) {
+        throw e;
+      }
+      return request.apply(_ -> {});
+    }
+  }
+
   @Override
   public void putInParts(String key, Path file, long sizeBytes, BucketRetrier retrier) {
     var upload =
         retrier.call(() ->
             call(() ->
                 client
-                    .createMultipartUpload(request -> request.bucket(settings.bucket()).key(key))
+                    .createMultipartUpload(request ->
+                        request
+                            .bucket(settings.bucket())
+                            .key(key)
+                            .overrideConfiguration(settings.encryption()::onCreation))
                     .uploadId()));
     boolean complete = false;
     try {
@@ -125,6 +153,7 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
                       .bucket(settings.bucket())
                       .key(key)
                       .uploadId(upload)
+                      .overrideConfiguration(settings.encryption()::onAccess)
                       .multipartUpload(all -> all.parts(parts)))));
       complete = true;
     } finally {
@@ -151,6 +180,7 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
                               .key(key)
                               .uploadId(upload)
                               .partNumber(number)
+                              .overrideConfiguration(settings.encryption()::onAccess)
                               .contentMD5(md5(content)),
                       body(content))));
       parts.add(CompletedPart.builder().partNumber(number).eTag(sent.eTag()).build());
@@ -199,7 +229,13 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
 
   private PutObjectResponse putObject(String key, UploadContent content, @Nullable String tag) {
     return client.putObject(
-        request -> request.bucket(settings.bucket()).key(key).contentMD5(md5(content)).ifMatch(tag),
+        request ->
+            request
+                .bucket(settings.bucket())
+                .key(key)
+                .contentMD5(md5(content))
+                .ifMatch(tag)
+                .overrideConfiguration(settings.encryption()::onCreation),
         body(content));
   }
 

@@ -14,7 +14,12 @@ import java.util.function.Consumer;
  * @param endpoint the service URL; empty means Amazon's endpoint for the region
  */
 public record S3BucketSettings(
-    String bucket, String prefix, String region, S3Credentials credentials, Optional<URI> endpoint)
+    String bucket,
+    String prefix,
+    String region,
+    S3Credentials credentials,
+    Optional<URI> endpoint,
+    S3Encryption encryption)
     implements BucketSettings {
   public S3BucketSettings {
     prefix = BucketSettings.toPrefix(prefix);

@@ -24,7 +24,12 @@ class S3ContractTest extends BucketContract {
   BucketSettings settings(String host, String bucket, String prefix) {
     var valid = server.settings("secret", prefix, host);
     return new S3BucketSettings(
-        bucket, prefix, valid.region(), valid.credentials(), valid.endpoint());
+        bucket,
+        prefix,
+        valid.region(),
+        valid.credentials(),
+        valid.endpoint(),
+        S3Encryption.DEFAULT);
   }
 
   @Test

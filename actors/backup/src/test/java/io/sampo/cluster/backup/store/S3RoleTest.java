@@ -71,7 +71,13 @@ class S3RoleTest {
   private static List<String> tokensSent(S3Credentials credentials) throws IOException {
     try (var bucket = new ScriptedServer(reply(204, ""))) {
       var store =
-          new S3BucketSettings("b", "", "us-east-1", credentials, Optional.of(bucket.url()))
+          new S3BucketSettings(
+                  "b",
+                  "",
+                  "us-east-1",
+                  credentials,
+                  Optional.of(bucket.url()),
+                  S3Encryption.DEFAULT)
               .open(HttpConnector.DEFAULT, S3ClientFactory.FIRST_BACKOFF, _ -> {});
       while (Collections.frequency(bucket.headers("X-Amz-Security-Token"), "role-token") < 2) {
         store.remove("a");

@@ -57,7 +57,8 @@ class S3SnapshotStoreTest {
             "",
             "us-east-1",
             new S3Credentials.Keys("key", "secret", Optional.of("token")),
-            Optional.of(endpoint));
+            Optional.of(endpoint),
+            S3Encryption.DEFAULT);
     return settings.open(connector, Duration.ofNanos(1), _ -> {});
   }
 

@@ -140,7 +140,8 @@ public final class TestBucket implements AutoCloseable {
         prefix,
         "us-east-1",
         new S3Credentials.Keys("key", secret, Optional.empty()),
-        Optional.of(URI.create("http://" + host + ":" + server.getPort())));
+        Optional.of(URI.create("http://" + host + ":" + server.getPort())),
+        S3Encryption.DEFAULT);
   }
 
   /** Returns client settings with valid credentials and no prefix. */
