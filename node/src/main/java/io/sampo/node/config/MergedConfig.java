@@ -44,12 +44,12 @@ final class MergedConfig {
 
     for (var layer : layers) {
       merged.faults.addAll(layer.faults());
-      layer.entries().forEach(merged::applyEntry);
+      layer.entries().forEach(entry -> merged.applyEntry(entry, layer));
     }
     return merged;
   }
 
-  private void applyEntry(ConfigEntry entry) {
+  private void applyEntry(ConfigEntry entry, ConfigLayer layer) {
     var path = entry.path();
     var key =
         ConfigKeyRegistry.find(path).or(() -> ConfigKeyRegistry.enclosingFreeFormSection(path));
@@ -72,14 +72,18 @@ final class MergedConfig {
                     entry.origin().describe() + ": " + path + " must be a section of keys"));
       }
     } else if (!(entry.value() instanceof RawValue.Section)) {
-      unknown.add(
-          "%s: unknown key %s is ignored%s"
-              .formatted(
-                  entry.origin().describe(),
-                  path,
-                  ConfigKeyRegistry.nearest(path)
-                      .map(near -> "; did you mean " + near + "?")
-                      .orElse("")));
+      reportUnknown(entry, layer);
+    }
+  }
+
+  private void reportUnknown(ConfigEntry entry, ConfigLayer layer) {
+    var subject = entry.origin().describe() + ": unknown key " + entry.path();
+    var hint =
+        ConfigKeyRegistry.nearest(entry.path()).map("; did you mean %s?"::formatted).orElse("");
+    if (SecurityKeys.isLost(entry, layer)) {
+      faults.add(new ConfigError(subject + " looks like a security setting" + hint));
+    } else {
+      unknown.add(subject + " is ignored" + hint);
     }
   }
 

@@ -1,0 +1,52 @@
+package io.sampo.node.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** Recognizes attempts to set a protection under a name that the server does not read. */
+final class SecurityKeys {
+  /** Leaves out the keys for other servers, which refuse a request without them. */
+  private static final Predicate<String> PROTECTS =
+      Pattern.compile(
+              "^(?!inference|remotes).*(api.?key|password|jwt|rbac|auth|keyless|cors|tls|ssl|https"
+                  + "|cert|encrypt|sse_|kms|audit|url_recovery)")
+          .asPredicate();
+
+  private SecurityKeys() {}
+
+  /**
+   * Returns true if an unknown key sounds like a protection or resembles the key of one, and no
+   * known key repeats it, as one does for a YAML anchor.
+   */
+  static boolean isLost(ConfigEntry unknown, ConfigLayer layer) {
+    var path = unknown.path();
+    var name = "." + path.substring(path.lastIndexOf('.') + 1);
+    return !(unknown.value() instanceof ConfigEntry.RawValue.Null)
+        && (PROTECTS.test(path) || ConfigKeyRegistry.nearest(path).filter(PROTECTS).isPresent())
+        && layer.entries().stream()
+            .filter(other -> other.path().endsWith(name) && other.value().equals(unknown.value()))
+            .noneMatch(other -> ConfigKeyRegistry.find(other.path()).isPresent());
+  }
+
+  /** Returns an error for each variable like {@code QDRANT_SERVICE_API_KEY} whose key is unset. */
+  static List<ConfigError> faults(MergedConfig from, Map<String, String> environment) {
+    var faults = new ArrayList<ConfigError>();
+    for (var key : ConfigKeyRegistry.all()) {
+      if (PROTECTS.test(key.path()) && from.isDefault(key)) {
+        var misnamed = Pattern.compile("(?i)(QDRANT|SAMPO)_" + key.path().replace(".", "_+"));
+        environment.forEach((name, value) -> {
+          if (misnamed.matcher(name).matches() && !value.isBlank()) {
+            faults.add(
+                new ConfigError(
+                    "environment %s: %s is not read from this name; put two underscores after the prefix and each section"
+                        .formatted(name, key)));
+          }
+        });
+      }
+    }
+    return faults;
+  }
+}
