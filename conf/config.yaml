@@ -36,13 +36,21 @@ tracing:
 
 service:
   # Address on which REST, gRPC and the metrics port listen. `::` is every IPv4 and IPv6 address,
-  # and `0.0.0.0` every IPv4 address.
-  host: "::"
+  # and `0.0.0.0` every IPv4 address. Setting it also changes the default of `keyless_clients`.
+  host: null
+  # Who is served without a key, besides this machine and the cluster's peers: `loopback` (nobody
+  # else), `private`, `any`, or a list of networks. If unset, it is `private` once `host` is set or
+  # a peer's address is not local, and otherwise `loopback`.
+  keyless_clients: null
+  # Web pages that may use the node without a key, besides local ones, such as
+  # `https://app.example.com`. Their hosts may also be used as names of the node. `*` is every page.
+  keyless_origins: null
   # REST port. 0 selects a free port.
   http_port: 6333
   # gRPC port. 0 selects a free port, and `null` disables gRPC.
   grpc_port: 6334
-  # Additional port that serves only `/metrics` and the health checks, without a key or TLS.
+  # Additional port for only `/metrics` and the health checks, without a key or TLS. It serves the
+  # `keyless_clients`.
   metrics_port: null
   # Prefix for the names of Qdrant-compatible metrics, such as `qdrant_`.
   metrics_prefix: null
@@ -54,7 +62,7 @@ service:
   http_keep_alive_timeout_sec: 120
   # Age by which a REST or gRPC client is asked to reconnect, to reach new peers. 0 means never.
   max_connection_age_sec: 0
-  # Allows cross-origin requests from browsers.
+  # Sends the CORS headers that let other pages read responses.
   enable_cors: true
   # Serves the dashboard at `/dashboard`.
   enable_static_content: true
@@ -71,7 +79,7 @@ service:
   recall_cpu_percent: 2.0
   # Allows restoring a snapshot from a URL given in the request.
   enable_snapshot_url_recovery: true
-  # Key with full access. If no key is set, requests are not authenticated.
+  # Key with full access. If no key is set, only the `keyless_clients` are served.
   api_key: null
   # Second key with full access, for key rotation.
   alt_api_key: null
@@ -79,11 +87,12 @@ service:
   read_only_api_key: null
   # Accepts JSON Web Tokens signed with `api_key` or `alt_api_key`.
   jwt_rbac: false
-  # Requires other peers to authenticate with `api_key` or `alt_api_key`, if one is set.
+  # Requires other peers to authenticate with `api_key` or `alt_api_key`, if one is set. Turning
+  # it off needs `keyless_clients` or TLS between peers.
   enforce_internal_auth: true
   # Serves REST and gRPC over TLS. Requires `tls.cert` and `tls.key`.
   enable_tls: false
-  # Requires REST clients to present a certificate signed by `tls.ca_cert`.
+  # Requires REST and gRPC clients to present a certificate signed by `tls.ca_cert`.
   verify_https_client_certificate: false
 
 # PEM files for `service.enable_tls` and `cluster.p2p.enable_tls`.

@@ -54,7 +54,7 @@ groups:
       - alert: SampoPeerFault
         expr: |
           max by (namespace, peer_id, cause)
-            (sampo_peer_fault{job="sampo", cause!~"CERTIFICATE_EXPIRING|CLOCK_SKEW|DISK_LOW"}) == 1
+            (sampo_peer_fault{job="sampo", cause!~"API_KEY_MISSING|CERTIFICATE_EXPIRING|CLOCK_SKEW|DISK_LOW"}) == 1
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -63,7 +63,7 @@ groups:
       - alert: SampoPeerAtRisk
         expr: |
           max by (namespace, peer_id, cause)
-            (sampo_peer_fault{job="sampo", cause=~"CERTIFICATE_EXPIRING|CLOCK_SKEW|DISK_LOW"}) == 1
+            (sampo_peer_fault{job="sampo", cause=~"API_KEY_MISSING|CERTIFICATE_EXPIRING|CLOCK_SKEW|DISK_LOW"}) == 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -82,7 +82,6 @@ public final class GrpcServer {
     return new Http2Transport(
             system,
             headerBytes,
-            security.audit().isKept(),
             new ConnectionAges(settings.maxConnectionAge()),
             router.compose(BearerScheme::normalize))
         .bind(settings.host(), settings.port(), security.tls());

@@ -16,6 +16,7 @@ import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.access.Grant;
+import io.sampo.cluster.api.access.KeylessGuard;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ScrollPage;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
@@ -69,6 +70,7 @@ class GrpcGrantTest {
     var security =
         new ClientSecuritySettings(
             ApiKeyAuthenticator.of(List.of("full"), Optional.empty(), true),
+            KeylessGuard.NONE,
             (_, _) -> completedFuture(lookups.incrementAndGet() <= validLookups),
             () -> completedFuture(true),
             Optional.empty(),

@@ -1,5 +1,8 @@
 package io.sampo.http;
 
+import static io.sampo.cluster.listener.Requests.clientOf;
+import static io.sampo.cluster.listener.Requests.headersOf;
+
 import io.sampo.cluster.api.access.AccessLostException;
 import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.cluster.api.access.AuthResult;
@@ -45,13 +48,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.model.headers.RawRequestURI;
 import org.apache.pekko.stream.Materializer;
@@ -97,27 +98,42 @@ final class RequestHandler {
   CompletionStage<HttpResponse> handle(HttpRequest request, OpenConnection connection) {
     long start = settings.nanoClock().getAsLong();
     var target = ParsedRequestUri.parse(rawTarget(request));
-    if (files.isPresent() && StaticAssetResponder.handles(request, target.segments())) {
-      return discardUnadmitted(request)
-          .thenCompose(_ -> files.get().respond(request, target.segments()))
-          .thenApply(response -> ResponseBuilder.framedFor(request, response));
-    }
+    boolean isFile = files.isPresent() && StaticAssetResponder.handles(request, target.segments());
     var match = router.find(request.method().name(), target.segments());
     var name =
         match
             .map(found -> found.route().name())
             .orElseGet(() -> request.method().name() + " unknown");
+    boolean isOpen =
+        match.filter(found -> found.route().access() == RequiredAccess.OPEN).isPresent();
+    var refusal =
+        settings.clientSecurity().keyless().refusal(clientOf(request), headersOf(request), isOpen);
+    if (refusal.isPresent()) {
+      var audit = beginAudit(request, name, new AuthResult.Rejected(refusal.get()));
+      return finish(
+          request,
+          name,
+          null,
+          audit,
+          ResponseBuilder.plain(StatusCodes.FORBIDDEN, refusal.get()),
+          start);
+    }
+    if (isFile) {
+      return discardUnadmitted(request)
+          .thenCompose(_ -> files.orElseThrow().respond(request, target.segments()))
+          .thenApply(response -> ResponseBuilder.framedFor(request, response));
+    }
     if (match.isEmpty() && cors.isPreflight(request)) {
       return done(
           request, name, null, beginAudit(request, name, null), HttpResponse.create(), start);
     }
-    if (match.filter(found -> found.route().access() == RequiredAccess.OPEN).isPresent()) {
+    if (isOpen) {
       return respond(
           new AuthenticatedRequest(
               request,
               connection,
               target,
-              match.get(),
+              match.orElseThrow(),
               Grant.OPEN,
               null,
               reservation(),
@@ -285,7 +301,17 @@ final class RequestHandler {
       RequestAudit audit,
       HttpResponse reply,
       long start) {
-    var response = cors.allow(request, reply);
+    return finish(request, endpoint, collection, audit, cors.allow(request, reply), start);
+  }
+
+  /** Sends an early response as it is, without CORS headers. */
+  private CompletionStage<HttpResponse> finish(
+      HttpRequest request,
+      String endpoint,
+      @Nullable String collection,
+      RequestAudit audit,
+      HttpResponse response,
+      long start) {
     record(endpoint, collection, response, start);
     audit.finish(collection, response.status().intValue());
     return discardUnadmitted(request).thenApply(_ -> response);
@@ -318,10 +344,8 @@ final class RequestHandler {
             new AuditEvent.Request(
                 endpoint,
                 rawTarget(request).split("\\?", 2)[0],
-                request
-                    .getAttribute(AttributeKeys.remoteAddress)
-                    .flatMap(RemoteAddress::getAddress),
-                name -> request.getHeader(name).map(HttpHeader::value)));
+                Optional.of(clientOf(request)),
+                headersOf(request)));
   }
 
   private void record(

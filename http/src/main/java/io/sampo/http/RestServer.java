@@ -192,7 +192,7 @@ public final class RestServer {
                 .withIdleTimeout(Duration.Inf())
                 .withRequestTimeout(Duration.Inf()))
         .withRawRequestUriHeader(true)
-        .withRemoteAddressAttribute(settings.clientSecurity().audit().isKept())
+        .withRemoteAddressAttribute(true)
         .withTransparentHeadRequests(false)
         .withDefaultHostHeader(Host.create("localhost"))
         .withServerHeader(Optional.empty())

@@ -11,6 +11,7 @@ import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.access.Grant;
+import io.sampo.cluster.api.access.KeylessGuard;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.backup.SnapshotsApi.Download;
 import io.sampo.cluster.api.changes.ChangesApi;
@@ -84,6 +85,7 @@ class RestGrantTest {
     var security =
         new ClientSecuritySettings(
             ApiKeyAuthenticator.of(List.of("full"), Optional.empty(), true),
+            KeylessGuard.NONE,
             (_, _) -> {
               lookups.incrementAndGet();
               return lookup;

@@ -1,7 +1,9 @@
 package io.sampo.node;
 
+import io.sampo.cluster.api.access.ApiKeyAuthenticator;
 import io.sampo.cluster.api.access.AuditLog;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
+import io.sampo.cluster.api.access.KeylessGuard;
 import io.sampo.cluster.api.monitoring.StaticNodeInfo;
 import io.sampo.cluster.api.points.ValueExistsLookup;
 import io.sampo.cluster.api.requests.RequestHistory;
@@ -47,6 +49,8 @@ import io.sampo.node.tls.ApiTlsEngineFactory;
 import io.sampo.node.tls.MutualTlsEngineFactory;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.keyless.ClientScope;
+import io.sampo.runtime.keyless.KeylessClients;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.memory.MemoryBudget;
 import java.io.IOException;
@@ -125,9 +129,10 @@ final class ModuleSettingsFactory {
    * Builds this peer's settings for distributed mode, including the factory for the control plane's
    * separate actor system.
    */
-  static DistributedModeSettings cluster(NodeSettings settings, ClusterJoinSettings peering)
+  static DistributedModeSettings cluster(
+      NodeSettings settings, ClusterJoinSettings peering, KeylessClients keyless)
       throws StartFailure {
-    var network = network(settings, peering.self());
+    var network = network(settings, peering.self(), keyless);
     return new DistributedModeSettings(
         new StartFlags(
             Optional.of(text(peering.self())),
@@ -148,7 +153,8 @@ final class ModuleSettingsFactory {
                     guard)));
   }
 
-  static NetworkSettings network(NodeSettings settings, PeerUri self) throws StartFailure {
+  static NetworkSettings network(NodeSettings settings, PeerUri self, KeylessClients keyless)
+      throws StartFailure {
     return new NetworkSettings(
         new PeerAddress(self.host(), self.port()),
         settings.peerHost(),
@@ -157,19 +163,19 @@ final class ModuleSettingsFactory {
         settings.peerTls().isPresent()
             ? Optional.of(security(settings.peerTls().get()))
             : Optional.empty(),
-        settings.peerKeys().isEmpty()
-            ? PeerAuthenticationPolicy.NONE
-            : new PeerAuthenticationPolicy(
-                settings.peerKeys(),
-                settings.get(ServiceKeys.ENFORCE_INTERNAL_AUTH),
-                System::nanoTime));
+        new PeerAuthenticationPolicy(
+            settings.peerKeys(),
+            settings.get(ServiceKeys.ENFORCE_INTERNAL_AUTH),
+            keyless,
+            System::nanoTime));
   }
 
   /** Returns a network that only connects to others, so it listens on a free loopback port. */
   private static NetworkSettings surveyNetwork(NodeSettings settings) {
     var loopback = "127.0.0.1";
     try {
-      var peers = network(settings, new PeerUri(PeerUri.Scheme.of(false), loopback, 1));
+      var self = new PeerUri(PeerUri.Scheme.of(false), loopback, 1);
+      var peers = network(settings, self, KeylessClients.of(ClientScope.LOOPBACK));
       return new NetworkSettings(
           new PeerAddress(loopback, 0),
           loopback,
@@ -202,32 +208,37 @@ final class ModuleSettingsFactory {
     return text.substring(0, text.length() - 1);
   }
 
-  /**
-   * Returns the TLS, authentication and audit settings for clients. As in Qdrant, only REST
-   * verifies client certificates.
-   */
+  /** Returns the TLS, authentication and audit settings of REST and gRPC. */
   static ClientSecuritySettings clientSecurity(
-      NodeSettings settings, LocalNode node, AuditLog audit, boolean rest) throws StartFailure {
+      NodeSettings settings, LocalNode node, AuditLog audit, KeylessClients keyless)
+      throws StartFailure {
     var tls = settings.clientTls();
     return new ClientSecuritySettings(
         settings.clientKeys(),
+        settings.clientKeys().areRequired()
+            ? KeylessGuard.NONE
+            : guard(
+                settings,
+                settings.trustsCertificates() ? KeylessClients.ANY : keyless,
+                tls.isPresent()),
         new ValueExistsLookup(node.internalPoints()),
         node::awaitMetadata,
-        tls.isPresent() ? Optional.of(engines(tls.get(), rest, node)) : Optional.empty(),
+        tls.isPresent() ? Optional.of(engines(tls.get(), node)) : Optional.empty(),
         audit,
         settings.get(ServiceKeys.HARDWARE_REPORTING));
   }
 
-  private static Supplier<SSLEngine> engines(TlsConfig.Clients tls, boolean rest, LocalNode node)
+  private static KeylessGuard guard(NodeSettings settings, KeylessClients clients, boolean hasTls) {
+    return KeylessGuard.of(
+        clients, settings.keyless().origins(), settings.get(ServiceKeys.HOST), hasTls);
+  }
+
+  private static Supplier<SSLEngine> engines(TlsConfig.Clients tls, LocalNode node)
       throws StartFailure {
     try {
       var engines =
           new ApiTlsEngineFactory(
-              tls.certificate(),
-              tls.key(),
-              rest ? tls.clients() : Optional.empty(),
-              tls.reload(),
-              System::nanoTime);
+              tls.certificate(), tls.key(), tls.clients(), tls.reload(), System::nanoTime);
       node.watchCertificates(engines::certificates);
       return engines;
     } catch (IOException | GeneralSecurityException e) {
@@ -258,7 +269,11 @@ final class ModuleSettingsFactory {
 
   /** Returns the settings of the metrics-only server. */
   static RestSettings metrics(
-      NodeSettings settings, MemoryBudget memory, int port, BooleanSupplier serving) {
+      NodeSettings settings,
+      MemoryBudget memory,
+      int port,
+      KeylessClients keyless,
+      BooleanSupplier serving) {
     return RestSettings.of(
         settings.get(ServiceKeys.HOST),
         port,
@@ -268,7 +283,7 @@ final class ModuleSettingsFactory {
         new Identity(TITLE, Version.WIRE, Version.commit()),
         serving,
         System::nanoTime,
-        ClientSecuritySettings.OPEN);
+        ClientSecuritySettings.of(ApiKeyAuthenticator.NONE, guard(settings, keyless, false)));
   }
 
   /** Creates the node's telemetry. */

@@ -31,6 +31,7 @@ import io.sampo.node.startup.ClusterJoinSettings;
 import io.sampo.node.startup.DataPermissions;
 import io.sampo.node.startup.PortAvailabilityCheck;
 import io.sampo.node.startup.StartFailure;
+import io.sampo.node.startup.StartSummary;
 import io.sampo.node.startup.StartupSnapshotRestore;
 import io.sampo.node.startup.StorageLock;
 import io.sampo.node.telemetry.PeerResourceMeter;
@@ -38,6 +39,8 @@ import io.sampo.node.tracing.QueuedTraceExporter;
 import io.sampo.node.tracing.TraceMetrics;
 import io.sampo.node.warmup.ClientRequestCounts;
 import io.sampo.node.warmup.Warmup;
+import io.sampo.runtime.keyless.ClientScope;
+import io.sampo.runtime.keyless.KeylessClients;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.StorageException;
@@ -49,6 +52,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -149,12 +153,17 @@ final class Node {
     }
     var node = new Node(storageLock, system.join(), scaleDown);
     try {
+      var hosts = peering.map(ClusterJoinSettings::hosts).orElse(Set.of());
+      var keyless = KeylessClients.of(settings.keyless().scope(hosts));
+      keyless.setMembers(hosts);
+      StartSummary.lines(settings, keyless.scope()).forEach(LOG::info);
       new ScratchNode(settings.storagePath()).delete();
       node.open(
           settings,
           peering.isPresent()
-              ? Optional.of(ModuleSettingsFactory.cluster(settings, peering.get()))
+              ? Optional.of(ModuleSettingsFactory.cluster(settings, peering.get(), keyless))
               : Optional.empty(),
+          keyless,
           snapshots);
       PeriodicGcSwitch.start(node.system);
       DiskMaintenance.start(node.system, DiskBudget.open(settings.storagePath()));
@@ -178,7 +187,11 @@ final class Node {
     var storageLock = StorageLock.take(settings.storagePath());
     var node = new Node(storageLock, dataPlane(settings), null);
     try {
-      node.open(settings, Optional.empty(), StartupSnapshotRestore.NONE);
+      node.open(
+          settings,
+          Optional.empty(),
+          KeylessClients.of(ClientScope.LOOPBACK),
+          StartupSnapshotRestore.NONE);
       return node;
     } catch (StartFailure | RuntimeException e) {
       node.stop();
@@ -202,6 +215,7 @@ final class Node {
   private void open(
       NodeSettings settings,
       Optional<DistributedModeSettings> cluster,
+      KeylessClients keyless,
       StartupSnapshotRestore snapshots)
       throws StartFailure {
     closers.add(PortAvailabilityCheck.check(settings));
@@ -212,7 +226,7 @@ final class Node {
         opened(system, settings, ModuleSettingsFactory.local(settings, cluster, recorded, memory));
     local = opened;
     var host = settings.get(ServiceKeys.HOST);
-    var shown = host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+    var shown = settings.urlHost();
     var audit =
         settings.get(AuditKeys.ENABLED)
             ? JsonAuditLog.open(settings.config(), InstantSource.system())
@@ -234,10 +248,11 @@ final class Node {
               new ClientRequestCounts(telemetry.rest(), telemetry.grpc()));
       warmup.start();
     }
+    var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, keyless);
     // gRPC binds first, so that both APIs are available once /healthz responds.
     if (settings.get(ServiceKeys.GRPC_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.GRPC_PORT).get();
-      var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, false);
+
       var grpc =
           GrpcServer.start(
               system,
@@ -251,7 +266,7 @@ final class Node {
       LOG.info("gRPC on {}:{}", shown, grpcPort);
     }
     int httpPort = settings.get(ServiceKeys.HTTP_PORT);
-    var security = ModuleSettingsFactory.clientSecurity(settings, opened, audit, true);
+
     var rest =
         RestServer.start(
             system,
@@ -262,7 +277,7 @@ final class Node {
     LOG.info("REST on {}:{}", shown, restPort);
     if (settings.get(ServiceKeys.METRICS_PORT).isPresent()) {
       var port = settings.get(ServiceKeys.METRICS_PORT).get();
-      var scraped = ModuleSettingsFactory.metrics(settings, memory, port, () -> serving);
+      var scraped = ModuleSettingsFactory.metrics(settings, memory, port, keyless, () -> serving);
       var binding = RestServer.startMetrics(system, scraped, api);
       metricsServer = bound(binding, ServiceKeys.METRICS_PORT, port);
       LOG.info("Metrics on {}:{}", shown, portOf(metricsServer));

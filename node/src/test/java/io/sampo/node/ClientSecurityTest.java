@@ -113,7 +113,7 @@ class ClientSecurityTest {
   }
 
   @Test
-  void clientsOfRestShowACertificateWhereThatIsWanted() throws Exception {
+  void clientsShowACertificateWhereThatIsWanted() throws Exception {
     start(Map.of("QDRANT__SERVICE__VERIFY_HTTPS_CLIENT_CERTIFICATE", "true"));
     try (var socket = connect(rest, AUTHORITY.issue("client", "EC"))) {
       assertThat(ask(socket, COLLECTIONS)).startsWith("HTTP/1.1 200 ");
@@ -127,6 +127,18 @@ class ClientSecurityTest {
                 }
               })
           .isInstanceOf(IOException.class);
+      assertThatThrownBy(() -> greetOverHttp2(stranger)).isInstanceOf(IOException.class);
+    }
+    greetOverHttp2(AUTHORITY.issue("client", "EC"));
+  }
+
+  /** Sends the preface of HTTP/2 to the gRPC port, and throws unless the server responds. */
+  private void greetOverHttp2(@Nullable Issued client) throws Exception {
+    try (var socket = connect(grpc, client, "h2")) {
+      socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(UTF_8));
+      if (socket.getInputStream().read() < 0) {
+        throw new IOException("the connection was closed");
+      }
     }
   }
 

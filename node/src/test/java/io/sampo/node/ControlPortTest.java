@@ -13,6 +13,7 @@ import io.sampo.node.config.PeerUri;
 import io.sampo.node.config.PekkoConfig;
 import io.sampo.node.network.TestCertificates;
 import io.sampo.node.startup.StartFailure;
+import io.sampo.runtime.keyless.KeylessClients;
 import java.io.DataInputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -95,7 +96,9 @@ class ControlPortTest {
     var settings =
         ((ConfigLoadResult.Valid) ConfigLoader.load(folder, environment, Optional.empty()))
             .settings();
-    var network = ModuleSettingsFactory.network(settings, PeerUri.parse("http://127.0.0.1:6335"));
+    var network =
+        ModuleSettingsFactory.network(
+            settings, PeerUri.parse("http://127.0.0.1:6335"), KeylessClients.ANY);
     var peers =
         PeerNetwork.start(
             new NetworkSettings(

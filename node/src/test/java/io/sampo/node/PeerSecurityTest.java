@@ -19,6 +19,7 @@ import io.sampo.node.network.TestCertificates;
 import io.sampo.node.network.TestCertificates.Authority;
 import io.sampo.node.network.TestCertificates.Issued;
 import io.sampo.node.startup.StartFailure;
+import io.sampo.runtime.keyless.KeylessClients;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -136,7 +137,9 @@ class PeerSecurityTest {
   }
 
   private static NetworkSettings onAnyPort(NodeSettings settings) throws StartFailure {
-    var given = ModuleSettingsFactory.network(settings, PeerUri.parse("http://127.0.0.1:6335"));
+    var given =
+        ModuleSettingsFactory.network(
+            settings, PeerUri.parse("http://127.0.0.1:6335"), KeylessClients.ANY);
     return new NetworkSettings(
         new PeerAddress(given.self().host(), 0),
         given.bindHost(),
@@ -157,7 +160,10 @@ class PeerSecurityTest {
     var loaded = (ConfigLoadResult.Valid) ConfigLoader.load(folder, environment, Optional.empty());
 
     assertThat(
-            ModuleSettingsFactory.network(loaded.settings(), PeerUri.parse("http://node-0:7335")))
+            ModuleSettingsFactory.network(
+                loaded.settings(), PeerUri.parse("http://node-0:7335"), KeylessClients.ANY))
+        .usingRecursiveComparison()
+        .ignoringFields("auth")
         .isEqualTo(
             new NetworkSettings(
                 new PeerAddress("node-0", 7335),
@@ -175,7 +181,9 @@ class PeerSecurityTest {
         ((ConfigLoadResult.Valid) ConfigLoader.load(folder, environment, Optional.empty()))
             .settings();
     assertThat(
-            ModuleSettingsFactory.network(settings, PeerUri.parse("http://node-0:7335")).bindHost())
+            ModuleSettingsFactory.network(
+                    settings, PeerUri.parse("http://node-0:7335"), KeylessClients.ANY)
+                .bindHost())
         .isEqualTo("10.0.0.8");
     assertThat(
             PekkoConfig.control(settings, "node-0", 0)

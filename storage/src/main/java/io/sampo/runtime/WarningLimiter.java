@@ -11,17 +11,23 @@ import org.slf4j.Logger;
  * reconnect many times a second. Thread-safe.
  */
 public final class WarningLimiter {
-  /** The minimum interval between identical warnings. */
-  private static final Duration PERIOD = Duration.ofSeconds(30);
+  private static final Duration DEFAULT_PERIOD = Duration.ofSeconds(30);
 
   private static final int MAX_WARNINGS_PER_PERIOD = 32;
 
   private final Logger log;
   private final LongSupplier nanoTime;
+  private final Duration period;
   private final Set<String> warnings = new HashSet<>();
   private long sinceNanos;
 
   public WarningLimiter(Logger log, LongSupplier nanoTime) {
+    this(log, nanoTime, DEFAULT_PERIOD);
+  }
+
+  /** Creates a limiter that logs identical warnings once per {@code period}. */
+  public WarningLimiter(Logger log, LongSupplier nanoTime, Duration period) {
+    this.period = period;
     this.log = log;
     this.nanoTime = nanoTime;
     this.sinceNanos = nanoTime.getAsLong();
@@ -29,7 +35,7 @@ public final class WarningLimiter {
 
   public synchronized void warn(String message) {
     long now = nanoTime.getAsLong();
-    if (now - sinceNanos > PERIOD.toNanos()) {
+    if (now - sinceNanos > period.toNanos()) {
       warnings.clear();
       sinceNanos = now;
     }

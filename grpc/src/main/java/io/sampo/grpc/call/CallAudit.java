@@ -4,11 +4,10 @@ import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.cluster.api.access.AuthResult;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.access.RequestAudit;
+import io.sampo.cluster.listener.Requests;
+import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
-import org.apache.pekko.http.javadsl.model.AttributeKeys;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
-import org.apache.pekko.http.javadsl.model.RemoteAddress;
 
 /** Carries a call's {@link RequestAudit} as an attribute of its HTTP request. */
 final class CallAudit {
@@ -31,9 +30,6 @@ final class CallAudit {
   private static AuditEvent.Request describe(HttpRequest request) {
     var path = request.getUri().path();
     return new AuditEvent.Request(
-        path,
-        path,
-        request.getAttribute(AttributeKeys.remoteAddress).flatMap(RemoteAddress::getAddress),
-        name -> request.getHeader(name).map(HttpHeader::value));
+        path, path, Optional.of(Requests.clientOf(request)), Requests.headersOf(request));
   }
 }

@@ -1,5 +1,8 @@
 package io.sampo.grpc.call;
 
+import static io.sampo.cluster.listener.Requests.clientOf;
+import static io.sampo.cluster.listener.Requests.headersOf;
+
 import io.grpc.Status;
 import io.sampo.cluster.api.access.AuthResult;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
@@ -41,7 +44,13 @@ public final class GrpcRouter implements Function<HttpRequest, CompletionStage<H
   public CompletionStage<HttpResponse> apply(HttpRequest request) {
     String path = request.getUri().path();
     var method = methods.get(path);
-    if (method != null && method.access() == RequiredAccess.OPEN) {
+    boolean isOpen = method != null && method.access() == RequiredAccess.OPEN;
+    var refusal = security.keyless().refusal(clientOf(request), headersOf(request), isOpen);
+    if (refusal.isPresent()) {
+      var result = new AuthResult.Rejected(refusal.get());
+      return route(method, CallAudit.begin(request, security, result), result);
+    }
+    if (method != null && isOpen) {
       return dispatch(method, request, Grant.OPEN);
     }
     return security

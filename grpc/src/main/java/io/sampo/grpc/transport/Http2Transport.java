@@ -71,18 +71,16 @@ public final class Http2Transport {
    * Creates the transport of one server.
    *
    * @param headerBytes the limit on unusually large headers, for all open calls together
-   * @param remoteAddress whether requests carry the client's address
    */
   public Http2Transport(
       ActorSystem<?> system,
       long headerBytes,
-      boolean remoteAddress,
       ConnectionAges ages,
       Function<HttpRequest, CompletionStage<HttpResponse>> handler) {
     this.system = system;
     this.ages = ages;
     this.handler = handler;
-    settings = createSettings(system, remoteAddress);
+    settings = createSettings(system);
     headerLimits = new HeaderLimits(headerBytes);
     var log = system.classicSystem().log();
     var demultiplexer =
@@ -175,7 +173,7 @@ public final class Http2Transport {
   }
 
   /** Pekko's header limits close the connection, so they are set above {@link HeaderLimits}. */
-  private static ServerSettings createSettings(ActorSystem<?> system, boolean remoteAddress) {
+  private static ServerSettings createSettings(ActorSystem<?> system) {
     var defaults =
         org.apache.pekko.http.javadsl.settings.ServerSettings.create(system.classicSystem());
     return (ServerSettings)
@@ -183,7 +181,7 @@ public final class Http2Transport {
             .withMaxConnections(MAX_CONNECTIONS)
             .withBacklog(MAX_CONNECTIONS) // a full accept queue delays a client by a second
             .withSocketOptions(List.of(new TcpKeepAlive()))
-            .withRemoteAddressAttribute(remoteAddress)
+            .withRemoteAddressAttribute(true)
             // Only announced, so that a client can fail an oversized call itself.
             .withHttp2Settings(
                 defaults.getHttp2Settings().withMaxHeaderListSize(HeaderLimits.MAX_BYTES))

@@ -43,21 +43,26 @@ final class ApiKeyConfig {
               "%s is true, but %s, with which tokens are signed, is not given"
                   .formatted(JWT_RBAC, API_KEY)));
     }
-    return List.of();
+    return checkPeerPorts(from).map(ConfigError::new).stream().toList();
   }
 
-  /** Returns a warning if clients need a key, but the ports between peers do not. */
-  static Optional<String> warning(MergedConfig from) {
-    var enforce = ServiceKeys.ENFORCE_INTERNAL_AUTH;
-    if (of(from).areRequired()
-        && from.get(ClusterKeys.ENABLED)
-        && !from.get(ClusterKeys.P2P_TLS)
-        && (full(from).isEmpty() || !from.get(enforce))) {
-      return Optional.of(
-          "The ports between peers accept any connection. To protect them, set %s and %s, or %s"
-              .formatted(API_KEY, enforce, ClusterKeys.P2P_TLS));
+  /** Returns an error if clients need a key or a certificate, but the peers' ports do not. */
+  private static Optional<String> checkPeerPorts(MergedConfig from) {
+    boolean isProtected = of(from).areRequired() || from.get(TlsConfig.VERIFY_CLIENTS);
+    if (!isProtected || !from.get(ClusterKeys.ENABLED) || from.get(ClusterKeys.P2P_TLS)) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    if (full(from).isEmpty()) {
+      return Optional.of(
+          "Clients need a key or a certificate, but any node could join this cluster without one. Set %s or %s on all peers"
+              .formatted(API_KEY, ClusterKeys.P2P_TLS));
+    }
+    var enforce = ServiceKeys.ENFORCE_INTERNAL_AUTH;
+    return from.get(enforce) || KeylessConfig.isChosen(from)
+        ? Optional.empty()
+        : Optional.of(
+            "%s is false, so a node could join this cluster without the key. Remove that setting, or set %s to those who may"
+                .formatted(enforce, KeylessConfig.CLIENTS));
   }
 
   /** Returns a warning for each key that is probably not meant as one. */

@@ -36,6 +36,7 @@ final class ConfigKeyRegistry {
           QuantizationDefaults.KEYS,
           StrictModeDefaults.KEYS,
           ApiKeyConfig.KEYS,
+          KeylessConfig.KEYS,
           TlsConfig.KEYS,
           InferenceConfig.KEYS,
           RemotesConfig.KEYS,

@@ -31,22 +31,31 @@ public final class ConfigLoader {
   public static ConfigLoadResult load(
       Path workingFolder, Map<String, String> environment, Optional<String> extra) {
     var layers = new ArrayList<ConfigLayer>();
-    var notes = new ArrayList<String>();
+    var sources = new ArrayList<String>();
     var errors = new ArrayList<String>();
     var runMode = environment.getOrDefault("RUN_MODE", "development");
     for (var name : List.of("config", runMode, "local")) {
       YamlFile.find(workingFolder.resolve("config").resolve(name))
-          .ifPresentOrElse(
-              file -> layers.add(YamlFile.read(file, workingFolder.relativize(file).toString())),
-              () -> notes.add("Config file not found: config/" + name));
+          .ifPresent(file -> {
+            layers.add(YamlFile.read(file, workingFolder.relativize(file).toString()));
+            sources.add(file.toString());
+          });
     }
     extra.ifPresent(path ->
         YamlFile.find(workingFolder.resolve(path))
             .ifPresentOrElse(
-                file -> layers.add(YamlFile.read(file, path)),
+                file -> {
+                  layers.add(YamlFile.read(file, path));
+                  sources.add(file.normalize().toString());
+                },
                 () -> errors.add("Config file via --config-path is not found: " + path)));
-    layers.add(EnvVarConfigReader.read(environment, "QDRANT__"));
-    layers.add(EnvVarConfigReader.read(environment, "SAMPO__"));
+    for (var prefix : List.of("QDRANT__", "SAMPO__")) {
+      var variables = EnvVarConfigReader.read(environment, prefix);
+      layers.add(variables);
+      if (!variables.entries().isEmpty()) {
+        sources.add("the " + prefix + " variables");
+      }
+    }
 
     var merged = MergedConfig.of(layers);
     if (!merged.faults().isEmpty()) {
@@ -56,6 +65,7 @@ public final class ConfigLoader {
     var bucket = BucketConfig.of(merged, environment, workingFolder);
     bucket.map(BucketConfig::faults).ifPresent(faults::addAll);
     faults.addAll(ApiKeyConfig.faults(merged));
+    faults.addAll(KeylessConfig.faults(merged));
     faults.addAll(TracingConfig.faults(merged));
     faults.addAll(InferenceConfig.faults(merged));
     faults.addAll(RemotesConfig.faults(merged));
@@ -64,6 +74,9 @@ public final class ConfigLoader {
     if (!faults.isEmpty()) {
       return new ConfigLoadResult.Invalid(faults);
     }
+    var notes = new ArrayList<String>();
+    notes.add(
+        "Configuration: " + (sources.isEmpty() ? "the defaults" : String.join(", ", sources)));
     if (!merged.withoutEffect().isEmpty()) {
       notes.add(
           "These settings have no effect in this version yet: "
@@ -72,22 +85,18 @@ public final class ConfigLoader {
     var otel = new OtelVariables(environment);
     var tracing = TracingConfig.of(merged, otel);
     var warnings = new ArrayList<>(merged.unknown());
-    ApiKeyConfig.warning(merged).ifPresent(warnings::add);
+
     warnings.addAll(ApiKeyConfig.placeholders(merged));
     ApiKeyConfig.openedByNull(merged).ifPresent(errors::add);
     warnings.addAll(keepFormerFolders(merged, workingFolder));
     avoidSources(merged, workingFolder).ifPresent(notes::add);
-    if (merged.get(ServiceKeys.HOST).equals("::")) {
-      notes.add(
-          "Listening on every address, including IPv6. For IPv4 alone, set %s to 0.0.0.0"
-              .formatted(ServiceKeys.HOST));
-    }
     warnings.addAll(otel.warnings());
     var settings =
         new NodeSettings(
             merged.shared(workingFolder),
             ApiKeyConfig.of(merged),
             ApiKeyConfig.ofPeers(merged),
+            KeylessConfig.of(merged),
             TlsConfig.ofClients(merged, workingFolder),
             TlsConfig.ofPeers(merged, workingFolder),
             bucket.map(BucketConfig::settings),

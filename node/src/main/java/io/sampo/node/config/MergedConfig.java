@@ -30,6 +30,9 @@ final class MergedConfig {
   /** The keys whose last value is a null that earlier releases read as text, and that text. */
   private final Map<String, String> formerTexts = new HashMap<>();
 
+  /** The keys that a source has set to a scalar, even if that is their default. */
+  private final Set<String> given = new HashSet<>();
+
   private MergedConfig() {}
 
   /**
@@ -94,6 +97,7 @@ final class MergedConfig {
       }
       case RawValue.Scalar(var text) -> {
         formerTexts.remove(key.path());
+        given.add(key.path());
         key.syntax()
             .read(key.secret() ? text.strip() : text)
             .ifPresentOrElse(
@@ -107,6 +111,7 @@ final class MergedConfig {
                       .formatted(entry.origin().describe(), key, unset.spelling())));
       case RawValue.Null unset -> {
         formerTexts.remove(key.path());
+        given.remove(key.path());
         if (unset.wasText()) {
           formerTexts.put(key.path(), unset.spelling());
         }
@@ -142,6 +147,10 @@ final class MergedConfig {
   /** Returns the value that releases up to 0.5.0 gave a key that a null such as ~ unsets. */
   Optional<String> formerText(ConfigKey<?> key) {
     return Optional.ofNullable(formerTexts.get(key.path()));
+  }
+
+  boolean isGiven(ConfigKey<?> key) {
+    return given.contains(key.path());
   }
 
   boolean isDefault(ConfigKey<?> key) {

@@ -29,6 +29,7 @@ public record NodeSettings(
     NodeConfig config,
     ApiKeyAuthenticator clientKeys,
     PeerApiKeys peerKeys,
+    KeylessConfig keyless,
     Optional<TlsConfig.Clients> clientTls,
     Optional<TlsConfig.Peers> peerTls,
     Optional<BucketSettings> bucket,
@@ -47,8 +48,19 @@ public record NodeSettings(
     return config.path(StorageKeys.STORAGE_PATH);
   }
 
+  /** Returns the host on which this node listens for clients, as a URL has it. */
+  public String urlHost() {
+    var host = get(ServiceKeys.HOST);
+    return host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host;
+  }
+
   /** Returns the interface on which this peer listens for the others. */
   public String peerHost() {
     return get(ClusterKeys.P2P_HOST).orElse(get(ServiceKeys.HOST));
+  }
+
+  /** Returns true if a client with a certificate is served from any address. */
+  public boolean trustsCertificates() {
+    return clientTls.flatMap(TlsConfig.Clients::clients).isPresent() && keyless.chosen().isEmpty();
   }
 }

@@ -27,7 +27,7 @@ public final class TlsConfig {
 
   public static final ConfigKey<Boolean> CLIENT_TLS =
       KEYS.declare("service.enable_tls", FLAG, false);
-  private static final ConfigKey<Boolean> VERIFY_CLIENTS =
+  static final ConfigKey<Boolean> VERIFY_CLIENTS =
       KEYS.declare("service.verify_https_client_certificate", FLAG, false);
   private static final ConfigKey<Optional<String>> CERT = KEYS.optional("tls.cert", TEXT);
   private static final ConfigKey<Optional<String>> KEY = KEYS.optional("tls.key", TEXT);
@@ -42,7 +42,7 @@ public final class TlsConfig {
    * The PEM files for TLS with clients.
    *
    * @param key the certificate's private key
-   * @param clients the CA for REST client certificates; empty if none are required
+   * @param clients the CA for client certificates; empty if none are required
    * @param reload interval after which the files are read again; empty for never
    */
   public record Clients(

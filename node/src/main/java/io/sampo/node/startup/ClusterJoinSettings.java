@@ -6,6 +6,9 @@ import io.sampo.cluster.peer.LocalNode;
 import io.sampo.node.config.PeerUri;
 import io.sampo.runtime.settings.NodeConfig;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** This peer's address and storage folder, and the options that tell how it enters its cluster. */
 public record ClusterJoinSettings(PeerUri self, ClusterArguments arguments, StoredVolume volume) {
@@ -34,5 +37,17 @@ public record ClusterJoinSettings(PeerUri self, ClusterArguments arguments, Stor
             : AdvertisedAddressDetector.towards(bootstrap.orElseThrow(), config),
         arguments,
         volume);
+  }
+
+  /** Returns the hosts of this peer, of the one that it joins, and of those that it has stored. */
+  public Set<String> hosts() {
+    var stored =
+        volume.current().or(volume::remembered).stream()
+            .flatMap(self -> self.others().stream())
+            .map(peer -> PeerUri.parse(peer.uri()));
+    return Stream.of(Stream.of(self), arguments.bootstrap().stream(), stored)
+        .flatMap(uris -> uris)
+        .map(PeerUri::host)
+        .collect(Collectors.toSet());
   }
 }

@@ -65,12 +65,7 @@ class ConfigLoaderTest {
     assertThat(settings.get(ServiceKeys.HTTP_KEEP_ALIVE)).hasMinutes(2);
     assertThat(loaded.settings().storagePath()).isEqualTo(folder.resolve("storage"));
     assertThat(LogKeys.level(loaded.settings().config())).isEqualTo("INFO");
-    assertThat(loaded.notes())
-        .containsExactly(
-            "Config file not found: config/config",
-            "Config file not found: config/development",
-            "Config file not found: config/local",
-            "Listening on every address, including IPv6. For IPv4 alone, set service.host to 0.0.0.0");
+    assertThat(loaded.notes()).containsExactly("Configuration: the defaults");
     assertThat(loaded.warnings()).isEmpty();
   }
 
@@ -203,22 +198,13 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void peersAuthenticateWithBothFullKeysAndOpenPortsGetAWarning() {
+  void peersAuthenticateWithBothFullKeys() {
     var key = "QDRANT__SERVICE__API_KEY";
     var cluster = "QDRANT__CLUSTER__ENABLED";
     var keyed = usable(Map.of(cluster, "true", key, "k", "QDRANT__SERVICE__ALT_API_KEY", "next"));
     assertThat(keyed.settings().peerKeys()).isEqualTo(new PeerApiKeys(List.of("k", "next")));
     assertThat(keyed.settings().get(ServiceKeys.ENFORCE_INTERNAL_AUTH)).isTrue();
     assertThat(keyed.warnings()).isEmpty();
-    for (var open :
-        List.of(
-            Map.of(cluster, "true", key, "k", "QDRANT__SERVICE__ENFORCE_INTERNAL_AUTH", "false"),
-            Map.of(cluster, "true", "QDRANT__SERVICE__READ_ONLY_API_KEY", "k"))) {
-      assertThat(usable(open).warnings())
-          .singleElement()
-          .asString()
-          .contains("accept any connection");
-    }
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.cluster.wire.PeerTlsEngineFactory;
 import io.sampo.node.network.TestCertificates;
+import io.sampo.runtime.keyless.KeylessClients;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -73,7 +74,9 @@ class ConnectErrorTest {
   }
 
   private PeerNetwork withKey(String key) {
-    var auth = new PeerAuthenticationPolicy(new PeerApiKeys(List.of(key)), true, System::nanoTime);
+    var auth =
+        new PeerAuthenticationPolicy(
+            new PeerApiKeys(List.of(key)), true, KeylessClients.ANY, System::nanoTime);
     auth.enforce();
     return peer(Optional.empty(), auth);
   }

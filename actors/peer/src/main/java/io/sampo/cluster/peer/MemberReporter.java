@@ -33,7 +33,7 @@ final class MemberReporter {
     var uri = registry.of(self).map(PeerRegistry.Peer::uri).orElse("");
     var uptime = Duration.ofNanos(now - startNanos);
     var members = new ArrayList<Member>();
-    members.add(new Member(self, uri, view.votes(), peers.health(self), uptime, null));
+    members.add(new Member(self, uri, view.votes(), peers.health(self), uptime, null, false));
     var unheard = new HashMap<MemberId, Long>();
     for (var peer : registry.known().values()) {
       var id = peer.memberId();
@@ -54,7 +54,8 @@ final class MemberReporter {
               view.voters().contains(id),
               peers.health(id.peer()),
               age,
-              error));
+              error,
+              peers.network().lacksKey(id.value())));
     }
     unheardSince = unheard;
     return members;

@@ -137,7 +137,7 @@ interface MetadataServices {
 
   /** Returns all members, including this node, with what it knows of their faults. */
   default List<Member> members(PeerId self) {
-    return List.of(new Member(self, null, true, health().get(), Duration.ZERO, null));
+    return List.of(new Member(self, null, true, health().get(), Duration.ZERO, null, false));
   }
 
   /**

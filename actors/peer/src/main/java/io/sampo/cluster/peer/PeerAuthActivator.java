@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
+import io.sampo.cluster.wire.PeerAddress;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.model.PeerId;
@@ -61,15 +62,18 @@ final class PeerAuthActivator {
             return null;
           });
     }
-    if (!auth.keys().isEmpty()) {
-      metadata.listen(state -> notifyMembers(auth, self, state.peers()));
-      notifyMembers(auth, self, metadata.state().peers());
-    }
+    metadata.listen(state -> notifyMembers(auth, self, state.peers()));
+    notifyMembers(auth, self, metadata.state().peers());
   }
 
   private static void notifyMembers(
       PeerAuthenticationPolicy auth, PeerId self, PeerRegistry peers) {
     if (peers.of(self).isPresent()) {
+      auth.keyless()
+          .setMembers(
+              peers.known().values().stream()
+                  .map(peer -> PeerAddress.of(peer.uri()).host())
+                  .collect(Collectors.toSet()));
       auth.members(
           peers.known().values().stream()
               .filter(peer -> !peer.memberId().peer().equals(self))

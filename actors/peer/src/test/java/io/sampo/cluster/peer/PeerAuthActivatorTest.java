@@ -12,6 +12,7 @@ import io.sampo.cluster.control.metadata.RaftLogOperation;
 import io.sampo.cluster.wire.PeerApiKeys;
 import io.sampo.cluster.wire.PeerAuthenticationPolicy;
 import io.sampo.runtime.SystemScheduler;
+import io.sampo.runtime.keyless.KeylessClients;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ class PeerAuthActivatorTest {
   /** Starts a peer's authentication, then announces the given members to it one by one. */
   private PeerAuthenticationPolicy start(boolean enabled, long... members) {
     var auth =
-        new PeerAuthenticationPolicy(new PeerApiKeys(List.of("key")), enabled, System::nanoTime);
+        new PeerAuthenticationPolicy(
+            new PeerApiKeys(List.of("key")), enabled, KeylessClients.ANY, System::nanoTime);
     var metadata = new ClusterStateHolder(ClusterState.EMPTY, SystemScheduler.INSTANCE);
     PeerAuthActivator.restore(auth, LocalDisk.INSTANCE, storage);
     PeerAuthActivator.start(

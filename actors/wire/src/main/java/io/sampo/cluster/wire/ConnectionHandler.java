@@ -7,9 +7,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.sampo.storage.io.CpuQuota;
+import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -346,12 +348,28 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
           identity.onReply(target.member(), target.address(), other, verdict, version, this));
       return;
     }
-    var reply = identity.onHello(other, frame.number(), version, this);
+    var reply =
+        isAdmitted(other)
+            ? identity.onHello(other, frame.number(), version, this)
+            : identity.refuseUnlisted();
     standing = reply.standing();
     send(List.of(Frame.hello(reply.hello(), reply.verdict())));
+    if (reply.verdict() == Verdict.UNLISTED) {
+      standing = null; // frames that have already arrived must reach no service
+    }
     if (reply.verdict() != Verdict.ACCEPTED) {
       closeSoon();
     }
+  }
+
+  /** Returns true if the caller has the key or a certificate, is a member, or needs neither. */
+  private boolean isAdmitted(Hello other) {
+    return handshake.isAuthenticated()
+        || channel.pipeline().get(SslHandler.class) != null
+        || identity.isOfOwnCluster(other)
+        || auth.keyless()
+            .refusal(((InetSocketAddress) channel.remoteAddress()).getAddress())
+            .isEmpty();
   }
 
   private void finish(Target to, IdentityCheck.Outcome outcome) {

@@ -59,6 +59,11 @@ final class Handshake {
     return stage == Stage.AUTHENTICATED || !auth.isEnforced();
   }
 
+  /** Returns true if the other end has proved that it knows the API key. */
+  boolean isAuthenticated() {
+    return stage == Stage.AUTHENTICATED;
+  }
+
   /** Returns true once the end that has opened the connection may go on to its Hello. */
   boolean isPassed() {
     return stage == Stage.AUTHENTICATED || (stage == Stage.UNAUTHENTICATED && !isRejected());

@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 /// - Only a member's accepted run counts as its activity, or sets its protocol version.
 /// - While that run is alive, nothing changes the member's address.
 /// - A stranger reaches only the services that are open to strangers.
+/// - A caller that is not admitted does not learn the cluster's id, which members are known by.
 /// - A run that learns of another run in its place is a stranger from then on.
 final class IdentityCheck {
   /** The consumers of what the check learns. Its methods must not block. */
@@ -137,6 +138,17 @@ final class IdentityCheck {
     return wanted == Hello.NOBODY ? stranger : own;
   }
 
+  /** Returns true if the sender knows the id of this peer's cluster, as only members do. */
+  boolean isOfOwnCluster(Hello other) {
+    var hello = own;
+    return !hello.isStranger() && !other.isStranger() && other.cluster().equals(hello.cluster());
+  }
+
+  /** Step 2 for a caller that is not admitted. */
+  Reply refuseUnlisted() {
+    return new Reply(stranger, Verdict.UNLISTED, Standing.STRANGER);
+  }
+
   /** Step 2: judges the Hello of an incoming connection. */
   Reply onHello(Hello other, long wanted, int protocol, Connection connection) {
     var hello = own;
@@ -163,6 +175,12 @@ final class IdentityCheck {
   /** Step 3: judges the reply on a connection that was opened to {@code at}. */
   Outcome onReply(
       long wanted, PeerAddress at, Hello other, Verdict verdict, int protocol, Connection via) {
+    if (verdict == Verdict.UNLISTED && wanted == Hello.NOBODY) {
+      return new Refused(
+          ("%s does not admit this address without a key. Give all peers a service.api_key, or list the"
+                  + " address in its service.keyless_clients")
+              .formatted(at));
+    }
     if (wanted == Hello.NOBODY) {
       return new Opened(Standing.STRANGER);
     }
@@ -224,7 +242,7 @@ final class IdentityCheck {
           warnings.warn(
               "Refused a second process of %s at %s. One of them runs on a copy of its storage"
                   .formatted(Hello.name(other.member()), other.address()));
-      case CONTESTED, MISMATCH -> {}
+      case CONTESTED, MISMATCH, UNLISTED -> {}
     }
     return claim;
   }
@@ -274,7 +292,7 @@ final class IdentityCheck {
   private Refused onRefusal(long by, Verdict verdict) {
     var name = Hello.name(by);
     return switch (verdict) {
-      case ACCEPTED, MISMATCH -> new Refused(name + " has refused the connection");
+      case ACCEPTED, MISMATCH, UNLISTED -> new Refused(name + " has refused the connection");
       case CONTESTED -> {
         contestedUntilNanos = nanoTime.getAsLong() + CONTEST_EXPIRY.toNanos();
         yield new Refused(name + " still waits for this peer's previous process");

@@ -1,6 +1,7 @@
 package io.sampo.cluster.wire;
 
 import io.sampo.runtime.WarningLimiter;
+import io.sampo.runtime.keyless.KeylessClients;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,14 +17,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A rolling restart can give a cluster its first key, so enforcement starts only when all other
  * members have authenticated, or when an authenticated member already requires the key. Enforcement
- * then lasts until the process ends.
+ * then lasts until the process ends. Until then, a caller without the key must be a member, or one
+ * of the {@link KeylessClients}.
  */
 public final class PeerAuthenticationPolicy {
   private static final Logger LOG = LoggerFactory.getLogger(PeerAuthenticationPolicy.class);
 
   /** The instance for a peer without keys, which accepts every connection. */
   public static final PeerAuthenticationPolicy NONE =
-      new PeerAuthenticationPolicy(PeerApiKeys.NONE, false, System::nanoTime);
+      new PeerAuthenticationPolicy(PeerApiKeys.NONE, false, KeylessClients.ANY, System::nanoTime);
 
   /** The result of the last handshake on an outgoing connection to a peer. */
   enum Outcome {
@@ -35,6 +37,7 @@ public final class PeerAuthenticationPolicy {
 
   private final PeerApiKeys keys;
   private final boolean enabled;
+  private final KeylessClients keyless;
   private final WarningLimiter warnings;
   private final CompletableFuture<Void> enforced = new CompletableFuture<>();
   private final Map<Long, Outcome> outcomes = new HashMap<>();
@@ -48,7 +51,9 @@ public final class PeerAuthenticationPolicy {
    * @param enabled {@code service.enforce_internal_auth}; if false, this peer never requires the
    *     key, but still proves its own key to other peers
    */
-  public PeerAuthenticationPolicy(PeerApiKeys keys, boolean enabled, LongSupplier nanoTime) {
+  public PeerAuthenticationPolicy(
+      PeerApiKeys keys, boolean enabled, KeylessClients keyless, LongSupplier nanoTime) {
+    this.keyless = keyless;
     this.keys = keys;
     this.enabled = enabled && !keys.isEmpty();
     this.warnings = new WarningLimiter(LOG, nanoTime);
@@ -56,6 +61,15 @@ public final class PeerAuthenticationPolicy {
 
   public PeerApiKeys keys() {
     return keys;
+  }
+
+  public KeylessClients keyless() {
+    return keyless;
+  }
+
+  /** Returns true if this peer has a key, and its ports stay open because a member lacks it. */
+  public synchronized boolean waitsFor(long member) {
+    return !isEnforced() && outcomes.get(member) == Outcome.UNAUTHENTICATED;
   }
 
   /** Returns whether this peer is configured to require the key once all members support it. */

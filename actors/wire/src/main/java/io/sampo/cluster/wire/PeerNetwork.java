@@ -155,6 +155,11 @@ public final class PeerNetwork implements AutoCloseable {
     return identity.member(member).failure(nanoTime.getAsLong());
   }
 
+  /** Returns true if this peer cannot demand its API key, because a member lacks it. */
+  public boolean lacksKey(long member) {
+    return handlers.auth().waitsFor(member);
+  }
+
   /** Returns true while a member refuses this process, because another may still be this peer. */
   public boolean isContested() {
     return identity.isContested();

@@ -10,7 +10,9 @@ enum Verdict {
   /** Another run of the member has kept answering. The refused run must stop. */
   DUPLICATE(3),
   /** Another run of the member has been accepted in the meantime. The refused run must stop. */
-  REPLACED(4);
+  REPLACED(4),
+  /** The other end has no credential, is no member, and is not among the keyless clients. */
+  UNLISTED(5);
 
   private final byte code;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.wire.PeerApiKeys.Purpose;
+import io.sampo.runtime.keyless.KeylessClients;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -49,7 +50,8 @@ class PeerAuthenticationPolicyTest {
 
   private Peer peer(String... keys) {
     return start(
-        new PeerAuthenticationPolicy(new PeerApiKeys(List.of(keys)), true, System::nanoTime));
+        new PeerAuthenticationPolicy(
+            new PeerApiKeys(List.of(keys)), true, KeylessClients.ANY, System::nanoTime));
   }
 
   private Peer start(PeerAuthenticationPolicy auth) {
@@ -139,7 +141,8 @@ class PeerAuthenticationPolicyTest {
   void aPeerThatIsToldNotToEnforceStillAuthenticates() {
     var lenient =
         start(
-            new PeerAuthenticationPolicy(new PeerApiKeys(List.of("key")), false, System::nanoTime));
+            new PeerAuthenticationPolicy(
+                new PeerApiKeys(List.of("key")), false, KeylessClients.ANY, System::nanoTime));
     var member = peer("key").enforcing();
     lenient.auth().members(ids(member));
 

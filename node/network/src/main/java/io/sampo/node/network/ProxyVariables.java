@@ -1,7 +1,7 @@
 package io.sampo.node.network;
 
+import io.sampo.runtime.IpNetwork;
 import io.sampo.runtime.http.LenientUrlParser;
-import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.MalformedURLException;
 import java.net.URI;
@@ -51,11 +51,13 @@ public record ProxyVariables(String http, String https, String exemptions) {
   }
 
   private boolean isExempt(String host) {
-    var address = parseAddress(host);
+    var address = IpNetwork.parseAddress(host);
     return Stream.of(exemptions.split("[,\\s]+"))
         .anyMatch(rule ->
             rule.equals("*")
-                || (address.length > 0 ? isInNetwork(address, rule) : isInDomain(host, rule)));
+                || (address.isPresent()
+                    ? isInNetwork(address.get(), rule)
+                    : isInDomain(host, rule)));
   }
 
   private static boolean isInDomain(String host, String domain) {
@@ -66,21 +68,8 @@ public record ProxyVariables(String http, String https, String exemptions) {
     return "." + name.replaceAll("^\\*?\\.|\\.$", "").toLowerCase(Locale.ROOT);
   }
 
-  private static boolean isInNetwork(byte[] address, String network) {
-    var parts = network.split("/(?=\\d{1,3}$)", 2);
-    var base = parseAddress(parts[0]);
-    int hostBits = parts.length == 1 ? 0 : base.length * Byte.SIZE - Integer.parseInt(parts[1]);
-    return base.length == address.length
-        && new BigInteger(1, base).xor(new BigInteger(1, address)).bitLength() <= hostBits;
-  }
-
-  /** Returns the bytes of an IP address, or none for other text. */
-  private static byte[] parseAddress(String text) {
-    try {
-      return InetAddress.ofLiteral(text).getAddress();
-    } catch (IllegalArgumentException _) {
-      return new byte[0];
-    }
+  private static boolean isInNetwork(InetAddress address, String network) {
+    return IpNetwork.parse(network).filter(it -> it.contains(address)).isPresent();
   }
 
   /** Omits the proxies, which may hold passwords. */

@@ -24,7 +24,7 @@ public sealed interface AuthResult {
   /** The client is not authenticated. The message matches Qdrant's. */
   record Unauthenticated(String text) implements AuthResult {}
 
-  /** The token is well-formed but rejected, for example because it has expired. */
+  /** The token is well-formed but rejected, or a client without a key is not admitted. */
   record Rejected(String text) implements AuthResult {}
 
   /** The node has no metadata yet, or the token's {@code value_exists} lookup failed. */

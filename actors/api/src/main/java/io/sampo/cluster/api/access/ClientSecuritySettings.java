@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The security and accounting settings shared by the REST and gRPC listeners.
  *
  * @param keys authenticates clients
+ * @param keyless limits the clients if there are no keys
  * @param existence checks that the point required by a JWT's {@code value_exists} claim exists
  * @param started delays or fails a request while the node lacks the metadata to serve it
  * @param tls creates an engine per connection; empty means plaintext
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClientSecuritySettings(
     ApiKeyAuthenticator keys,
+    KeylessGuard keyless,
     JwtValueExistsClaimValidator existence,
     Supplier<CompletionStage<?>> started,
     Optional<Supplier<SSLEngine>> tls,
@@ -33,8 +35,14 @@ public record ClientSecuritySettings(
 
   /** Returns settings with API keys only. */
   public static ClientSecuritySettings of(ApiKeyAuthenticator keys) {
+    return of(keys, KeylessGuard.NONE);
+  }
+
+  /** Returns settings without TLS or auditing. */
+  public static ClientSecuritySettings of(ApiKeyAuthenticator keys, KeylessGuard keyless) {
     return new ClientSecuritySettings(
         keys,
+        keyless,
         (_, _) -> CompletableFuture.completedFuture(false),
         () -> CompletableFuture.completedFuture(null),
         Optional.empty(),

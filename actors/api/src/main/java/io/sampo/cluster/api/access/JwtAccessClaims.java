@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,17 @@ sealed interface JwtAccessClaims {
         new Invalid(((AuthResult.Unauthenticated) AuthResult.WRONG_KEY).text());
   }
 
-  /** Parses a token's claims. A token without an {@code access} claim has full access. */
+  /** The claims of RFC 7519, and Sampo's own. */
+  Set<String> KNOWN_CLAIMS =
+      Set.of("iss", "sub", "aud", "exp", "nbf", "iat", "jti", "access", "value_exists", "subject");
+
+  /** The members of an entry of {@code access}. */
+  Set<String> KNOWN_MEMBERS = Set.of("collection", "access", "shard_keys", "payload");
+
+  /**
+   * Parses a token's claims. A token without an {@code access} claim has full access, unless it has
+   * an unknown claim, which may be a misspelling.
+   */
   static JwtAccessClaims of(DecodedJWT token) {
     JsonNode claims;
     try {
@@ -53,10 +64,24 @@ sealed interface JwtAccessClaims {
     if (access.isArray()) {
       return chosen(access, point.orElse(null));
     }
+    var unknown = findUnknown(claims, KNOWN_CLAIMS);
+    if (!isGiven(access) && unknown.isPresent()) {
+      return new Invalid(
+          "The token has the unknown claim '%s', so it needs an 'access' claim: \"m\" permits everything"
+              .formatted(unknown.get()));
+    }
     if (!isGiven(access) || access.asText().equals("m")) {
       return new Valid(Rights.ALL, point.orElse(null));
     }
     return access.asText().equals("r") ? new Valid(Rights.READ, point.orElse(null)) : Invalid.SHAPE;
+  }
+
+  private static Optional<String> findUnknown(JsonNode object, Set<String> known) {
+    return object
+        .propertyStream()
+        .map(Map.Entry::getKey)
+        .filter(name -> !known.contains(name))
+        .findFirst();
   }
 
   private static boolean isGiven(JsonNode claim) {
@@ -72,6 +97,10 @@ sealed interface JwtAccessClaims {
       var level = level(code);
       if (!entry.path("collection").isTextual() || level.isEmpty()) {
         return Invalid.SHAPE;
+      }
+      var unknown = findUnknown(entry, KNOWN_MEMBERS);
+      if (unknown.isPresent()) { // it may be meant to narrow the entry
+        return new Invalid("access[%d].%s: Unknown member".formatted(i, unknown.get()));
       }
       if (isGiven(entry.path("payload"))) {
         return new Invalid(

@@ -10,6 +10,8 @@ public enum Cause {
   NAME_UNRESOLVED,
   STRANGER_AT_ADDRESS,
   WRONG_API_KEY,
+  /** It has not yet been given the key that other peers have, so they cannot demand it. */
+  API_KEY_MISSING,
   CERTIFICATE_UNTRUSTED,
   CERTIFICATE_EXPIRED,
   CERTIFICATE_EXPIRING,
@@ -23,7 +25,10 @@ public enum Cause {
 
   /** Returns true if the peer still does all of its work. */
   public boolean isWarning() {
-    return this == CERTIFICATE_EXPIRING || this == DISK_LOW || this == CLOCK_SKEW;
+    return this == API_KEY_MISSING
+        || this == CERTIFICATE_EXPIRING
+        || this == DISK_LOW
+        || this == CLOCK_SKEW;
   }
 
   /** Returns true if the peer cannot help to commit metadata, although it may respond. */

@@ -104,7 +104,8 @@ class JwtAuthenticatorTest {
         "'krw', 'shard_keys': [18446744073709551616]",
         "'r', 'shard_keys': ['a']",
         "'prw', 'shard_keys': ['a']",
-        "'rw', 'shard_keys': []"
+        "'rw', 'shard_keys': []",
+        "'r', 'shard_keys ': ['a']"
       })
   void aMalformedBindingNeverGrantsTheWholeCollection(String access) {
     var claims = "{'access': [{'collection': 'a', 'access': " + access + "}]}";
@@ -112,6 +113,29 @@ class JwtAuthenticatorTest {
         .isInstanceOfSatisfying(
             AuthResult.Unauthenticated.class,
             result -> assertThat(result.text()).startsWith("access[0].").contains("shard_keys"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"acess", "Access", "scope", "value_exist"})
+  void unknownClaimNeedsAnAccessClaimBesideIt(String name) {
+    assertThat(judge(token("full", "{\"%s\": \"r\"}".formatted(name))))
+        .isInstanceOfSatisfying(
+            AuthResult.Unauthenticated.class,
+            result -> assertThat(result.text()).contains(name, "'access'"));
+    assertThat(judge(token("full", "{\"%s\": \"r\", \"access\": null}".formatted(name))))
+        .isInstanceOf(AuthResult.Unauthenticated.class);
+    assertThat(judge(token("full", "{\"%s\": \"m\", \"access\": \"r\"}".formatted(name))))
+        .isEqualTo(new AuthResult.Authenticated(Rights.READ));
+  }
+
+  @Test
+  void registeredClaimsNeedNoAccessClaim() {
+    var claims =
+        """
+        {"iss": "a", "sub": "b", "aud": "c", "exp": 99999999999, "nbf": 1, "iat": 1, "jti": "d", "subject": "e"}
+        """;
+    assertThat(judge(token("full", claims)))
+        .isEqualTo(new AuthResult.Authenticated(Rights.ALL, "b"));
   }
 
   @Test

@@ -25,7 +25,7 @@ class RequestAuditTest {
     var open = ClientSecuritySettings.OPEN;
     var security =
         new ClientSecuritySettings(
-            open.keys(), open.existence(), open.started(), open.tls(), log, false);
+            open.keys(), open.keyless(), open.existence(), open.started(), open.tls(), log, false);
     Set<ShardKey> keys = Set.of(new ShardKey.Num(7));
     var rights =
         new Rights.PerCollection(

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 /// |---|---|
 /// | A peer's heartbeats | disk, Raft, metadata |
 /// | Its {@link Observation} | its certificates |
+/// | Any other peer's observation | a missing API key |
 /// | All observations together ({@link LinkRules}) | down, links, names, strangers, keys, trust |
 /// | The clocks in heartbeats ({@link ClockRules}) | clock skew |
 ///
@@ -36,6 +37,7 @@ final class Diagnosis {
       var observation = facts.observationOf(member.id());
       disk(member, observation.map(Observation::diskError)).ifPresent(findings::add);
       observation.ifPresent(own -> addCertificates(member, own, findings));
+      missingKey(member, facts).ifPresent(findings::add);
       if (findings.stream().noneMatch(finding -> explains(finding, member.id()))) {
         metadata(member).ifPresent(findings::add);
       }
@@ -74,6 +76,19 @@ final class Diagnosis {
                   + error.map(text -> ": " + text).orElse(""),
               "Check the kernel's log, and remount, repair or replace its volume");
     };
+  }
+
+  private static Optional<Finding> missingKey(Member member, Facts facts) {
+    if (facts.observations().stream()
+        .noneMatch(one -> one.keyless().contains(member.id().value()))) {
+      return Optional.empty();
+    }
+    return about(
+        member,
+        Cause.API_KEY_MISSING,
+        "(%s) lacks the API key that other peers have, so all data can be reached without it"
+            .formatted(member.uri()),
+        "Give it the same service.api_key, and restart it");
   }
 
   private static Optional<Finding> metadata(Member member) {

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param uri {@code null} on a standalone node
  * @param contactAge for how long it has been heard, or silent
  * @param error why this peer's recent attempts to connect to it have failed, if they have
+ * @param lacksKey true if this peer has an API key, and serves the member although it has not
  */
 public record Member(
     PeerId id,
@@ -19,7 +20,8 @@ public record Member(
     boolean isVoter,
     PeerHealth health,
     Duration contactAge,
-    @Nullable ConnectError error) {
+    @Nullable ConnectError error,
+    boolean lacksKey) {
 
   boolean isHeard() {
     return health.contact() != PeerHealth.Contact.SILENT;

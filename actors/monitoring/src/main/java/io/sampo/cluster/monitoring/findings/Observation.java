@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.findings;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.wire.ConnectError;
 import io.sampo.runtime.CertificateTerm;
 import io.sampo.shard.model.PeerHealth;
@@ -17,13 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param contacts the members that it does not hear, or hears but cannot connect to
  * @param diskError why writes to its disk fail
  * @param expiries its certificates that have expired or soon will, by its own clock
+ * @param keyless the members that it hears, and that lack its API key
  */
 record Observation(
     long peer,
     long ageMillis,
     List<Contact> contacts,
     @Nullable String diskError,
-    List<Expiry> expiries) {
+    List<Expiry> expiries,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Long> keyless) {
 
   /** How long before a certificate expires the warning begins. */
   static final Duration NOTICE = Duration.ofDays(14);
@@ -35,6 +38,7 @@ record Observation(
   Observation {
     contacts = contacts == null ? List.of() : contacts;
     expiries = expiries == null ? List.of() : expiries;
+    keyless = keyless == null ? List.of() : keyless;
   }
 
   /** Returns this peer's own observation. */
@@ -57,11 +61,16 @@ record Observation(
             new Expiry(term.name(), term.notAfter().toEpochMilli(), now.isAfter(term.notAfter())));
       }
     }
-    return new Observation(self.value(), 0, contacts, diskError, expiries);
+    var keyless =
+        members.stream()
+            .filter(member -> member.isHeard() && member.lacksKey())
+            .map(member -> member.id().value())
+            .toList();
+    return new Observation(self.value(), 0, contacts, diskError, expiries, keyless);
   }
 
   boolean reportsNothing() {
-    return contacts.isEmpty() && diskError == null && expiries.isEmpty();
+    return contacts.isEmpty() && diskError == null && expiries.isEmpty() && keyless.isEmpty();
   }
 
   boolean hears(PeerId other) {
@@ -74,6 +83,7 @@ record Observation(
   }
 
   Observation after(Duration time) {
-    return new Observation(peer, ageMillis + time.toMillis(), contacts, diskError, expiries);
+    return new Observation(
+        peer, ageMillis + time.toMillis(), contacts, diskError, expiries, keyless);
   }
 }

@@ -43,7 +43,8 @@ class DiagnosisTest {
 
   private void set(long id, Contact contact, Report report, Duration age, @Nullable Kind kind) {
     var health = new PeerHealth(contact, report, age);
-    members.put(id, new Member(new PeerId(id), "http://p" + id, true, health, age, error(kind)));
+    members.put(
+        id, new Member(new PeerId(id), "http://p" + id, true, health, age, error(kind), false));
   }
 
   private static @Nullable ConnectError error(@Nullable Kind kind) {
@@ -60,7 +61,7 @@ class DiagnosisTest {
         LongStream.of(targets)
             .mapToObj(to -> new Observation.Contact(to, heard, error(kind)))
             .toList();
-    told.add(new Observation(from, 0, contacts, null, List.of()));
+    told.add(new Observation(from, 0, contacts, null, List.of(), List.of()));
   }
 
   private List<Finding> findings() {
@@ -100,7 +101,7 @@ class DiagnosisTest {
   void aStandaloneNodeIsNotToldToDrain() {
     members.clear();
     var health = new PeerHealth(Contact.HEARD, Report.NORMAL.with(PeerHealth.Disk.FULL), LONG);
-    members.put(1L, new Member(SELF, null, true, health, Duration.ZERO, null));
+    members.put(1L, new Member(SELF, null, true, health, Duration.ZERO, null, false));
 
     assertThat(only("DISK_FULL/1").remedy()).contains("Enlarge").doesNotContain("drain");
   }
@@ -203,7 +204,7 @@ class DiagnosisTest {
   @Test
   void observationsFromBeforeAStopOrReturnShowNoBlockedLink() {
     set(3, Contact.SILENT, Report.NORMAL, Duration.ofSeconds(7), Kind.REFUSED);
-    told.add(new Observation(2, 6000, List.of(), null, List.of()));
+    told.add(new Observation(2, 6000, List.of(), null, List.of(), List.of()));
     assertThat(only("PEER_DOWN/3").remedy())
         .isEqualTo("Restart it. If it is gone for good, run 'sampo drain 3'");
 
@@ -231,5 +232,17 @@ class DiagnosisTest {
 
     members.remove(2L);
     assertThat(only("CLOCK_SKEW/3").description()).contains("behind that of peer 1");
+  }
+
+  @Test
+  void peerWithoutTheKeyIsNamedWhoeverHasNoticedIt() {
+    var health = new PeerHealth(Contact.HEARD, Report.NORMAL, LONG);
+    members.put(2L, new Member(new PeerId(2), "http://p2", true, health, LONG, null, true));
+    assertThat(only("API_KEY_MISSING/2").description()).contains("http://p2");
+
+    told.add(new Observation(3, 0, List.of(), null, List.of(), List.of(1L, 2L)));
+    assertThat(findings())
+        .extracting(Finding::id)
+        .containsExactly("API_KEY_MISSING/1", "API_KEY_MISSING/2");
   }
 }

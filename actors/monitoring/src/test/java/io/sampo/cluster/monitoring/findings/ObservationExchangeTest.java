@@ -24,7 +24,12 @@ class ObservationExchangeTest {
         new ObservationExchange.Message(
             List.of(
                 new Observation(
-                    2, 5, List.of(contact), "d", List.of(new Observation.Expiry("c", 7, true)))));
+                    2,
+                    5,
+                    List.of(contact),
+                    "d",
+                    List.of(new Observation.Expiry("c", 7, true)),
+                    List.of())));
     var codec = PeerCodec.json(ObservationExchange.Message.class);
 
     assertThat(new String(codec.write(message), UTF_8)).isEqualTo(recorded);
