@@ -10,6 +10,7 @@ import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.LocalDateTime;
 import java.util.List;
@@ -69,7 +70,7 @@ final class RecordedSnapshots implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> follow(
-      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
+      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey, InetAddress client) {
     return respond("follow " + shard + " " + server, false);
   }
 

@@ -224,6 +224,7 @@ final class RequestHandler {
                   upload,
                   audit,
                   grant,
+                  clientOf(request),
                   context));
     }
   }

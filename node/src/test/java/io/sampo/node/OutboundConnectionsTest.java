@@ -3,6 +3,9 @@ package io.sampo.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpHandlers;
+import com.sun.net.httpserver.HttpServer;
 import io.sampo.node.cli.CommandRun;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.config.ConfigLoadResult;
@@ -13,7 +16,10 @@ import io.sampo.node.network.TestCertificates;
 import io.sampo.node.tls.MutualTlsEngineFactory;
 import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -147,6 +153,23 @@ class OutboundConnectionsTest {
     Files.delete(authority);
 
     assertThat(status(connector, "https://localhost")).isEqualTo(200);
+  }
+
+  @Test
+  void connectsToTheApprovedAddressWithoutAnotherLookup() throws IOException {
+    var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    var server = HttpServer.create(loopback, 0, "/a", HttpHandlers.of(200, new Headers(), "found"));
+    server.start();
+    try {
+      var url = URI.create("http://snapshots.invalid/a?b");
+      assertThat(connector().open(url, server.getAddress()).getInputStream()).hasContent("found");
+
+      var unresolved = InetSocketAddress.createUnresolved("localhost", 80);
+      assertThatThrownBy(() -> connector().open(URI.create("http://localhost"), unresolved))
+          .isInstanceOf(UnknownHostException.class);
+    } finally {
+      server.stop(0);
+    }
   }
 
   @Test

@@ -2,10 +2,12 @@ package io.sampo.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.sampo.contract.RawHttpClient;
 import io.sampo.contract.SampoProcess;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
@@ -98,6 +101,28 @@ class LauncherTest {
         List.of(storage, storage.resolve("collections/kept"), storage.resolve(".lock"))) {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
           .endsWith("---");
+    }
+  }
+
+  @Test
+  void aDownloadNamesItsServerAlthoughItConnectsToAnAddress() throws IOException {
+    var hosts = new CopyOnWriteArrayList<String>();
+    var source = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    source.createContext(
+        "/",
+        call -> {
+          hosts.add(call.getRequestHeaders().getFirst("Host"));
+          call.sendResponseHeaders(404, -1);
+          call.close();
+        });
+    source.start();
+    try (var http = new RawHttpClient(sharedServer().url())) {
+      var host = "localhost:" + source.getAddress().getPort();
+      var body = "{\"location\": \"http://%s/a\"}".formatted(host);
+      http.send("PUT", "/collections/kept/snapshots/recover", Optional.of(body));
+      assertThat(hosts).containsExactly(host);
+    } finally {
+      source.stop(0);
     }
   }
 

@@ -6,6 +6,7 @@ import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.http.json.JsonReader;
 import io.sampo.storage.model.Reservation;
+import java.net.InetAddress;
 import java.util.Map;
 import java.util.Objects;
 
@@ -25,6 +26,7 @@ public record RestCall(
     MultipartUpload upload,
     RequestAudit audit,
     Grant grant,
+    InetAddress client,
     RequestContext context) {
   Rights rights() {
     return context.rights();

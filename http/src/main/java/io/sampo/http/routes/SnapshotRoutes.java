@@ -111,9 +111,10 @@ public final class SnapshotRoutes {
     var request =
         RequestBodyParser.read(
             call,
-            scope instanceof SnapshotScope.OfShard
-                ? SnapshotRecoveryRequestReader::recoverShard
-                : SnapshotRecoveryRequestReader::recover);
+            (json, at) ->
+                scope instanceof SnapshotScope.OfShard
+                    ? SnapshotRecoveryRequestReader.recoverShard(json, at, call.client())
+                    : SnapshotRecoveryRequestReader.recover(json, at, call.client()));
     return awaited(
         call,
         () ->
@@ -176,7 +177,7 @@ public final class SnapshotRoutes {
         call,
         () ->
             RestResponseFactory.bool(
-                snapshots.follow(shard(call), source.server(), source.apiKey())));
+                snapshots.follow(shard(call), source.server(), source.apiKey(), call.client())));
   }
 
   private static String name(RestCall call) {

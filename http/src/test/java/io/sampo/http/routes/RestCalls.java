@@ -9,6 +9,7 @@ import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.Reservation;
+import java.net.InetAddress;
 import java.util.Map;
 
 /** Builds calls for tests that run routes without a server. */
@@ -29,6 +30,7 @@ final class RestCalls {
         MultipartUpload.NONE,
         RequestAudit.NONE,
         Grant.OPEN,
+        InetAddress.getLoopbackAddress(),
         context);
   }
 

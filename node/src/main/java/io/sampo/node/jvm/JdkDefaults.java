@@ -16,6 +16,8 @@ public final class JdkDefaults {
     Locale.setDefault(Locale.US);
     ignoreServerNames();
     shortenDnsCache();
+    // A download connects to the address that was checked, and names its server in the Host header.
+    System.setProperty("sun.net.http.allowRestrictedHeaders", "true");
   }
 
   /**

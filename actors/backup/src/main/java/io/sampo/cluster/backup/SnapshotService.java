@@ -22,6 +22,7 @@ import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
+import io.sampo.cluster.backup.store.DownloadGuard;
 import io.sampo.cluster.backup.store.HttpSnapshotDownloader;
 import io.sampo.cluster.backup.store.SnapshotDirectory;
 import io.sampo.cluster.backup.store.SnapshotNames;
@@ -49,6 +50,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -249,14 +251,11 @@ final class SnapshotService implements SnapshotsApi {
 
   @Override
   public CompletionStage<Boolean> follow(
-      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
+      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey, InetAddress client) {
     return runLongTask(
         "restore a partial snapshot",
         shard,
-        () -> {
-          requireFetching();
-          return partial.follow(shard, server, apiKey);
-        });
+        () -> partial.follow(shard, server, allowFetching(client), apiKey));
   }
 
   private SnapshotCreator.Created<SnapshotWriter.WrittenSnapshot> written(
@@ -312,8 +311,8 @@ final class SnapshotService implements SnapshotsApi {
               scope,
               () ->
                   restoreDownload(store.read(directory(scope).file(name).name()), scope, recovery));
-      case SnapshotSource.Location(var uri) ->
-          restoreInto(scope, () -> restoreFrom(uri, scope, recovery));
+      case SnapshotSource.Location(var uri, var client) ->
+          restoreInto(scope, () -> restoreFrom(uri, client, scope, recovery));
     };
   }
 
@@ -334,10 +333,12 @@ final class SnapshotService implements SnapshotsApi {
   }
 
   /** Restores the snapshot at the URL of a server, a bucket or a file. */
-  private void restoreFrom(URI from, SnapshotScope scope, RestoreOptions recovery) {
+  private void restoreFrom(
+      URI from, InetAddress client, SnapshotScope scope, RestoreOptions recovery) {
     if (LenientUrlParser.hasHttpScheme(from)) {
-      requireFetching();
-      restoreDownload(download.fetch(from, recovery.apiKey(), temporary.folder()), scope, recovery);
+      var guard = allowFetching(client);
+      restoreDownload(
+          download.fetch(from, guard, recovery.apiKey(), temporary.folder()), scope, recovery);
     } else if (SnapshotRecoveryUrlResolver.isInBucket(from, dependencies.settings().bucket())) {
       restoreDownload(openInBucket(from), scope, recovery);
     } else {
@@ -386,12 +387,13 @@ final class SnapshotService implements SnapshotsApi {
     }
   }
 
-  private void requireFetching() {
+  private DownloadGuard allowFetching(InetAddress client) {
     if (!dependencies.settings().config().get(ServiceKeys.ENABLE_SNAPSHOT_URL_RECOVERY)) {
       throw new RejectedException(
           new Rejection.Forbidden(
               "Snapshots are not fetched by URL: service.enable_snapshot_url_recovery is off"));
     }
+    return new DownloadGuard(client, dependencies.settings().config().get(ServiceKeys.HTTP_PORT));
   }
 
   /**

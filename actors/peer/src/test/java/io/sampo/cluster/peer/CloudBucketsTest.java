@@ -15,6 +15,7 @@ import io.sampo.cluster.backup.store.BucketSettings;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,7 +57,9 @@ class CloudBucketsTest extends ArchiveFixture {
 
     var url = URI.create(settings.orElseThrow() + "/c/" + snapshot.name());
     var options = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, snapshot.checksum(), null);
-    get(snapshots.recover(C, new SnapshotSource.Location(url), options));
+    get(
+        snapshots.recover(
+            C, new SnapshotSource.Location(url, InetAddress.getLoopbackAddress()), options));
 
     assertThat(points(peer, "c")).isEqualTo(before);
     get(snapshots.delete(C, snapshot.name()));

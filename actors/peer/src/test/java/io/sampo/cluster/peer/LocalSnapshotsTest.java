@@ -538,11 +538,15 @@ class LocalSnapshotsTest {
     server.start();
     try {
       var address = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-      assertThat(await(node().snapshots().follow(target, address, "key"))).isTrue();
+      var client = InetAddress.getLoopbackAddress();
+      var remote = InetAddress.ofLiteral("203.0.113.9");
+      assertThatThrownBy(() -> await(node().snapshots().follow(target, address, "key", remote)))
+          .hasMessageContaining("loopback port");
+      assertThat(await(node().snapshots().follow(target, address, "key", client))).isTrue();
       assertThat(points("c")).containsAll(points("d"));
       assertThat(points("d")).isNotEmpty();
-      assertThat(await(node().snapshots().follow(target, address, "key"))).isFalse();
-      assertThatThrownBy(() -> await(node().snapshots().follow(target, address, "wrong")))
+      assertThat(await(node().snapshots().follow(target, address, "key", client))).isFalse();
+      assertThatThrownBy(() -> await(node().snapshots().follow(target, address, "wrong", client)))
           .hasMessageContaining("it answers with status 401");
     } finally {
       server.stop(0);
@@ -777,7 +781,13 @@ class LocalSnapshotsTest {
 
   private void recover(SnapshotScope scope, URI location, @Nullable String checksum) {
     var recovery = new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, checksum, null);
-    await(node().snapshots().recover(scope, new SnapshotSource.Location(location), recovery));
+    await(
+        node()
+            .snapshots()
+            .recover(
+                scope,
+                new SnapshotSource.Location(location, InetAddress.getLoopbackAddress()),
+                recovery));
   }
 
   private Path file(SnapshotEntry snapshot) {

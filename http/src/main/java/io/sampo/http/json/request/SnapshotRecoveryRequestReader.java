@@ -9,6 +9,7 @@ import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.runtime.http.LenientUrlParser;
+import java.net.InetAddress;
 import java.net.URI;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -24,21 +25,21 @@ public final class SnapshotRecoveryRequestReader {
   public record Request(SnapshotSource source, RestoreOptions recovery) {}
 
   /** Reads the body of {@code PUT …/snapshots/recover}; validation errors go to {@code at}. */
-  public static Request recover(Json json, FieldValidationContext at) {
-    return read(json, at, url -> new SnapshotSource.Location(location(url)));
+  public static Request recover(Json json, FieldValidationContext at, InetAddress client) {
+    return read(json, at, url -> new SnapshotSource.Location(location(url), client));
   }
 
   /** Reads the request for a shard, whose location may also name one of its stored snapshots. */
-  public static Request recoverShard(Json json, FieldValidationContext at) {
-    return read(json, at, SnapshotRecoveryRequestReader::readUrlOrName);
+  public static Request recoverShard(Json json, FieldValidationContext at, InetAddress client) {
+    return read(json, at, location -> readUrlOrName(location, client));
   }
 
-  private static SnapshotSource readUrlOrName(Json json) {
+  private static SnapshotSource readUrlOrName(Json json, InetAddress client) {
     var text = JsonValueConverters.text(json);
     // No snapshot's name has a slash. Such text may be a mistyped URL with a password.
     var name = text.contains("/") ? LenientUrlParser.redacted(text) : text;
     return LenientUrlParser.parse(text)
-        .<SnapshotSource>map(SnapshotSource.Location::new)
+        .<SnapshotSource>map(url -> new SnapshotSource.Location(url, client))
         .orElseGet(() -> new SnapshotSource.Stored(name));
   }
 

@@ -4,8 +4,10 @@ import io.sampo.runtime.http.HttpConnector;
 import java.io.IOException;
 import java.net.Authenticator;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
@@ -31,6 +33,26 @@ public final class OutboundConnector implements HttpConnector {
     if (connection instanceof HttpsURLConnection secure) {
       secure.setSSLSocketFactory(tls.socketFactory());
     }
+    return connection;
+  }
+
+  /**
+   * A proxy looks up the name itself. For https the JDK does, but sends the request only to a
+   * server with a certificate for that name.
+   */
+  @Override
+  public HttpURLConnection open(URI url, InetSocketAddress approved) throws IOException {
+    if (proxies.select(url).isPresent() || "https".equalsIgnoreCase(url.getScheme())) {
+      return open(url);
+    }
+    if (approved.isUnresolved()) {
+      throw new UnknownHostException(approved.getHostString());
+    }
+    var address = approved.getAddress().getHostAddress();
+    var server = (address.contains(":") ? "[" + address + "]" : address) + ":" + approved.getPort();
+    var target = url.toString().substring("http://".length() + url.getRawAuthority().length());
+    var connection = DEFAULT.open(URI.create("http://" + server + target));
+    connection.setRequestProperty("Host", url.getRawAuthority());
     return connection;
   }
 

@@ -1,6 +1,7 @@
 package io.sampo.cluster.api.backup;
 
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.Instant;
 import java.util.List;
@@ -76,7 +77,8 @@ public interface SnapshotsApi {
    * @param apiKey the source's API key, or {@code null}
    * @return false if the shard was already up to date
    */
-  CompletionStage<Boolean> follow(SnapshotScope.OfShard shard, URI server, @Nullable String apiKey);
+  CompletionStage<Boolean> follow(
+      SnapshotScope.OfShard shard, URI server, @Nullable String apiKey, InetAddress client);
 
   BackupsApi backups();
 

@@ -6,6 +6,7 @@ import io.sampo.cluster.backup.snapshot.PinnedReplicaFiles;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.SnapshotCollectionResolver;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
+import io.sampo.cluster.backup.store.DownloadGuard;
 import io.sampo.cluster.backup.store.HttpSnapshotDownloader;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.runtime.JsonMappers;
@@ -82,7 +83,8 @@ public final class PartialSnapshotSynchronizer {
   }
 
   /** Synchronizes a shard from {@code server} and returns false if it was already up to date. */
-  public boolean follow(SnapshotScope.OfShard shard, URI server, @Nullable String apiKey) {
+  public boolean follow(
+      SnapshotScope.OfShard shard, URI server, DownloadGuard guard, @Nullable String apiKey) {
     if (!following.add(shard)) {
       throw new RejectedException(
           new Rejection.ShardUnavailable(
@@ -90,7 +92,8 @@ public final class PartialSnapshotSynchronizer {
     }
     try (var held = own(shard)) {
       var missed =
-          download.ask(location(server, shard), json(manifest(shard, held)), apiKey, folder.get());
+          download.ask(
+              location(server, shard), guard, json(manifest(shard, held)), apiKey, folder.get());
       missed.ifPresent(archive -> restorer.restore(shard, archive, () -> held));
       return missed.isPresent();
     } finally {

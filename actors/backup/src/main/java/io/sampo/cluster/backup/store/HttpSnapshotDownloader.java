@@ -9,6 +9,7 @@ import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -35,19 +36,20 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
    *
    * @param onto an existing folder on the destination disk, used to check free space
    */
-  public InputStream fetch(URI from, @Nullable String apiKey, Path onto) {
-    return request(from, null, apiKey, onto)
+  public InputStream fetch(URI from, DownloadGuard guard, @Nullable String apiKey, Path onto) {
+    return request(from, guard, null, apiKey, onto)
         .orElseThrow(() -> unexpectedStatus(from, HttpURLConnection.HTTP_NOT_MODIFIED));
   }
 
   /** Posts a JSON document and returns the response body, or empty for status 304. */
-  public Optional<InputStream> ask(URI from, byte[] json, @Nullable String apiKey, Path onto) {
-    return request(from, json, apiKey, onto);
+  public Optional<InputStream> ask(
+      URI from, DownloadGuard guard, byte[] json, @Nullable String apiKey, Path onto) {
+    return request(from, guard, json, apiKey, onto);
   }
 
   private Optional<InputStream> request(
-      URI from, byte @Nullable [] json, @Nullable String apiKey, Path onto) {
-    var connection = connection(from, apiKey);
+      URI from, DownloadGuard guard, byte @Nullable [] json, @Nullable String apiKey, Path onto) {
+    var connection = connection(from, guard, apiKey);
     boolean streaming = false;
     try {
       if (json != null) {
@@ -76,7 +78,7 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
     }
   }
 
-  private HttpURLConnection connection(URI from, @Nullable String apiKey) {
+  private HttpURLConnection connection(URI from, DownloadGuard guard, @Nullable String apiKey) {
     if (!LenientUrlParser.isHttp(from)) {
       throw new RejectedException(
           new Rejection.BadRequest(
@@ -88,7 +90,13 @@ public record HttpSnapshotDownloader(HttpConnector connector, Duration timeout) 
           new Rejection.BadInput("api_key contains a line break or another control character"));
     }
     try {
-      var connection = connector.open(LenientUrlParser.withoutUser(from));
+      var url = LenientUrlParser.withoutUser(from);
+      int port = LenientUrlParser.port(url);
+      var target =
+          new InetSocketAddress(
+              LenientUrlParser.host(url), port < 0 ? url.toURL().getDefaultPort() : port);
+      guard.check(target);
+      var connection = connector.open(url, target);
       connection.setInstanceFollowRedirects(false);
       connection.setConnectTimeout(Math.toIntExact(timeout.toMillis()));
       connection.setReadTimeout(Math.toIntExact(timeout.toMillis()));

@@ -7,10 +7,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sampo.runtime.http.HttpConnector;
 import io.sampo.runtime.http.LenientUrlParser;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,8 +23,14 @@ class HttpSnapshotDownloaderTest {
   @TempDir Path folder = Path.of(".");
 
   private String fetch(String url, @Nullable String apiKey) throws IOException {
+    return fetch(url, apiKey, InetAddress.getLoopbackAddress());
+  }
+
+  private String fetch(String url, @Nullable String apiKey, InetAddress client) throws IOException {
+    var guard = new DownloadGuard(client, 6333);
     var download = new HttpSnapshotDownloader(HttpConnector.DEFAULT, Duration.ofSeconds(30));
-    try (var in = download.fetch(LenientUrlParser.parse(url).orElseThrow(), apiKey, folder)) {
+    try (var in =
+        download.fetch(LenientUrlParser.parse(url).orElseThrow(), guard, apiKey, folder)) {
       return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
     }
   }
@@ -62,6 +70,18 @@ class HttpSnapshotDownloaderTest {
           .hasMessageContaining("valid host and port")
           .hasMessageNotContaining("SECRET");
       assertThat(server.requests()).hasSize(1);
+    }
+  }
+
+  @Test
+  void aNameIsJudgedByItsAddressBeforeAnythingIsSent() throws IOException {
+    try (var server = new ScriptedServer(reply(200, "content"))) {
+      var remote = InetAddress.ofLiteral("203.0.113.9");
+      for (var host : List.of(LoopbackNames.WITH_UNDERSCORE, "2130706433", "[::ffff:7f00:1]")) {
+        assertThatThrownBy(() -> fetch("http://" + host + ":" + server.port(), null, remote))
+            .hasMessageContaining("loopback port");
+      }
+      assertThat(server.requests()).isEmpty();
     }
   }
 
