@@ -18,6 +18,8 @@ COPY --from=build /image/ /
 LABEL org.opencontainers.image.title=Sampo org.opencontainers.image.licenses=Apache-2.0
 ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/sampo/runtime/bin \
     JAVA_HOME=/sampo/runtime LANG=C.UTF-8 RUN_MODE=production TZ=Etc/UTC
+# A host admits the clients of private networks. Any file or variable overrides this one.
+ENV SAMPO_DEFAULT__SERVICE__HOST=::
 WORKDIR /qdrant
 EXPOSE 6333 6334
 # Root by default, because Qdrant's Helm chart runs chown in this image. 1000 is unprivileged.

@@ -2,6 +2,7 @@
 
 import os
 import shlex
+import socket
 from functools import partial
 
 import yaml
@@ -36,8 +37,13 @@ class PackageTest(ContainerTest):
     def test_deb_serves_under_systemd_and_keeps_data_through_upgrade_and_purge(self) -> None:
         host = self.boot_systemd()
         host.shell("dpkg --install /packages/*.deb; ! systemctl is-active sampo")
+        host.shell("systemctl start sampo")
+        host.wait_until(lambda: host.shell("sampo status"))
+        with self.assertRaises(ConnectionRefusedError):
+            socket.create_connection((host.address, 6333), 10).close()
         host.shell(
-            f"""sed -i 's/host: .*/host: 0.0.0.0/; s/api_key: null/api_key: {API_KEY}/' \
+            f"""systemctl stop sampo
+            sed -i 's/host: .*/host: 0.0.0.0/; s/api_key: null/api_key: {API_KEY}/' \
               /etc/sampo/config.yaml
             systemctl enable --now sampo || {{ journalctl -u sampo; false; }}"""
         )
@@ -66,6 +72,23 @@ class PackageTest(ContainerTest):
         self.assert_complete(server, "/sampo", server.log())
         server.shell("grep -q pkg:deb/debian/libc6 /sampo/sbom.cdx.json")
         self.assertEqual(server.stop(), 0)
+
+    def test_image_keeps_its_files_to_any_user_and_the_group_of_the_volume(self) -> None:
+        server = self.image()
+        for target in ("/qdrant/storage", "/qdrant/snapshots"):
+            volume = new_directory()  # as Kubernetes prepares it for `fsGroup`
+            os.chown(volume, 0, 3000)
+            volume.chmod(0o2777)
+            server.bind(volume, target, "rw")
+        server.spec["process"]["user"] = {"uid": 4321, "gid": 4321, "additionalGids": [3000]}
+        server.start()
+        fill(server)
+        server.shell("chmod o+rx storage/collections")  # as releases up to 0.6.0 left it
+        self.assertEqual(server.stop(), 0)
+        server.start()
+        assert_searches(server)
+        modes = server.shell("stat -c '%a %u:%g' storage storage/collections storage/journal")
+        self.assertEqual(modes, "2777 0:3000\n2750 4321:3000\n2750 4321:3000\n")
 
     def test_image_enters_recovery_mode_if_killed_while_starting(self) -> None:
         server = self.image("/qdrant/storage", "/qdrant/snapshots", "/tmp")

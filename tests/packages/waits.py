@@ -87,6 +87,14 @@ class TestcontainersTest(ContainerTest):
         fill(self.server)
         assert_searches(self.server)
 
+    def test_a_config_file_without_a_key_or_host_leaves_the_ports_usable(self) -> None:
+        config = new_directory() / "config.yaml"
+        config.write_text("log_level: INFO\n")
+        self.server.bind(config, CONFIG_FILE)
+        self.server.start()
+        self.await_readyz("http")
+        self.assert_writes(QdrantClient(self.server.address))
+
     def test_go_module_waits_for_both_ports(self) -> None:
         address = self.server.address
         self.server.start()

@@ -15,9 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Loads the configuration in Qdrant's order, where later sources win: defaults, {@code
- * config/config.yaml}, {@code config/$RUN_MODE.yaml}, {@code config/local.yaml}, the file of {@code
- * --config-path}, environment {@code QDRANT__…}, environment {@code SAMPO__…}.
+ * Loads the configuration in Qdrant's order, where later sources win: defaults, environment {@code
+ * SAMPO_DEFAULT__…}, {@code config/config.yaml}, {@code config/$RUN_MODE.yaml}, {@code
+ * config/local.yaml}, the file of {@code --config-path}, environment {@code QDRANT__…}, environment
+ * {@code SAMPO__…}.
  */
 public final class ConfigLoader {
   private ConfigLoader() {}
@@ -30,9 +31,9 @@ public final class ConfigLoader {
    */
   public static ConfigLoadResult load(
       Path workingFolder, Map<String, String> environment, Optional<String> extra) {
-    var layers = new ArrayList<ConfigLayer>();
+    var layers = new ArrayList<>(List.of(EnvVarConfigReader.read(environment, "SAMPO_DEFAULT__")));
     var sources = new ArrayList<String>();
-    var errors = new ArrayList<String>();
+    var faults = new ArrayList<ConfigError>();
     var runMode = environment.getOrDefault("RUN_MODE", "development");
     for (var name : List.of("config", runMode, "local")) {
       YamlFile.find(workingFolder.resolve("config").resolve(name))
@@ -48,7 +49,9 @@ public final class ConfigLoader {
                   layers.add(YamlFile.read(file, path));
                   sources.add(file.normalize().toString());
                 },
-                () -> errors.add("Config file via --config-path is not found: " + path)));
+                () ->
+                    faults.add(
+                        new ConfigError("Config file via --config-path is not found: " + path))));
     for (var prefix : List.of("QDRANT__", "SAMPO__")) {
       var variables = EnvVarConfigReader.read(environment, prefix);
       layers.add(variables);
@@ -58,10 +61,11 @@ public final class ConfigLoader {
     }
 
     var merged = MergedConfig.of(layers);
-    if (!merged.faults().isEmpty()) {
-      return new ConfigLoadResult.Invalid(merged.faults());
+    faults.addAll(merged.faults());
+    if (!faults.isEmpty()) {
+      return new ConfigLoadResult.Invalid(faults);
     }
-    var faults = new ArrayList<>(TlsConfig.faults(merged, workingFolder));
+    faults.addAll(TlsConfig.faults(merged, workingFolder));
     var bucket = BucketConfig.of(merged, environment, workingFolder);
     bucket.map(BucketConfig::faults).ifPresent(faults::addAll);
     faults.addAll(ApiKeyConfig.faults(merged));
@@ -87,7 +91,7 @@ public final class ConfigLoader {
     var warnings = new ArrayList<>(merged.unknown());
 
     warnings.addAll(ApiKeyConfig.placeholders(merged));
-    ApiKeyConfig.openedByNull(merged).ifPresent(errors::add);
+    var errors = ApiKeyConfig.openedByNull(merged).stream().toList();
     warnings.addAll(keepFormerFolders(merged, workingFolder));
     avoidSources(merged, workingFolder).ifPresent(notes::add);
     warnings.addAll(otel.warnings());

@@ -514,9 +514,22 @@ class ConfigLoaderTest {
   }
 
   @Test
-  void aMissingFileOfTheCommandLineIsAnErrorAndNoStop() {
-    assertThat(usable(Map.of(), Optional.of("nowhere.yaml")).errors())
-        .containsExactly("Config file via --config-path is not found: nowhere.yaml");
+  void aMissingFileOfTheCommandLineStopsTheStart() {
+    assertThat(ConfigLoader.load(folder, Map.of(), Optional.of("nowhere.yaml")))
+        .isEqualTo(
+            new ConfigLoadResult.Invalid(
+                List.of(
+                    new ConfigError("Config file via --config-path is not found: nowhere.yaml"))));
+  }
+
+  @Test
+  void theHostOfAnImageSurvivesAFileAndYieldsToItsOwn() {
+    var image = Map.of("SAMPO_DEFAULT__SERVICE__HOST", "::");
+    write("config/config.yaml", "log_level: INFO");
+    assertThat(usable(image).settings().keyless().hasHost()).isTrue();
+
+    write("config/config.yaml", "service: {host: 127.0.0.1}");
+    assertThat(usable(image).settings().get(ServiceKeys.HOST)).isEqualTo("127.0.0.1");
   }
 
   @Test
