@@ -17,6 +17,9 @@ fullnameOverride: ""
 
 # A Secret with the entry api-key, and optionally alt-api-key and read-only-api-key.
 apiKeySecret: ""
+# Without apiKeySecret, a first installation creates such a Secret, NAME-api-key, and keeps it.
+# An upgrade adds no key to a release without one, and `helm template` generates none.
+generateApiKey: true
 # A Secret with tls.crt, tls.key and ca.crt. Turns on TLS for clients and between peers.
 tlsSecret: ""
 # A Secret with the entry local.yaml: a configuration file for keys and other confidential settings.

@@ -26,17 +26,20 @@ def keep_pod_logs() -> None:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("released_manifest", type=Path)
-    parser.add_argument("scenario", nargs="?", choices=["lifecycle", "upgrade"])
+    parser.add_argument("released", type=Path, help="the folder k8s of the last release")
+    parser.add_argument("scenario", nargs="?", choices=["keys", "lifecycle", "upgrade"])
     arguments = parser.parse_args()
     if socket.gethostname() != "sandbox":
         parser.error("this test deletes pods and volumes; start it with ./dev k8s")
     threading.Thread(target=keep_pod_logs, daemon=True).start()
     try:
-        if arguments.scenario != "upgrade":
+        if arguments.scenario in (None, "keys"):
+            scenarios.generated_key()
+            scenarios.keyless_upgrade(arguments.released / "chart")
+        if arguments.scenario in (None, "lifecycle"):
             scenarios.lifecycle()
-        if arguments.scenario != "lifecycle":
-            scenarios.upgrade(arguments.released_manifest)
+        if arguments.scenario in (None, "upgrade"):
+            scenarios.upgrade(arguments.released / "cluster.yaml")
     finally:
         with (LOGS / "events.log").open("w") as events:
             subprocess.run(["kubectl", "events", "--all-namespaces"], stdout=events, check=False)

@@ -1,5 +1,6 @@
 """A Sampo cluster in a namespace of its own, operated with kubectl and helm."""
 
+import base64
 import json
 import subprocess
 import time
@@ -44,15 +45,21 @@ class Deployment:
     def helm(self, *arguments: str) -> str:
         return self._run("helm", *arguments)
 
-    def install_or_upgrade(self, *options: str) -> None:
+    def install_or_upgrade(self, *options: str, chart: Path = CHART) -> None:
         values = f"--values={HERE / 'config' / 'values.yaml'}"
-        self.helm("upgrade", "--install", "sampo", str(CHART), values, *options)
+        self.helm("upgrade", "--install", "sampo", str(chart), values, *options)
 
     def scale(self, replicas: int) -> None:
         self.install_or_upgrade(f"--set=replicaCount={replicas}")
 
     def service_address(self) -> str:
         return self.kubectl("get", "service/sampo", "--output=jsonpath={.spec.clusterIP}")
+
+    def generated_key(self) -> str:
+        """Returns the key in the chart's own Secret, or an empty string without that Secret."""
+        entry = "--output=jsonpath={.data.api-key}"
+        encoded = self.kubectl("get", "secret/sampo-api-key", "--ignore-not-found", entry)
+        return base64.b64decode(encoded).decode()
 
     def peer_ids(self) -> list[int]:
         """Returns the peer id of each pod, by ordinal."""

@@ -10,6 +10,8 @@ from k8s.deployment import HERE, Deployment, eventually
 from k8s.rest import RequestError, request
 from k8s.workload import Workload
 
+ONE_NODE = "--set=cluster.enabled=false,replicaCount=1,apiKeySecret="
+
 
 def announce(text: str) -> None:
     print(time.strftime("%X"), text, flush=True)
@@ -59,6 +61,47 @@ def requires_key(host: str) -> bool:
 def uninstall(sampo: Deployment) -> None:
     sampo.helm("uninstall", "sampo")
     sampo.await_ready(0)
+
+
+def await_served(sampo: Deployment, key: str) -> None:
+    sampo.kubectl("rollout", "status", "statefulset/sampo")
+    eventually(lambda: request(sampo.service_address(), "GET", "/collections", key=key))
+
+
+def generated_key() -> None:
+    announce("Install one node without a key, and get one")
+    sampo = Deployment("generated")
+    sampo.install_or_upgrade(ONE_NODE)
+    key = sampo.generated_key()
+    await_served(sampo, key)
+    assert requires_key(sampo.service_address())
+
+    announce("Keep that key through an upgrade and a reinstallation")
+    sampo.install_or_upgrade(ONE_NODE)
+    assert sampo.generated_key() == key
+    uninstall(sampo)
+    sampo.install_or_upgrade(ONE_NODE)
+    await_served(sampo, key)
+    assert requires_key(sampo.service_address())
+
+    announce("Replace a deleted Secret, and prefer a key of the configuration")
+    sampo.kubectl("delete", "secret/sampo-api-key")
+    sampo.install_or_upgrade(ONE_NODE, "--set=config.service.api_key=configured")
+    assert sampo.generated_key() not in ("", key)
+    await_served(sampo, "configured")
+    assert requires_key(sampo.service_address())
+    uninstall(sampo)
+
+
+def keyless_upgrade(released_chart: Path) -> None:
+    announce("Upgrade a release without a key")
+    sampo = Deployment("keyless")
+    sampo.install_or_upgrade(ONE_NODE, "--set=image.tag=released", chart=released_chart)
+    await_served(sampo, "")
+    sampo.install_or_upgrade(ONE_NODE)
+    await_served(sampo, "")
+    assert not sampo.generated_key()
+    uninstall(sampo)
 
 
 def lifecycle() -> None:

@@ -18,12 +18,14 @@
 - {name: SERVICE_NAME, value: {{ include "sampo.name" . }}-headless}
 - {name: VOLUME_NAME, value: data}
 {{- end }}
-{{- with .Values.apiKeySecret }}
-- name: QDRANT__SERVICE__API_KEY
+{{- with include "sampo.keySecret" . }}
+{{- $yields := and (not $.Values.apiKeySecret) (include "sampo.mayBringKey" $) }}
+{{- $prefix := $yields | empty | ternary "QDRANT" "SAMPO_DEFAULT" }}
+- name: {{ $prefix }}__SERVICE__API_KEY
   valueFrom: {secretKeyRef: {name: {{ quote . }}, key: api-key}}
-- name: QDRANT__SERVICE__ALT_API_KEY
+- name: {{ $prefix }}__SERVICE__ALT_API_KEY
   valueFrom: {secretKeyRef: {name: {{ quote . }}, key: alt-api-key, optional: true}}
-- name: QDRANT__SERVICE__READ_ONLY_API_KEY
+- name: {{ $prefix }}__SERVICE__READ_ONLY_API_KEY
   valueFrom: {secretKeyRef: {name: {{ quote . }}, key: read-only-api-key, optional: true}}
 {{- end }}
 {{- if .Values.tlsSecret }}
