@@ -1,6 +1,9 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import com.google.protobuf.UnknownFieldSet;
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.storage.model.Condition;
@@ -15,7 +18,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Maps filters that {@link PointRequestValidator} has validated. */
+/**
+ * Maps filters that {@link PointRequestValidator} has validated. Each of their messages passes
+ * {@link #known}, because a filter would be wider without the field of a newer client.
+ */
 final class FilterMapper {
   private static final long MICROS_PER_SECOND = 1_000_000;
   private static final int NANOS_PER_MICRO = 1_000;
@@ -27,6 +33,7 @@ final class FilterMapper {
   }
 
   static Filter filter(Common.Filter filter) {
+    known(filter);
     return new Filter(
         conditions(filter.getShouldList()),
         conditions(filter.getMustList()),
@@ -34,8 +41,21 @@ final class FilterMapper {
         filter.hasMinShould() ? minShould(filter.getMinShould()) : null);
   }
 
+  /** Returns a message that restricts a request, or throws if it has an unknown field. */
+  static <M extends Message> M known(M message) {
+    var unknown = message.getUnknownFields();
+    if (!unknown.equals(UnknownFieldSet.getDefaultInstance())) {
+      throw new InvalidArgumentException(
+          "unknown field number %s in %s, which this server cannot apply"
+              .formatted(
+                  unknown.asMap().keySet().iterator().next(),
+                  message.getDescriptorForType().getName()));
+    }
+    return message;
+  }
+
   private static Filter.MinShould minShould(Common.MinShould minShould) {
-    var conditions = conditions(minShould.getConditionsList());
+    var conditions = conditions(known(minShould).getConditionsList());
     return new Filter.MinShould(
         conditions == null ? List.of() : conditions, minShould.getMinCount());
   }
@@ -56,37 +76,43 @@ final class FilterMapper {
   }
 
   static @Nullable Condition condition(Common.Condition condition) {
-    return switch (condition.getConditionOneOfCase()) {
-      case FIELD -> field(condition.getField());
-      case IS_EMPTY -> new Condition.IsEmpty(JsonPathMapper.path(condition.getIsEmpty().getKey()));
-      case IS_NULL -> new Condition.IsNull(JsonPathMapper.path(condition.getIsNull().getKey()));
+    return switch (known(condition).getConditionOneOfCase()) {
+      case FIELD -> field(known(condition.getField()));
+      case IS_EMPTY ->
+          new Condition.IsEmpty(JsonPathMapper.path(known(condition.getIsEmpty()).getKey()));
+      case IS_NULL ->
+          new Condition.IsNull(JsonPathMapper.path(known(condition.getIsNull()).getKey()));
       case HAS_ID ->
           new Condition.HasId(
-              new LinkedHashSet<>(PointIdMapper.ids(condition.getHasId().getHasIdList())));
-      case HAS_VECTOR -> new Condition.HasVector(condition.getHasVector().getHasVector());
+              new LinkedHashSet<>(PointIdMapper.ids(known(condition.getHasId()).getHasIdList())));
+      case HAS_VECTOR -> new Condition.HasVector(known(condition.getHasVector()).getHasVector());
       case FILTER -> new Condition.Sub(filter(condition.getFilter()));
       case NESTED ->
           new Condition.Nested(
-              JsonPathMapper.path(condition.getNested().getKey()),
+              JsonPathMapper.path(known(condition.getNested()).getKey()),
               filter(condition.getNested().getFilter()));
       case SLICE ->
           new Condition.Slice(
-              Integer.toUnsignedLong(condition.getSlice().getTotal()),
+              Integer.toUnsignedLong(known(condition.getSlice()).getTotal()),
               Integer.toUnsignedLong(condition.getSlice().getIndex()));
       case CONDITIONONEOF_NOT_SET -> null;
     };
   }
 
   private static Condition field(Common.FieldCondition field) {
+    RequestValidationLimits.ignoredClause(PointRequestValidator.clauses(field))
+        .ifPresent(error -> {
+          throw new InvalidArgumentException(error);
+        });
     return new Condition.Field(
         JsonPathMapper.path(field.getKey()),
-        field.hasMatch() ? match(field.getMatch()) : null,
-        field.hasRange() ? range(field.getRange()) : null,
-        field.hasDatetimeRange() ? datetimeRange(field.getDatetimeRange()) : null,
-        field.hasGeoBoundingBox() ? box(field.getGeoBoundingBox()) : null,
-        field.hasGeoRadius() ? radius(field.getGeoRadius()) : null,
-        field.hasGeoPolygon() ? polygon(field.getGeoPolygon()) : null,
-        field.hasValuesCount() ? valuesCount(field.getValuesCount()) : null,
+        field.hasMatch() ? match(known(field.getMatch())) : null,
+        field.hasRange() ? range(known(field.getRange())) : null,
+        field.hasDatetimeRange() ? datetimeRange(known(field.getDatetimeRange())) : null,
+        field.hasGeoBoundingBox() ? box(known(field.getGeoBoundingBox())) : null,
+        field.hasGeoRadius() ? radius(known(field.getGeoRadius())) : null,
+        field.hasGeoPolygon() ? polygon(known(field.getGeoPolygon())) : null,
+        field.hasValuesCount() ? valuesCount(known(field.getValuesCount())) : null,
         field.hasIsEmpty() ? field.getIsEmpty() : null,
         field.hasIsNull() ? field.getIsNull() : null);
   }
@@ -100,12 +126,15 @@ final class FilterMapper {
       case TEXT_ANY -> new Match.TextAny(match.getTextAny());
       case PHRASE -> new Match.Phrase(match.getPhrase());
       case KEYWORDS ->
-          new Match.AnyKeyword(new LinkedHashSet<>(match.getKeywords().getStringsList()));
-      case INTEGERS -> new Match.AnyInt(new LinkedHashSet<>(match.getIntegers().getIntegersList()));
+          new Match.AnyKeyword(new LinkedHashSet<>(known(match.getKeywords()).getStringsList()));
+      case INTEGERS ->
+          new Match.AnyInt(new LinkedHashSet<>(known(match.getIntegers()).getIntegersList()));
       case EXCEPT_KEYWORDS ->
-          new Match.ExceptKeyword(new LinkedHashSet<>(match.getExceptKeywords().getStringsList()));
+          new Match.ExceptKeyword(
+              new LinkedHashSet<>(known(match.getExceptKeywords()).getStringsList()));
       case EXCEPT_INTEGERS ->
-          new Match.ExceptInt(new LinkedHashSet<>(match.getExceptIntegers().getIntegersList()));
+          new Match.ExceptInt(
+              new LinkedHashSet<>(known(match.getExceptIntegers()).getIntegersList()));
       case PREFIX -> new Match.Prefix(match.getPrefix());
       case SUBSTRING -> new Match.Substring(match.getSubstring());
       case MATCHVALUE_NOT_SET -> throw new InvalidArgumentException("Malformed Match condition");
@@ -171,11 +200,11 @@ final class FilterMapper {
   }
 
   private static List<GeoPoint> ring(Common.GeoLineString ring) {
-    return ring.getPointsList().stream().map(FilterMapper::point).toList();
+    return known(ring).getPointsList().stream().map(FilterMapper::point).toList();
   }
 
   static GeoPoint point(Common.GeoPoint point) {
-    if (!(Math.abs(point.getLon()) <= 180 && Math.abs(point.getLat()) <= 90)) {
+    if (!(Math.abs(known(point).getLon()) <= 180 && Math.abs(point.getLat()) <= 90)) {
       throw new InvalidArgumentException(
           "Wrong format of GeoPoint payload: expected `lat` = %s within [-90;90] and `lon` = %s within [-180;180]"
               .formatted(point.getLat(), point.getLon()));

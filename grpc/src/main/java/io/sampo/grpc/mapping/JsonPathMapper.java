@@ -10,7 +10,7 @@ public final class JsonPathMapper {
 
   public static JsonPath path(String text) {
     return JsonPath.parse(text)
-        .orElseThrow(() -> new InvalidArgumentException("Invalid json path: '" + text + "'"));
+        .orElseThrow(() -> new InvalidArgumentException(JsonPath.describeInvalid(text)));
   }
 
   static List<JsonPath> paths(List<String> texts) {

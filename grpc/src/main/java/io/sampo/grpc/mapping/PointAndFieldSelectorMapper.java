@@ -11,8 +11,10 @@ final class PointAndFieldSelectorMapper {
   private PointAndFieldSelectorMapper() {}
 
   static PointSelector points(Points.PointsSelector selector) {
-    return switch (selector.getPointsSelectorOneOfCase()) {
-      case POINTS -> new PointSelector.Ids(PointIdMapper.ids(selector.getPoints().getIdsList()));
+    return switch (FilterMapper.known(selector).getPointsSelectorOneOfCase()) {
+      case POINTS ->
+          new PointSelector.Ids(
+              PointIdMapper.ids(FilterMapper.known(selector.getPoints()).getIdsList()));
       case FILTER -> new PointSelector.Matching(FilterMapper.filter(selector.getFilter()));
       case POINTSSELECTORONEOF_NOT_SET ->
           throw new InvalidArgumentException("Malformed PointsSelector type");

@@ -8,6 +8,7 @@ import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -289,17 +290,7 @@ public final class PointRequestValidator {
   }
 
   private static void field(ValidationErrors v, String path, Common.FieldCondition field) {
-    boolean any =
-        field.hasMatch()
-            || field.hasRange()
-            || field.hasDatetimeRange()
-            || field.hasGeoBoundingBox()
-            || field.hasGeoRadius()
-            || field.hasGeoPolygon()
-            || field.hasValuesCount()
-            || field.hasIsEmpty()
-            || field.hasIsNull();
-    if (!any) {
+    if (clauses(field).isEmpty()) {
       v.custom(path + ".match", RequestValidationLimits.NO_FIELD_CONDITION);
     }
     if (field.hasGeoPolygon()) {
@@ -310,6 +301,17 @@ public final class PointRequestValidator {
             v, path + ".geo_polygon.interiors[" + i + "]", polygon.getInteriors(i).getPointsList());
       }
     }
+  }
+
+  /** Returns the names of the clauses that a condition has beside its key. */
+  static List<String> clauses(Common.FieldCondition field) {
+    var names = new ArrayList<String>(1);
+    for (var clause : Common.FieldCondition.getDescriptor().getFields()) {
+      if (clause.hasPresence() && field.hasField(clause)) {
+        names.add(clause.getName());
+      }
+    }
+    return names;
   }
 
   private static void ring(ValidationErrors v, String path, List<Common.GeoPoint> points) {

@@ -17,7 +17,7 @@ public final class ShardKeyMapper {
 
   static ShardKeySelector selector(Points.ShardKeySelector selector) {
     return new ShardKeySelector(
-        selector.getShardKeysList().stream().map(ShardKeyMapper::key).toList(),
+        FilterMapper.known(selector).getShardKeysList().stream().map(ShardKeyMapper::key).toList(),
         selector.hasFallback() ? key(selector.getFallback()) : null);
   }
 

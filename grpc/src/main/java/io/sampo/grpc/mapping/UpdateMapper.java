@@ -109,8 +109,8 @@ public final class UpdateMapper {
         shardKey(set.hasShardKeySelector(), set.getShardKeySelector()));
   }
 
-  /** Maps an overwrite request. Its {@code key} field is ignored. */
   public static UpdateRequest.OverwritePayload overwritePayload(Points.SetPayloadPoints set) {
+    rejectKey(set.getKey());
     return new UpdateRequest.OverwritePayload(
         JsonValueMapper.payload(set.getPayloadMap()),
         payloadTarget(set.hasPointsSelector(), set.getPointsSelector()),
@@ -165,6 +165,7 @@ public final class UpdateMapper {
       }
       case OVERWRITE_PAYLOAD -> {
         var set = operation.getOverwritePayload();
+        rejectKey(set.getKey());
         yield new UpdateRequest.OverwritePayload(
             JsonValueMapper.payload(set.getPayloadMap()),
             payloadTarget(set.hasPointsSelector(), set.getPointsSelector()),
@@ -203,6 +204,13 @@ public final class UpdateMapper {
       }
       case OPERATION_NOT_SET -> throw new InvalidArgumentException("Operation is missing");
     };
+  }
+
+  private static void rejectKey(String key) {
+    if (!key.isEmpty()) {
+      throw new InvalidArgumentException(
+          "an overwrite replaces the whole payload, so it has no `key`");
+    }
   }
 
   private static PointSelector payloadTarget(boolean given, Points.PointsSelector selector) {

@@ -3,10 +3,13 @@ package io.sampo.grpc.mapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
+import com.google.protobuf.UnknownFieldSet;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
+import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Expression;
@@ -15,6 +18,7 @@ import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.QuantizationConfig;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +44,75 @@ class RequestMappingTest {
             Filter.must(
                 new Condition.Slice(4, 3),
                 Condition.Field.match("k", new Condition.Match.Prefix("ab"))));
+  }
+
+  @Test
+  void rejectsAnUnknownFieldAtEveryLevelOfAFilter() throws Exception {
+    var ring = "{ points { lon: 1 } points { lon: 2 } points { lat: 1 } points { lon: 1 } }";
+    var filter =
+        TextFormat.parse(
+            """
+            must { field { key: "k" match { keywords { strings: "a" } } range { lt: 1 } } }
+            must { field { key: "k" match { except_integers { integers: 1 } } } }
+            must { field { key: "k" datetime_range {} } }
+            must { field { key: "k" values_count { gt: 1 } } }
+            must { field { key: "k" geo_radius { center {} radius: 1 } } }
+            must { field { key: "k" geo_bounding_box { top_left {} bottom_right {} } } }
+            must { field { key: "k" geo_polygon { exterior %s interiors %1$s } } }
+            should { is_empty { key: "k" } } should { is_null { key: "k" } }
+            must_not { has_id {} } must_not { has_vector {} } must_not { slice { total: 1 } }
+            min_should { min_count: 1 conditions { nested { key: "k" filter { must { filter {} } } } } }
+            """
+                .formatted(ring),
+            Common.Filter.class);
+    assertThat(FilterMapper.filter(filter).conditions()).hasSize(13);
+
+    assertThat(withUnknownField(filter))
+        .hasSizeGreaterThan(50)
+        .allSatisfy(newer ->
+            assertThatThrownBy(() -> FilterMapper.filter((Common.Filter) newer))
+                .isInstanceOfSatisfying(
+                    InvalidArgumentException.class,
+                    e -> assertThat(e.text()).startsWith("unknown field number 99 in ")));
+  }
+
+  /** Returns a copy of the message for each of its parts, in which that part has field 99. */
+  private static List<Message> withUnknownField(Message message) {
+    var field = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+    var unknown = UnknownFieldSet.newBuilder().addField(99, field).build();
+    var copies = new ArrayList<>(List.of(message.toBuilder().setUnknownFields(unknown).build()));
+    message
+        .getAllFields()
+        .forEach((name, value) -> {
+          if (value instanceof Message part) {
+            withUnknownField(part)
+                .forEach(copy -> copies.add(message.toBuilder().setField(name, copy).build()));
+          } else if (value instanceof List<?> parts && parts.getFirst() instanceof Message) {
+            for (int i = 0; i < parts.size(); i++) {
+              for (var copy : withUnknownField((Message) parts.get(i))) {
+                copies.add(message.toBuilder().setRepeatedField(name, i, copy).build());
+              }
+            }
+          }
+        });
+    return copies;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          delete_points { points { filter { must { field { key: 'k' is_null: false range {} } } } } } | cannot have `range` and `is_null`
+          overwrite_payload { key: 'k' points_selector { filter {} } } | has no `key`
+          """)
+  void rejectsARestrictionThatWouldBeIgnored(String operation, String error) throws Exception {
+    var batch =
+        TextFormat.parse("operations { " + operation + " }", Points.UpdateBatchPoints.class);
+
+    assertThatThrownBy(() -> UpdateMapper.batch(batch))
+        .isInstanceOfSatisfying(
+            InvalidArgumentException.class, e -> assertThat(e.text()).contains(error));
   }
 
   @Test

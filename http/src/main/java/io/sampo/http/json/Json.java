@@ -30,8 +30,25 @@ public sealed interface Json {
 
   record Arr(List<Json> elements) implements Json {}
 
-  /** An object. If a key is repeated, the last value wins. */
-  record Obj(Map<String, Json> members) implements Json {
+  /**
+   * An object. If a key is repeated, the last value wins.
+   *
+   * @param repeated the keys that occur more than once
+   * @param asked the names, present or not, that a {@link JsonObjectAccessor} has read so far
+   */
+  record Obj(Map<String, Json> members, List<String> repeated, List<String> asked) implements Json {
+    /** Creates an object that has not been read yet. */
+    public Obj(Map<String, Json> members) {
+      this(members, new ArrayList<>(), new ArrayList<>());
+    }
+
+    /** Adds a member of the input. */
+    public void put(String name, Json value) {
+      if (members.put(name, value) != null) {
+        repeated.add(name);
+      }
+    }
+
     /** Converts the object to a map of plain Java values. */
     public Map<String, @Nullable Object> toMap() {
       var map = new LinkedHashMap<String, @Nullable Object>();
@@ -48,14 +65,14 @@ public sealed interface Json {
   }
 
   static Json readObject(JsonReader reader) {
-    var members = new LinkedHashMap<String, Json>();
+    var object = new Obj(new LinkedHashMap<>());
     reader.beginObject();
     for (var name = reader.nextName(); name != null; name = reader.nextName()) {
       reader.charge(JsonHeapSizeEstimates.MEMBER);
-      members.put(name, reader.value());
+      object.put(name, reader.value());
     }
-    reader.charge(JsonHeapSizeEstimates.tokens(members));
-    return new Obj(members);
+    reader.charge(JsonHeapSizeEstimates.tokens(object.members));
+    return object;
   }
 
   static Json readArray(JsonReader reader) {

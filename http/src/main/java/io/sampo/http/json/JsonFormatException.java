@@ -13,15 +13,30 @@ public final class JsonFormatException extends RuntimeException {
 
   private final String what;
   private final String path;
+  private final boolean isDefinite;
 
   public JsonFormatException(String what) {
-    this(what, "");
+    this(what, "", false);
   }
 
-  private JsonFormatException(String what, String path) {
+  private JsonFormatException(String what, String path, boolean isDefinite) {
     super(null, null, false, false);
     this.what = what;
     this.path = path;
+    this.isDefinite = isDefinite;
+  }
+
+  /** Returns an error that names its cause so well that no enclosing union replaces it. */
+  public static JsonFormatException definite(String what) {
+    return new JsonFormatException(what, "", true);
+  }
+
+  static JsonFormatException duplicate(String name) {
+    return definite("duplicate field `" + name + "`");
+  }
+
+  boolean isDefinite() {
+    return isDefinite;
   }
 
   /** Runs the reader of a field, and prepends the field's name to the path of its error. */
@@ -45,12 +60,12 @@ public final class JsonFormatException extends RuntimeException {
 
   private JsonFormatException in(String step) {
     var joined = path.isEmpty() || path.startsWith("[") ? step + path : step + "." + path;
-    return new JsonFormatException(what, joined);
+    return new JsonFormatException(what, joined, isDefinite);
   }
 
   @Override
   public @Nullable String getMessage() {
-    return path.isEmpty() ? what : what + " at `" + path + "`";
+    return text();
   }
 
   /** Returns the error message, with the JSON path if it is known. */

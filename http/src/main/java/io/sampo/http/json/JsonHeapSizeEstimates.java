@@ -45,8 +45,8 @@ public final class JsonHeapSizeEstimates {
    * a full-text condition or a document to embed.
    */
   static long tokens(Map<String, Json> members) {
-    if (members.get("match") instanceof Json.Obj(var match)) {
-      return tokenized(match);
+    if (members.get("match") instanceof Json.Obj match) {
+      return tokenized(match.members());
     }
     return members.containsKey("model") ? tokenized(members) : 0;
   }

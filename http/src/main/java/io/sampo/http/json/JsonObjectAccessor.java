@@ -1,23 +1,31 @@
 package io.sampo.http.json;
 
+import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationRule;
+import io.sampo.storage.schema.KeySuggester;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Typed access to the fields of a JSON object. Unknown fields are ignored by default. */
+/**
+ * Typed access to the fields of a JSON object. It notes in the object which fields it reads, so
+ * that {@link UnreadMembers} can judge the others.
+ */
 public final class JsonObjectAccessor {
+  private final Json.Obj object;
   private final Map<String, Json> members;
 
-  private JsonObjectAccessor(Map<String, Json> members) {
+  private JsonObjectAccessor(Json.Obj object, Map<String, Json> members) {
+    this.object = object;
     this.members = members;
   }
 
   /** Returns an object's fields; {@code struct} names the expected type in error messages. */
   public static JsonObjectAccessor of(Json json, String struct) {
-    if (json instanceof Json.Obj(var members)) {
-      return new JsonObjectAccessor(members);
+    if (json instanceof Json.Obj object) {
+      return new JsonObjectAccessor(object, object.members());
     }
     throw json.typeMismatch("struct " + struct);
   }
@@ -32,8 +40,8 @@ public final class JsonObjectAccessor {
    */
   public JsonObjectAccessor alias(String name, String old) {
     var value = members.get(old);
-    if (value != null) {
-      members.putIfAbsent(name, value);
+    if (value != null && members.putIfAbsent(name, value) == null) {
+      object.asked().add(old);
     }
     return this;
   }
@@ -42,12 +50,12 @@ public final class JsonObjectAccessor {
   public JsonObjectAccessor without(String... names) {
     var rest = new LinkedHashMap<>(members);
     List.of(names).forEach(rest::remove);
-    return new JsonObjectAccessor(rest);
+    return new JsonObjectAccessor(object, rest);
   }
 
   /** Reads a required field. */
   public <T> T required(String name, JsonValueConverters.Converter<T> reader) {
-    var value = members.get(name);
+    var value = ask(name);
     if (value == null) {
       throw new JsonFormatException("missing field `" + name + "`");
     }
@@ -66,7 +74,7 @@ public final class JsonObjectAccessor {
 
   /** Reads a field that may be absent or {@code null}. */
   public <T> @Nullable T optional(String name, JsonValueConverters.Converter<T> reader) {
-    var value = members.get(name);
+    var value = ask(name);
     return value == null || value.isNull() ? null : read(name, value, reader);
   }
 
@@ -81,31 +89,82 @@ public final class JsonObjectAccessor {
 
   /** Reads a field that may be absent, but must not be {@code null}. */
   public <T> T or(String name, JsonValueConverters.Converter<T> reader, T fallback) {
-    var value = members.get(name);
+    var value = ask(name);
     return value == null ? fallback : read(name, value, reader);
   }
 
   /** Reads an optional object field with arbitrary values. */
   public @Nullable Map<String, @Nullable Object> values(String name) {
-    var value = members.get(name);
+    var value = ask(name);
     if (value == null || value.isNull()) {
       return null;
     }
-    if (value instanceof Json.Obj object) {
-      return object.toMap();
+    if (value instanceof Json.Obj map) {
+      return map.toMap();
     }
     throw value.typeMismatch("a map").inMember(name);
   }
 
-  /** Throws if the object has any field other than the given ones. */
+  /** Throws if the object repeats a field, or has any other than the given ones. */
   public JsonObjectAccessor only(String... names) {
-    for (var member : members.keySet()) {
-      if (!List.of(names).contains(member)) {
-        throw new JsonFormatException(
-            "unknown field `" + member + "`, expected one of `" + String.join("`, `", names) + "`");
+    return only(List.of(names));
+  }
+
+  public JsonObjectAccessor only(List<String> names) {
+    return restrict(names, false);
+  }
+
+  /** Like {@link #only}, but accepts unknown fields that are {@code null}, as clients send them. */
+  public JsonObjectAccessor onlySet(String... names) {
+    return onlySet(List.of(names));
+  }
+
+  public JsonObjectAccessor onlySet(List<String> names) {
+    return restrict(names, true);
+  }
+
+  /** Returns those of the names whose fields are present and not {@code null}. */
+  public List<String> present(List<String> names) {
+    var present = new ArrayList<String>(1);
+    members.forEach((name, value) -> {
+      if (!value.isNull() && names.contains(name)) {
+        present.add(name);
       }
+    });
+    return present;
+  }
+
+  /** Returns the one alternative that is {@link #present}, or an empty name. Throws for several. */
+  public String oneOf(List<String> names) {
+    var present = present(names);
+    if (present.size() > 1) {
+      throw JsonFormatException.definite(RequestValidationLimits.conflict(present));
+    }
+    return present.isEmpty() ? "" : present.getFirst();
+  }
+
+  private JsonObjectAccessor restrict(List<String> names, boolean acceptsNull) {
+    members.forEach((name, value) -> {
+      if (!names.contains(name) && !(acceptsNull && value.isNull())) {
+        throw JsonFormatException.definite(
+            "unknown field `%s`, expected one of `%s`%s"
+                .formatted(
+                    name,
+                    String.join("`, `", names),
+                    KeySuggester.nearest(name, names)
+                        .map(likely -> "; did you mean `" + likely + "`?")
+                        .orElse("")));
+      }
+    });
+    if (!object.repeated().isEmpty()) {
+      throw JsonFormatException.duplicate(object.repeated().getFirst());
     }
     return this;
+  }
+
+  private @Nullable Json ask(String name) {
+    object.asked().add(name);
+    return members.get(name);
   }
 
   private static <T> T read(String name, Json value, JsonValueConverters.Converter<T> reader) {

@@ -133,7 +133,7 @@ public final class JsonReader {
           text.isAtEnd() ? "EOF while parsing a value" : "expected `" + opening + "`");
     }
     if (++depth > MAX_DEPTH) {
-      throw text.syntaxError("recursion limit exceeded");
+      throw text.syntaxError("recursion limit exceeded (" + MAX_DEPTH + " levels)");
     }
     text.at++;
     fresh = true;

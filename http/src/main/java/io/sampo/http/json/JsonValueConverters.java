@@ -118,8 +118,8 @@ public final class JsonValueConverters {
   }
 
   public static Map<String, Json> object(Json json) {
-    if (json instanceof Json.Obj(var members)) {
-      return members;
+    if (json instanceof Json.Obj object) {
+      return object.members();
     }
     throw json.typeMismatch("a map");
   }
@@ -187,12 +187,12 @@ public final class JsonValueConverters {
         "unknown variant `" + text + "`, expected " + JsonEnumNames.listOf(words));
   }
 
-  /** Reads an untagged union, replacing any format error with the message {@code text}. */
+  /** Reads an untagged union, replacing a format error that is not definite with {@code text}. */
   public static <T> T variant(String text, Json json, Converter<T> reader) {
     try {
       return reader.read(json);
-    } catch (JsonFormatException _) {
-      throw new JsonFormatException(text);
+    } catch (JsonFormatException e) {
+      throw e.isDefinite() ? e : new JsonFormatException(text);
     }
   }
 

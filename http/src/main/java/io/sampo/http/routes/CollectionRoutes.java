@@ -36,7 +36,7 @@ public final class CollectionRoutes {
             RequiredAccess.READ, "GET", ONE + "/optimizations", routes::optimizations),
         Route.withBody(RequiredAccess.MANAGE, "PUT", ONE, routes::create),
         Route.withBody(RequiredAccess.MANAGE, "PATCH", ONE, routes::update),
-        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete),
+        Route.withBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete),
         Route.withBody(
             RequiredAccess.MANAGE, "POST", "/collections/aliases", routes::changeAliases),
         Route.withoutBody(RequiredAccess.ANY, "GET", "/aliases", routes::aliases),
@@ -104,6 +104,7 @@ public final class CollectionRoutes {
 
   private CompletionStage<RestResponse> delete(RestCall call) {
     var name = RequestParamParser.collection(call);
+    RequestBodyParser.none(call);
     return RestResponseFactory.bool(collections.delete(name, RequestParamParser.timeout(call)));
   }
 

@@ -7,7 +7,11 @@ import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonReader;
+import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.UnreadMembers;
 import io.sampo.storage.model.RejectedException;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Parses request bodies. If a body has several errors, format errors take precedence over
@@ -34,8 +38,25 @@ final class RequestBodyParser {
         (in, at) -> {
           var json = in.value();
           in.end();
-          return form.read(json, at);
+          var request = form.read(json, at);
+          UnreadMembers.IN_REQUEST.check(json);
+          return request;
         });
+  }
+
+  /** Ignores the body of a request that needs none, unless it tries to restrict the request. */
+  static void none(RestCall call) {
+    Map<String, Json> members;
+    try {
+      members = JsonValueConverters.object(Json.parse(call.reader()));
+    } catch (JsonFormatException _) {
+      return;
+    }
+    try {
+      members.forEach((name, value) -> UnreadMembers.IN_REQUEST.check(name, value, List.of()));
+    } catch (JsonFormatException e) {
+      throw new RequestErrorException(new RequestError.Malformed(Part.BODY, e.text()));
+    }
   }
 
   static <T> T stream(RestCall call, StreamParser<T> form) {

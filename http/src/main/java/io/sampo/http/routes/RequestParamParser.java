@@ -10,13 +10,16 @@ import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;
 import io.sampo.http.json.FieldValidationContext;
+import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.UnreadMembers;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +34,9 @@ final class RequestParamParser {
 
   private RequestParamParser() {}
 
-  /** Returns the validated collection name from the path. */
+  /** Returns the validated collection name from the path, and rejects restrictions in the query. */
   static String collection(RestCall call) {
+    rejectRestrictions(call, UnreadMembers.IN_REQUEST);
     var name = call.variable("collection_name");
     var violations = new ValidationErrors();
     violations.collectionName("collection_name", name);
@@ -70,7 +74,7 @@ final class RequestParamParser {
   static JsonPath field(RestCall call) {
     var text = call.variable("field_name");
     return JsonPath.parse(text)
-        .orElseThrow(() -> malformed(Part.PATH, "Invalid json path: '" + text + "'"));
+        .orElseThrow(() -> malformed(Part.PATH, JsonPath.describeInvalid(text)));
   }
 
   /** Returns the peer id from the path, or empty if it is not a number. */
@@ -112,6 +116,7 @@ final class RequestParamParser {
 
   /** Returns the options of a point update, which also come from headers. */
   static UpdateOptions updateOptions(RestCall call) {
+    rejectRestrictions(call, UnreadMembers.IN_EDIT);
     return UpdateOptions.of(writeOptions(call), call.context());
   }
 
@@ -215,6 +220,15 @@ final class RequestParamParser {
           text.isEmpty()
               ? "cannot parse integer from empty string"
               : "invalid digit found in string");
+    }
+  }
+
+  /** No query parameter narrows a request to a collection, so one that looks so is a mistake. */
+  private static void rejectRestrictions(RestCall call, UnreadMembers unread) {
+    try {
+      call.query().forEach((name, text) -> unread.check(name, new Json.Text(text), List.of()));
+    } catch (JsonFormatException e) {
+      throw malformed(Part.QUERY, e.text());
     }
   }
 

@@ -70,7 +70,7 @@ public final class SnapshotRoutes {
     var one = many + "/{snapshot_name}";
     return List.of(
         Route.withoutBody(read, "GET", many, call -> list(scope.apply(call))),
-        Route.withoutBody(change, "POST", many, call -> create(scope.apply(call), call)),
+        Route.withBody(change, "POST", many, call -> create(scope.apply(call), call)),
         Route.withoutBody(read, "GET", one, call -> file(scope.apply(call), call)),
         Route.withoutBody(change, "DELETE", one, call -> delete(scope.apply(call), call)));
   }
@@ -103,6 +103,7 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
+    RequestBodyParser.none(call);
     return awaited(call, () -> RestResponseFactory.later(snapshots.create(scope), ApiJson::write));
   }
 

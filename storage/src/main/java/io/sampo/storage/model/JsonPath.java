@@ -81,6 +81,14 @@ public record JsonPath(String text, List<Step> steps) {
     return new Parser(text).parse(MAX_STEPS);
   }
 
+  /** Returns the error for a text that {@link #parse} rejects. */
+  public static String describeInvalid(String text) {
+    var parser = new Parser(text);
+    return parser.parse(MAX_STEPS).isEmpty() && parser.steps.size() > MAX_STEPS
+        ? "Invalid json path: it exceeds the limit of " + MAX_STEPS + " steps"
+        : "Invalid json path: '" + text + "'";
+  }
+
   /** Parses a trusted path, such as a stored one, without the step limit. */
   public static JsonPath of(String text) {
     return new Parser(text)
@@ -105,6 +113,7 @@ public record JsonPath(String text, List<Step> steps) {
 
   private static final class Parser {
     private final String text;
+    private final List<Step> steps = new ArrayList<>();
     private int at;
 
     Parser(String text) {
@@ -112,16 +121,15 @@ public record JsonPath(String text, List<Step> steps) {
     }
 
     Optional<JsonPath> parse(int maxSteps) {
-      var steps = new ArrayList<Step>();
-      if (!key(steps)) {
+      if (!key()) {
         return Optional.empty();
       }
       while (at < text.length()) {
         char c = text.charAt(at++);
         boolean wellFormed =
             switch (c) {
-              case '.' -> key(steps);
-              case '[' -> bracket(steps);
+              case '.' -> key();
+              case '[' -> bracket();
               default -> false;
             };
         if (!wellFormed || steps.size() > maxSteps) {
@@ -131,9 +139,9 @@ public record JsonPath(String text, List<Step> steps) {
       return Optional.of(new JsonPath(text, steps));
     }
 
-    private boolean key(List<Step> steps) {
+    private boolean key() {
       if (at < text.length() && text.charAt(at) == '"') {
-        return quoted(steps);
+        return quoted();
       }
       int start = at;
       while (at < text.length() && isPlain(text.codePointAt(at))) {
@@ -146,7 +154,7 @@ public record JsonPath(String text, List<Step> steps) {
       return true;
     }
 
-    private boolean quoted(List<Step> steps) {
+    private boolean quoted() {
       var name = new StringBuilder();
       for (int from = at + 1; ; from = at) {
         int quote = text.indexOf('"', from);
@@ -176,7 +184,7 @@ public record JsonPath(String text, List<Step> steps) {
               && !Character.isISOControl(codePoint);
     }
 
-    private boolean bracket(List<Step> steps) {
+    private boolean bracket() {
       int end = text.indexOf(']', at);
       if (end < 0) {
         return false;

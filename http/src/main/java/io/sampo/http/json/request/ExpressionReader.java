@@ -90,7 +90,8 @@ final class ExpressionReader {
   private static Expression distance(Json json) {
     var fields = JsonObjectAccessor.of(json, "GeoDistanceParams");
     return new Expression.GeoDistance(
-        fields.required("origin", GeoReader::point),
+        fields.required(
+            "origin", origin -> GeoReader.point(JsonObjectAccessor.of(origin, "GeoPoint"))),
         fields.required("to", PayloadPathParser::path));
   }
 

@@ -22,11 +22,25 @@ import org.jspecify.annotations.Nullable;
 /** Reads field conditions of a filter, such as match, range and geo conditions. */
 final class FieldConditionReader {
   private static final List<String> BOUNDS = List.of("lt", "gt", "gte", "lte");
+  private static final List<String> MATCHES =
+      List.of("value", "any", "except", "text", "text_any", "phrase", "prefix", "substring");
+  private static final List<String> CLAUSES =
+      List.of(
+          "match",
+          "range",
+          "geo_bounding_box",
+          "geo_radius",
+          "geo_polygon",
+          "values_count",
+          "is_empty",
+          "is_null");
+  private static final List<String> FIELDS =
+      Stream.concat(Stream.of("key"), CLAUSES.stream()).toList();
 
   private FieldConditionReader() {}
 
   static Condition read(JsonObjectAccessor fields, FieldValidationContext at) {
-    var key = fields.required("key", PayloadPathParser::path);
+    var key = fields.onlySet(FIELDS).required("key", PayloadPathParser::path);
     var range = fields.optional("range", FieldConditionReader::range);
     var condition =
         new Condition.Field(
@@ -40,24 +54,15 @@ final class FieldConditionReader {
             fields.optional("values_count", FieldConditionReader::valuesCount),
             fields.optional("is_empty", JsonValueConverters::bool),
             fields.optional("is_null", JsonValueConverters::bool));
-    if (isBare(condition)) {
+    var clauses = fields.present(CLAUSES);
+    RequestValidationLimits.ignoredClause(clauses)
+        .ifPresent(error -> {
+          throw JsonFormatException.definite(error);
+        });
+    if (clauses.isEmpty()) {
       at.member("__all__").reportCustom(RequestValidationLimits.NO_FIELD_CONDITION);
     }
     return condition;
-  }
-
-  private static boolean isBare(Condition.Field condition) {
-    return Stream.of(
-            condition.match(),
-            condition.range(),
-            condition.datetimeRange(),
-            condition.geoBoundingBox(),
-            condition.geoRadius(),
-            condition.geoPolygon(),
-            condition.valuesCount(),
-            condition.isEmpty(),
-            condition.isNull())
-        .allMatch(clause -> clause == null);
   }
 
   private static Match match(Json json) {
@@ -65,29 +70,24 @@ final class FieldConditionReader {
         JsonValueConverters.noVariantOf("MatchInterface"),
         json,
         value -> {
-          var fields = JsonObjectAccessor.of(value, "Match");
-          if (fields.has("value")) {
-            return fields.required("value", FieldConditionReader::exactly);
-          }
-          if (fields.has("text")) {
-            return new Match.Text(fields.required("text", JsonValueConverters::text));
-          }
-          if (fields.has("text_any")) {
-            return new Match.TextAny(fields.required("text_any", JsonValueConverters::text));
-          }
-          if (fields.has("phrase")) {
-            return new Match.Phrase(fields.required("phrase", JsonValueConverters::text));
-          }
-          if (fields.has("prefix")) {
-            return new Match.Prefix(fields.required("prefix", JsonValueConverters::text));
-          }
-          if (fields.has("substring")) {
-            return new Match.Substring(fields.required("substring", JsonValueConverters::text));
-          }
-          return fields.has("any")
-              ? fields.required("any", FieldConditionReader::any)
-              : fields.required("except", FieldConditionReader::except);
+          var fields = JsonObjectAccessor.of(value, "Match").onlySet(MATCHES);
+          var kind = fields.oneOf(MATCHES);
+          return fields.required(kind, given -> match(kind, given));
         });
+  }
+
+  private static Match match(String kind, Json json) {
+    return switch (kind) {
+      case "value" -> exactly(json);
+      case "any" -> any(json);
+      case "except" -> except(json);
+      case "text" -> new Match.Text(JsonValueConverters.text(json));
+      case "text_any" -> new Match.TextAny(JsonValueConverters.text(json));
+      case "phrase" -> new Match.Phrase(JsonValueConverters.text(json));
+      case "prefix" -> new Match.Prefix(JsonValueConverters.text(json));
+      case "substring" -> new Match.Substring(JsonValueConverters.text(json));
+      default -> throw json.typeMismatch("a match");
+    };
   }
 
   private static Match exactly(Json json) {
@@ -133,7 +133,7 @@ final class FieldConditionReader {
 
   /** Reads a range. If any bound is a string, all bounds are read as datetimes. */
   private static AnyRange range(Json json) {
-    var fields = JsonObjectAccessor.of(json, "Range");
+    var fields = JsonObjectAccessor.of(json, "Range").onlySet(BOUNDS);
     Map<String, Json> members = JsonValueConverters.object(json);
     boolean moments = BOUNDS.stream().anyMatch(name -> members.get(name) instanceof Json.Text);
     return moments
@@ -168,7 +168,7 @@ final class FieldConditionReader {
   }
 
   private static ValuesCount valuesCount(Json json) {
-    var fields = JsonObjectAccessor.of(json, "ValuesCount");
+    var fields = JsonObjectAccessor.of(json, "ValuesCount").onlySet(BOUNDS);
     return new ValuesCount(
         bound(fields, "lt"), bound(fields, "gt"), bound(fields, "gte"), bound(fields, "lte"));
   }

@@ -11,6 +11,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 public final class FilterReader {
@@ -19,12 +20,20 @@ public final class FilterReader {
           + " \"match\": ... }), or some other: has_id, has_vector, is_empty, is_null, nested,"
           + " slice, or a filter";
 
+  private static final List<String> CLAUSES = List.of("should", "min_should", "must", "must_not");
+
+  /** The conditions that consist of one field. */
+  private static final List<String> KINDS =
+      List.of("is_empty", "is_null", "has_id", "has_vector", "slice", "nested");
+
+  private static final List<String> CONDITION_FIELDS =
+      Stream.of(List.of("key"), KINDS, CLAUSES).flatMap(List::stream).toList();
+
   private FilterReader() {}
 
-  /** Reads a filter. Unlike in other objects, unknown fields are an error. */
+  /** Reads a filter. Unknown fields are an error at every level, because they would widen it. */
   public static Filter filter(Json json, FieldValidationContext at) {
-    var fields =
-        JsonObjectAccessor.of(json, "Filter").only("should", "min_should", "must", "must_not");
+    var fields = JsonObjectAccessor.of(json, "Filter").only(CLAUSES);
     return new Filter(
         conditions(fields, "should", at),
         conditions(fields, "must", at),
@@ -42,7 +51,7 @@ public final class FilterReader {
   }
 
   private static Filter.MinShould minShould(Json json, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(json, "MinShould");
+    var fields = JsonObjectAccessor.of(json, "MinShould").onlySet("conditions", "min_count");
     var place = at.member("conditions");
     List<Condition> conditions =
         fields.required(
@@ -55,50 +64,41 @@ public final class FilterReader {
     return new Filter.MinShould(conditions, minCount);
   }
 
-  /**
-   * Reads a condition. The condition types are tried in order, and the first type whose identifying
-   * field (such as "key" or "is_empty") is present is used.
-   */
+  /** Reads a condition. One field tells its type, such as "key", and without any it is a filter. */
   static Condition condition(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Condition");
-    if (fields.has("key")) {
+    if (fields.optional("key", key -> key) != null) {
       return FieldConditionReader.read(fields, at);
     }
+    var kind = fields.oneOf(KINDS);
+    if (kind.isEmpty()) {
+      fields.onlySet(CONDITION_FIELDS);
+      return JsonValueConverters.variant(
+          NO_CONDITION, json, value -> new Condition.Sub(filter(value, at)));
+    }
     return JsonValueConverters.variant(
-        NO_CONDITION,
-        json,
-        value -> {
-          if (fields.has("is_empty")) {
-            return new Condition.IsEmpty(fields.required("is_empty", FilterReader::key));
-          }
-          if (fields.has("is_null")) {
-            return new Condition.IsNull(fields.required("is_null", FilterReader::key));
-          }
-          if (fields.has("has_id")) {
-            var ids =
-                fields.required("has_id", list -> JsonValueConverters.list(list, IdReader::id));
-            return new Condition.HasId(new LinkedHashSet<>(ids));
-          }
-          if (fields.has("has_vector")) {
-            return new Condition.HasVector(
-                fields.required("has_vector", JsonValueConverters::text));
-          }
-          if (fields.has("slice")) {
-            return fields.required("slice", slice -> slice(slice, at));
-          }
-          if (fields.has("nested")) {
-            return fields.required("nested", nested -> nested(nested, at.member("nested")));
-          }
-          return new Condition.Sub(filter(value, at));
-        });
+        NO_CONDITION, json, _ -> fields.onlySet(kind).required(kind, value -> of(kind, value, at)));
+  }
+
+  private static Condition of(String kind, Json json, FieldValidationContext at) {
+    return switch (kind) {
+      case "is_empty" -> new Condition.IsEmpty(key(json));
+      case "is_null" -> new Condition.IsNull(key(json));
+      case "has_id" -> new Condition.HasId(new LinkedHashSet<>(IdReader.list(json)));
+      case "has_vector" -> new Condition.HasVector(JsonValueConverters.text(json));
+      case "slice" -> slice(json, at);
+      default -> nested(json, at.member("nested"));
+    };
   }
 
   private static JsonPath key(Json json) {
-    return JsonObjectAccessor.of(json, "PayloadField").required("key", PayloadPathParser::path);
+    return JsonObjectAccessor.of(json, "PayloadField")
+        .onlySet("key")
+        .required("key", PayloadPathParser::path);
   }
 
   private static Condition slice(Json json, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(json, "Slice");
+    var fields = JsonObjectAccessor.of(json, "Slice").onlySet("total", "index");
     long total = fields.required("total", JsonValueConverters::count);
     long index = fields.required("index", JsonValueConverters::count);
     if (total == 0) {
@@ -111,7 +111,7 @@ public final class FilterReader {
   }
 
   private static Condition nested(Json json, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(json, "Nested");
+    var fields = JsonObjectAccessor.of(json, "Nested").onlySet("key", "filter");
     return new Condition.Nested(
         fields.required("key", PayloadPathParser::path),
         fields.required("filter", filter -> filter(filter, at.member("filter"))));

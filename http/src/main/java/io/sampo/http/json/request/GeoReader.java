@@ -17,8 +17,11 @@ final class GeoReader {
 
   private GeoReader() {}
 
-  static GeoPoint point(Json json) {
-    var fields = JsonObjectAccessor.of(json, "GeoPoint");
+  private static GeoPoint point(Json json) {
+    return point(JsonObjectAccessor.of(json, "GeoPoint").onlySet("lon", "lat"));
+  }
+
+  static GeoPoint point(JsonObjectAccessor fields) {
     double lon = fields.required("lon", JsonValueConverters::f64);
     double lat = fields.required("lat", JsonValueConverters::f64);
     if (Math.abs(lon) > 180 || Math.abs(lat) > 90) {
@@ -33,21 +36,21 @@ final class GeoReader {
   }
 
   static GeoBoundingBox box(Json json) {
-    var fields = JsonObjectAccessor.of(json, "GeoBoundingBox");
+    var fields = JsonObjectAccessor.of(json, "GeoBoundingBox").onlySet("top_left", "bottom_right");
     return new GeoBoundingBox(
         fields.required("top_left", GeoReader::point),
         fields.required("bottom_right", GeoReader::point));
   }
 
   static GeoRadius radius(Json json) {
-    var fields = JsonObjectAccessor.of(json, "GeoRadius");
+    var fields = JsonObjectAccessor.of(json, "GeoRadius").onlySet("center", "radius");
     return new GeoRadius(
         fields.required("center", GeoReader::point),
         fields.required("radius", JsonValueConverters::f64));
   }
 
   static GeoPolygon polygon(Json json) {
-    var fields = JsonObjectAccessor.of(json, "GeoPolygon");
+    var fields = JsonObjectAccessor.of(json, "GeoPolygon").onlySet("exterior", "interiors");
     List<GeoPoint> exterior = fields.required("exterior", GeoReader::ring);
     var interiors =
         fields.optional("interiors", rings -> JsonValueConverters.list(rings, GeoReader::ring));
@@ -57,6 +60,7 @@ final class GeoReader {
   private static List<GeoPoint> ring(Json json) {
     var points =
         JsonObjectAccessor.of(json, "GeoLineString")
+            .onlySet("points")
             .required("points", list -> JsonValueConverters.list(list, GeoReader::point));
     if (points.size() < RequestValidationLimits.MIN_RING_POINTS) {
       throw new JsonFormatException(

@@ -54,7 +54,7 @@ final class IdReader {
   }
 
   private static ShardKeySelector withFallback(Json json) {
-    var fields = JsonObjectAccessor.of(json, "ShardKeyWithFallback");
+    var fields = JsonObjectAccessor.of(json, "ShardKeyWithFallback").onlySet("target", "fallback");
     return new ShardKeySelector(
         List.of(fields.required("target", IdReader::shardKey)),
         fields.required("fallback", IdReader::shardKey));

@@ -14,6 +14,6 @@ final class PayloadPathParser {
 
   static JsonPath parse(String text) {
     return JsonPath.parse(text)
-        .orElseThrow(() -> new JsonFormatException("Invalid json path: '" + text + "'"));
+        .orElseThrow(() -> JsonFormatException.definite(JsonPath.describeInvalid(text)));
   }
 }

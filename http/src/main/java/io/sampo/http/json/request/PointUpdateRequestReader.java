@@ -8,14 +8,21 @@ import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.UnreadMembers;
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.payload.Payloads;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads point update requests. Each method consumes one JSON value from the stream. */
@@ -68,56 +75,72 @@ public final class PointUpdateRequestReader {
 
   /** Reads a request to delete points. As in Qdrant, its filter is not validated. */
   public static UpdateRequest delete(JsonReader in, FieldValidationContext at) {
-    var fields = selector(in.value());
-    return new UpdateRequest.Delete(
-        points(fields, FieldValidationContext.root()), QueryReader.shardKey(fields));
+    return selection(in, UpdateRequest.Delete::new);
   }
 
   /** Reads a request to clear payloads. As in Qdrant, its filter is not validated. */
   public static UpdateRequest clearPayload(JsonReader in, FieldValidationContext at) {
-    var fields = selector(in.value());
-    return new UpdateRequest.ClearPayload(
-        points(fields, FieldValidationContext.root()), QueryReader.shardKey(fields));
+    return selection(in, UpdateRequest.ClearPayload::new);
   }
 
   /** Reads a request to merge fields into payloads; validation errors go to {@code at}. */
   public static UpdateRequest setPayload(JsonReader in, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
-    var payload = payload(fields);
-    var key = fields.optional("key", PayloadPathParser::path);
-    return new UpdateRequest.SetPayload(
-        payload, points(fields, at), key, QueryReader.shardKey(fields));
+    return edit(
+        in.value(),
+        "SetPayload",
+        fields -> {
+          var payload = payload(fields);
+          var key = fields.optional("key", PayloadPathParser::path);
+          return new UpdateRequest.SetPayload(
+              payload, points(fields, at), key, QueryReader.shardKey(fields));
+        });
   }
 
   public static UpdateRequest overwritePayload(JsonReader in, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(in.value(), "SetPayload");
-    var payload = payload(fields);
-    fields.optional("key", PayloadPathParser::path);
-    return new UpdateRequest.OverwritePayload(
-        payload, points(fields, at), QueryReader.shardKey(fields));
+    return edit(
+        in.value(),
+        "SetPayload",
+        fields ->
+            new UpdateRequest.OverwritePayload(
+                payload(fields), points(fields, at), QueryReader.shardKey(fields)));
   }
 
   public static UpdateRequest deletePayload(JsonReader in, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(in.value(), "DeletePayload");
-    var keys =
-        fields.required("keys", list -> JsonValueConverters.list(list, PayloadPathParser::path));
-    return new UpdateRequest.DeletePayload(keys, points(fields, at), QueryReader.shardKey(fields));
+    return edit(
+        in.value(),
+        "DeletePayload",
+        fields -> {
+          var keys =
+              fields.required(
+                  "keys", list -> JsonValueConverters.list(list, PayloadPathParser::path));
+          return new UpdateRequest.DeletePayload(
+              keys, points(fields, at), QueryReader.shardKey(fields));
+        });
   }
 
   public static UpdateRequest deleteVectors(JsonReader in, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(in.value(), "DeleteVectors").alias("vector", "vectors");
+    return edit(
+        in.value(),
+        "DeleteVectors",
+        fields -> deleteVectors(fields.alias("vector", "vectors"), at));
+  }
+
+  private static UpdateRequest deleteVectors(JsonObjectAccessor fields, FieldValidationContext at) {
     var names =
         fields.required(
             "vector", list -> JsonValueConverters.list(list, JsonValueConverters::text));
     if (names.isEmpty()) {
       at.member("vector").report(RequestValidationLimits.NO_VECTORS_TO_DELETE);
     }
-    var ids = fields.optional("points", IdReader::list);
-    var filter = QueryReader.filter(fields, at);
-    if (ids == null && filter == null) {
+    var points = optionalPoints(fields, at);
+    if (points == null) {
       at.reject(new Rejection.BadRequest("No filter or points provided"));
     }
-    return new UpdateRequest.DeleteVectors(ids, filter, names, QueryReader.shardKey(fields));
+    return new UpdateRequest.DeleteVectors(
+        points instanceof PointSelector.Ids(var ids) ? ids : null,
+        points instanceof PointSelector.Matching(var filter) ? filter : null,
+        names,
+        QueryReader.shardKey(fields));
   }
 
   /** Reads a batch of update operations, in order; validation errors go to {@code at}. */
@@ -131,7 +154,7 @@ public final class PointUpdateRequestReader {
       if (name.equals("operations")) {
         operations = operations(in, at.member("operations"));
       } else {
-        in.skip();
+        UnreadMembers.IN_EDIT.check(name, in.value(), List.of("operations"));
       }
     }
     if (operations == null) {
@@ -165,7 +188,7 @@ public final class PointUpdateRequestReader {
       for (var name = in.nextName(); name != null; name = in.nextName()) {
         var operation = Operation.named(name);
         if (operation == null || request != null) {
-          in.skip();
+          UnreadMembers.IN_EDIT.check(name, in.value(), List.of());
           continue;
         }
         try {
@@ -181,27 +204,51 @@ public final class PointUpdateRequestReader {
     return request;
   }
 
-  private static JsonObjectAccessor selector(Json json) {
+  /**
+   * Reads an update that is parsed as a tree, and rejects the restrictions that it has not read.
+   */
+  private static UpdateRequest edit(
+      Json json, String struct, Function<JsonObjectAccessor, UpdateRequest> form) {
+    var request = form.apply(JsonObjectAccessor.of(json, struct));
+    UnreadMembers.IN_EDIT.check(json);
+    return request;
+  }
+
+  private static UpdateRequest selection(
+      JsonReader in, BiFunction<PointSelector, @Nullable ShardKeySelector, UpdateRequest> update) {
     return JsonValueConverters.variant(
         JsonValueConverters.noVariantOf("PointsSelector"),
-        json,
-        value -> {
-          var fields = JsonObjectAccessor.of(value, "PointsSelector");
-          points(fields, FieldValidationContext.root());
-          return fields;
-        });
+        in.value(),
+        json ->
+            edit(
+                json,
+                "PointsSelector",
+                fields ->
+                    update.apply(
+                        points(fields, FieldValidationContext.root()),
+                        QueryReader.shardKey(fields))));
   }
 
   private static PointSelector points(JsonObjectAccessor fields, FieldValidationContext at) {
-    List<PointId> ids = fields.optional("points", IdReader::list);
-    var filter = QueryReader.filter(fields, at);
-    if (ids != null) {
-      return new PointSelector.Ids(ids);
-    }
-    if (filter == null) {
+    var points = optionalPoints(fields, at);
+    if (points == null) {
       throw new JsonFormatException(NO_TARGET);
     }
-    return new PointSelector.Matching(filter);
+    return points;
+  }
+
+  /** Reads the ids, the filter, or both. Then the update changes the listed points that match. */
+  private static @Nullable PointSelector optionalPoints(
+      JsonObjectAccessor fields, FieldValidationContext at) {
+    List<PointId> ids = fields.optional("points", IdReader::list);
+    var filter = QueryReader.filter(fields, at);
+    if (ids == null) {
+      return filter == null ? null : new PointSelector.Matching(filter);
+    }
+    return filter == null || filter.equals(Filter.ALL) || ids.isEmpty()
+        ? new PointSelector.Ids(ids)
+        : new PointSelector.Matching(
+            Filter.must(new Condition.HasId(new LinkedHashSet<>(ids)), new Condition.Sub(filter)));
   }
 
   private static Payload payload(JsonObjectAccessor fields) {

@@ -33,7 +33,7 @@ final class QueryClauseReader {
         NO_QUERY,
         json,
         value ->
-            value instanceof Json.Obj(var members) && !isVector(members)
+            value instanceof Json.Obj object && !isVector(object.members())
                 ? keyed(JsonObjectAccessor.of(value, "Query"), at)
                 : new Query.Nearest(VectorReader.input(value, at), null));
   }

@@ -8,14 +8,14 @@ import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonHeapSizeEstimates;
+import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonReader;
-import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.UnreadMembers;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointVectors;
-import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
 import io.sampo.storage.model.VectorValue;
@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +44,9 @@ final class UpsertRequestReader {
 
   private @Nullable List<Point> points;
   private @Nullable Columns columns;
-  private @Nullable ShardKeySelector shardKey;
-  private @Nullable Filter filter;
-  private UpdateMode mode = UpdateMode.UPSERT;
+
+  /** The fields beside the points, which are small enough for a tree. */
+  private final Json.Obj options = new Json.Obj(new LinkedHashMap<>());
 
   private UpsertRequestReader(JsonReader in, FieldValidationContext at) {
     this.in = in;
@@ -68,22 +69,20 @@ final class UpsertRequestReader {
       switch (name) {
         case "points" -> points = readMember(name, () -> list(this::point));
         case "batch" -> columns = readMember(name, this::columns);
-        case "update_mode" -> mode = readMember(name, this::updateMode);
-        default -> common(name);
+        default -> options.put(name, in.value());
       }
     }
     var all = columns != null ? columns.toPoints(at.member("batch")) : points;
     if (all == null) {
       throw new JsonFormatException("Invalid PointInsertOperations format");
     }
-    return new UpdateRequest.Upsert(all, mode, filter, shardKey);
-  }
-
-  private UpdateMode updateMode() {
-    var given = in.value();
-    return given.isNull()
-        ? UpdateMode.UPSERT
-        : JsonValueConverters.enumValue(given, UpdateMode.class);
+    var fields = JsonObjectAccessor.of(options, "PointInsertOperations");
+    var mode =
+        Objects.requireNonNullElse(
+            fields.optional("update_mode", UpdateMode.class), UpdateMode.UPSERT);
+    var upsert = new UpdateRequest.Upsert(all, mode, filter(fields), QueryReader.shardKey(fields));
+    UnreadMembers.IN_REQUEST.check(options);
+    return upsert;
   }
 
   static UpdateRequest.UpdateVectors updateVectors(JsonReader in, FieldValidationContext at) {
@@ -97,7 +96,7 @@ final class UpsertRequestReader {
       if (name.equals("points")) {
         updates = readMember(name, () -> list(this::pointVectors));
       } else {
-        common(name);
+        options.put(name, in.value());
       }
     }
     if (updates == null) {
@@ -106,7 +105,11 @@ final class UpsertRequestReader {
     if (updates.isEmpty()) {
       at.member("points").report(RequestValidationLimits.NO_POINTS_TO_UPDATE);
     }
-    return new UpdateRequest.UpdateVectors(updates, filter, shardKey);
+    var fields = JsonObjectAccessor.of(options, "UpdateVectors");
+    var update =
+        new UpdateRequest.UpdateVectors(updates, filter(fields), QueryReader.shardKey(fields));
+    UnreadMembers.IN_REQUEST.check(options);
+    return update;
   }
 
   private void begin(String struct) {
@@ -116,22 +119,9 @@ final class UpsertRequestReader {
     in.beginObject();
   }
 
-  /** Reads the field {@code shard_key} or {@code update_filter}, and skips any other. */
-  private void common(String name) {
-    switch (name) {
-      case "shard_key" -> {
-        var given = in.value();
-        shardKey = given.isNull() ? null : readMember(name, () -> IdReader.shardKeys(given));
-      }
-      case "update_filter" -> {
-        var given = in.value();
-        filter =
-            given.isNull()
-                ? null
-                : readMember(name, () -> FilterReader.filter(given, at.member("update_filter")));
-      }
-      default -> in.skip();
-    }
+  private @Nullable Filter filter(JsonObjectAccessor fields) {
+    return fields.optional(
+        "update_filter", filter -> FilterReader.filter(filter, at.member("update_filter")));
   }
 
   @FunctionalInterface
@@ -166,7 +156,7 @@ final class UpsertRequestReader {
         case "id" -> id = readMember(name, this::id);
         case "vector", "vectors" -> named = readMember(name, () -> vectors.vectors(place(index)));
         case "payload" -> payload = readMember(name, this::payload);
-        default -> in.skip();
+        default -> UnreadMembers.IN_POINT.check(name, in.value(), List.of());
       }
     }
     return new Point(given(id, "id"), given(named, "vector"), payload);
@@ -180,7 +170,7 @@ final class UpsertRequestReader {
       switch (name) {
         case "id" -> id = readMember(name, this::id);
         case "vector", "vectors" -> named = readMember(name, () -> newVectors(place(index)));
-        default -> in.skip();
+        default -> UnreadMembers.IN_POINT.check(name, in.value(), List.of());
       }
     }
     return new PointVectors(given(id, "id"), given(named, "vector"));
@@ -335,7 +325,7 @@ final class UpsertRequestReader {
                 in.peek() == JsonReader.Kind.NULL
                     ? none()
                     : readMember(name, () -> list(_ -> payload()));
-        default -> in.skip();
+        default -> UnreadMembers.IN_REQUEST.check(name, in.value(), List.of());
       }
     }
     return new Columns(given(ids, "ids"), given(named, "vectors"), payloads);

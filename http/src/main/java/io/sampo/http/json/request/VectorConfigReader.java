@@ -33,7 +33,7 @@ final class VectorConfigReader {
         JsonValueConverters.noVariantOf("VectorsConfig"),
         json,
         value ->
-            value instanceof Json.Obj(var members) && isOneVector(members)
+            value instanceof Json.Obj object && isOneVector(object.members())
                 ? VectorsConfig.unnamed(params(value, at))
                 : new VectorsConfig(
                     false, JsonValueConverters.map(value, each -> params(each, at.member("?")))));

@@ -17,7 +17,7 @@ final class VectorReader {
   static VectorInput input(Json json, FieldValidationContext at) {
     return switch (json) {
       case Json.Arr _ -> new VectorInput.Raw(array(json, at));
-      case Json.Obj(var members) -> new VectorInput.Raw(object(json, members, at));
+      case Json.Obj object -> new VectorInput.Raw(object(json, object.members(), at));
       case Json.Int _, Json.UnsignedInt _, Json.Text _, Json.Real _, Json.Bool _, Json.Null _ ->
           new VectorInput.OfPoint(IdReader.id(json));
     };

@@ -275,7 +275,7 @@ class PointUpdateRequestReaderTest {
             UpdateRequest.UpdateVectors.class,
             UpdateRequest.DeleteVectors.class);
     assertThat(((UpdateRequest.Delete) requests.get(1)).points())
-        .isEqualTo(new PointSelector.Ids(List.of(PointId.num(1))));
+        .isInstanceOf(PointSelector.Matching.class);
     assertThatThrownBy(() ->
             PointUpdateRequestReader.batch(
                 reader("{\"operations\":[{\"delete_all\":{}}]}"), FieldValidationContext.root()))

@@ -4,9 +4,11 @@ import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.VectorParams;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 
 /** Qdrant's limits, defaults and validation messages, shared by REST, gRPC and snapshot restore. */
 public final class RequestValidationLimits {
@@ -107,5 +109,21 @@ public final class RequestValidationLimits {
   private static ValidationRule<Memory> notPinned(String component) {
     return ValidationRule.not(
         Memory.PINNED, "`pinned` memory placement is not supported for " + component);
+  }
+
+  /**
+   * Returns an error if one of a field condition's clauses would decide alone. The others combine
+   * as in Qdrant: a value must satisfy one of them.
+   */
+  public static Optional<String> ignoredClause(List<String> clauses) {
+    return clauses.size() > 1
+            && Stream.of("values_count", "is_empty", "is_null").anyMatch(clauses::contains)
+        ? Optional.of(conflict(clauses))
+        : Optional.empty();
+  }
+
+  /** Returns the error of a condition with several members, of which only one could apply. */
+  public static String conflict(List<String> members) {
+    return "one condition cannot have `" + String.join("` and `", members) + "`; give each its own";
   }
 }

@@ -74,7 +74,7 @@ record RetrieveAndScrollExecutor(RoutingTable routes, ReadRetrier retrier) {
     var holders =
         local == null
             ? target.holders(request.shardKey(), ids)
-            : Map.of(target.localReader(local), List.copyOf(ids));
+            : Map.of(target.localReader(request.shardKey(), local), List.copyOf(ids));
     // Each point's content comes from one response, unless several replicas are compared.
     var shards =
         options.consistency() == null

@@ -147,14 +147,20 @@ public final class CollectionRouting {
   /** Returns the shards that a scroll, count or query must read. */
   public List<ShardReadTarget> readers(@Nullable ShardKeySelector selector, ReadOptions options) {
     var local = options.local();
-    return local == null ? readers(selector) : List.of(localReader(local));
+    return local == null ? readers(selector) : List.of(localReader(selector, local));
   }
 
   /** Returns the shard to read for a request that explicitly addresses a replica on this peer. */
-  public ShardReadTarget localReader(ReadOptions.LocalShard local) {
+  public ShardReadTarget localReader(
+      @Nullable ShardKeySelector selector, ReadOptions.LocalShard local) {
     var shard = local.shard();
     if (!entry.hasShard(shard)) {
       throw new RejectedException(new Rejection.NotFound(noShard(shard)));
+    }
+    if (selector != null
+        && selected(selector).stream().noneMatch(ring -> ring.shards().contains(shard))) {
+      throw new RejectedException(
+          new Rejection.BadRequest("shard " + shard + " has none of the selected shard keys"));
     }
     var owner = local.owner();
     return new ShardReadTarget(
