@@ -7,8 +7,10 @@ import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
 import org.apache.pekko.stream.Inlet;
 import org.apache.pekko.stream.Outlet;
+import org.apache.pekko.stream.TLSProtocol.SendBytes;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
@@ -24,6 +26,12 @@ final class FramingStage extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbou
 
   private final Inlet<SslTlsInbound> in = Inlet.create("unframed");
   private final Outlet<SslTlsInbound> out = Outlet.create("framed");
+  private final RequestFraming framing = new RequestFraming();
+
+  /** Maps the connection's output, so that a rejected request gets its reason. */
+  SslTlsOutbound explain(SslTlsOutbound output) {
+    return output instanceof SendBytes data ? new SendBytes(framing.explain(data.bytes())) : output;
+  }
 
   @Override
   public FlowShape<SslTlsInbound, SslTlsInbound> shape() {
@@ -36,7 +44,7 @@ final class FramingStage extends GraphStage<FlowShape<SslTlsInbound, SslTlsInbou
   }
 
   private final class Logic extends TimerGraphStageLogic {
-    private final RequestFraming framing = new RequestFraming();
+
     private final Queue<SslTlsInbound> ready = new ArrayDeque<>();
     private @Nullable SessionBytes last;
 

@@ -37,11 +37,13 @@ final class Http1Transport {
         .bind(
             rest.host(),
             rest.port(),
-            connection ->
-                Flow.fromGraph(new FramingStage())
-                    .viaMat(
-                        adapt(handler.apply(connection)).joinMat(layer, Keep.right()),
-                        Keep.right()),
+            connection -> {
+              var framing = new FramingStage();
+              return Flow.fromGraph(framing)
+                  .viaMat(
+                      adapt(handler.apply(connection)).joinMat(layer, Keep.right()), Keep.right())
+                  .map(framing::explain);
+            },
             () -> {});
   }
 

@@ -56,6 +56,9 @@ final class RequestFraming {
    */
   private static final ByteString INVALID = ByteString.fromString("\0".repeat(512) + ' ');
 
+  private static final ByteString BAD_REQUEST =
+      ByteString.fromString("HTTP/1.1 400 Bad Request\r\n");
+
   /** What comes next, after {@link #bytesToSkip} bytes of the body. */
   private enum State {
     HEADER,
@@ -73,6 +76,7 @@ final class RequestFraming {
 
   private boolean mayHold = true;
   private State state = State.HEADER;
+  private String rejection = "";
   private long bytesToSkip;
   private long contentLength;
   private boolean chunked;
@@ -133,6 +137,27 @@ final class RequestFraming {
       }
     }
     return parts;
+  }
+
+  /**
+   * Returns the next bytes for the client. Pekko's response to a rejected request blames {@link
+   * #INVALID}, which the client has not sent, so it is replaced by one with the real reason.
+   */
+  ByteString explain(ByteString output) {
+    if (rejection.isEmpty()
+        || !output.startsWith(BAD_REQUEST, 0)
+        || !output.utf8String().contains("Illegal ")) {
+      return output;
+    }
+    return BAD_REQUEST.concat(
+        ByteString.fromString(
+            "Content-Type: text/plain\r\nContent-Length: %d\r\nConnection: close\r\n\r\n%s"
+                .formatted(rejection.length(), rejection)));
+  }
+
+  private State reject(String reason) {
+    rejection = reason;
+    return State.REJECTED;
   }
 
   private boolean mayNeedConversion(byte next) {
@@ -199,14 +224,16 @@ final class RequestFraming {
 
   private State readByte(byte next) {
     if (state == State.HEADER && ++headBytes > MAX_HEAD_BYTES) {
-      return State.REJECTED;
+      return reject("The target and headers exceed the limit of " + MAX_HEAD_BYTES + " bytes");
     }
     if (next == '/' && isInRequestLine() && ++slashes > MAX_SLASHES) {
-      return State.REJECTED;
+      return reject("The request line exceeds the limit of " + MAX_SLASHES + " slashes");
     }
     if (next != '\n') {
       line.append((char) Byte.toUnsignedInt(next));
-      return state != State.HEADER && line.length() > MAX_LINE_BYTES ? State.REJECTED : state;
+      return state != State.HEADER && line.length() > MAX_LINE_BYTES
+          ? reject("A line of the chunked body exceeds the limit of " + MAX_LINE_BYTES + " bytes")
+          : state;
     }
     boolean crlf = !line.isEmpty() && line.charAt(line.length() - 1) == '\r';
     var text = line.substring(0, line.length() - (crlf ? 1 : 0));
@@ -222,19 +249,21 @@ final class RequestFraming {
 
   /** Reads a header, or the request line, which looks like an unknown header here. */
   private State readHeader(String text) {
-    boolean folded = text.charAt(0) == ' ' || text.charAt(0) == '\t';
-    if (folded || ++headers > MAX_HEADERS) {
-      return State.REJECTED;
+    if (text.charAt(0) == ' ' || text.charAt(0) == '\t') {
+      return reject("A header must not be folded over several lines");
+    }
+    if (++headers > MAX_HEADERS) {
+      return reject("The request exceeds the limit of " + (MAX_HEADERS - 1) + " headers");
     }
     if (hasName(text, CONTENT_LENGTH)) {
       var length = LENGTH.matcher(text.substring(CONTENT_LENGTH.length()));
       if (text.length() > MAX_LINE_BYTES || !length.matches()) {
-        return State.REJECTED;
+        return reject("Content-Length must be a number of at most 18 digits");
       }
       contentLength = Long.parseLong(length.group(1));
     } else if (hasName(text, TRANSFER_ENCODING)) {
       if (!CHUNKED.matcher(text.substring(TRANSFER_ENCODING.length())).matches()) {
-        return State.REJECTED;
+        return reject("The only supported Transfer-Encoding is chunked");
       }
       chunked = true;
     } else if (hasName(text, EXPECT)) {

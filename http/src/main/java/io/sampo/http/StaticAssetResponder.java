@@ -1,7 +1,6 @@
 package io.sampo.http;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,8 +40,6 @@ final class StaticAssetResponder {
    * file and a compressor.
    */
   private static final int MAX_DOWNLOADS = 128;
-
-  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
   /** Matches a safe path segment: no hidden file, parent folder or encoded separator. */
   private static final Pattern SEGMENT = Pattern.compile("(?!\\.)[^/\\\\\\p{Cntrl}]{1,255}");
@@ -145,7 +142,6 @@ final class StaticAssetResponder {
 
   private Source<ByteString, NotUsed> stream(StaticAssetProvider.Asset asset) {
     return StreamConverters.fromInputStream(asset.content()::call, CHUNK_BYTES)
-        .backpressureTimeout(STALL_TIMEOUT)
         .watchTermination((_, done) -> {
           downloads.incrementAndGet();
           done.whenComplete((_, _) -> downloads.decrementAndGet());

@@ -160,6 +160,31 @@ class RestConnectionTest {
     assertThat(updates).hasValue(0);
   }
 
+  static List<Arguments> exceededLimits() {
+    return List.of(
+        Arguments.of(UPSERT + "A: b\r\n".repeat(127), "limit of 127 headers"),
+        Arguments.of(UPSERT + "A: " + "x".repeat(140_000), "limit of 131072 bytes"),
+        Arguments.of(UPSERT + "x".repeat(140_000) + ": a", "limit of 131072 bytes"),
+        Arguments.of("GET /?" + "x".repeat(140_000) + " HTTP/1.1", "limit of 131072 bytes"),
+        Arguments.of("GET /" + "%41".repeat(50_000) + " HTTP/1.1", "limit of 131072 bytes"),
+        Arguments.of("GET " + "/a".repeat(513) + " HTTP/1.1", "limit of 512 slashes"),
+        Arguments.of(UPSERT + "A: b\r\n c", "folded"),
+        Arguments.of(UPSERT + "Transfer-Encoding: gzip", "Transfer-Encoding is chunked"),
+        Arguments.of(CHUNKED + "0\r\nA: " + "x".repeat(20_000), "limit of 16384 bytes"),
+        Arguments.of(CHUNKED + "1;" + "x".repeat(300), "limit of 256"));
+  }
+
+  @ParameterizedTest(name = "{index}: {1}")
+  @MethodSource("exceededLimits")
+  void namesTheLimitAfterTheEarlierResponses(String request, String reason) throws IOException {
+    write(UPSERT + "Content-Length: 1\r\n\r\n{" + request + "\r\n\r\n");
+
+    var responses = new String(client.getInputStream().readAllBytes(), US_ASCII);
+
+    assertThat(responses)
+        .containsSubsequence("HTTP/1.1 400", "Format error", "HTTP/1.1 400", reason);
+  }
+
   @Test
   void savesAFormLargerThanThePreambleLimit() throws IOException {
     write(form(PART + "x".repeat(3_000_000) + "\r\n--b--"));

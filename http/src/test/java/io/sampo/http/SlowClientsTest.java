@@ -2,6 +2,7 @@ package io.sampo.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.points.PointsApi;
@@ -19,6 +20,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests idle and slow connections, and long-running requests. */
@@ -211,6 +214,27 @@ class SlowClientsTest {
     assertThat(response).startsWith("HTTP/1.1 200 ").endsWith("healthz check passed");
   }
 
+  /** Takes 45 s, because the server waits 30 s for a client that does not read. */
+  @Test
+  @Tag("long")
+  void aSlowReaderGetsItsResponseAndOneThatDoesNotReadIsCutOff() throws Exception {
+    int port = start(Duration.ofMinutes(2));
+    var request = "GET /collections HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
+    var slow = connect(port);
+    var silent = connect(port);
+    write(slow, request);
+    write(silent, request);
+
+    for (int read = 0; read < 450; read++) {
+      assertThat(slow.getInputStream().readNBytes(1000)).hasSize(1000);
+      Thread.sleep(100); // 10 kB a second
+    }
+
+    assertThat(new String(slow.getInputStream().readAllBytes(), UTF_8))
+        .contains("\"status\":\"ok\"");
+    assertThatIOException().isThrownBy(silent.getInputStream()::readAllBytes);
+  }
+
   @Test
   void aBodyThatStopsComingIsGivenUp() throws IOException {
     var client = connect(startWithShortTimeout());
@@ -243,6 +267,9 @@ class SlowClientsTest {
             (_, method, _) -> {
               if (method.getName().equals("update")) {
                 return response.orTimeout(PATIENCE_MS, TimeUnit.MILLISECONDS);
+              }
+              if (method.getName().equals("list")) {
+                return Collections.nCopies(100, "x".repeat(100_000));
               }
               throw new UnsupportedOperationException(method.getName());
             }));

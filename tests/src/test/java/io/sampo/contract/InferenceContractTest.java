@@ -241,17 +241,17 @@ class InferenceContractTest {
           mock/status-429  | 429 | provider `mock` responded with status 429: no luck with Bearer ***
           mock/status-400  | 400 | provider `mock` responded with status 400: no luck with Bearer ***
           mock/status-404  | 400 | and the configured URL
-          mock/status-401  | 500 | provider `mock` rejected the credentials with status 401
-          mock/status-503  | 500 | responded with status 503
-          mock/status-307  | 500 | responded with status 307
-          mock/dropped     | 500 | provider `mock` did not respond
-          mock/html        | 500 | it is not JSON
-          mock/short       | 500 | it has 1 results for 2 inputs
-          mock/misnumbered | 500 | the indexes of its results do not match the inputs
+          mock/status-401  | 503 | provider `mock` rejected the credentials with status 401
+          mock/status-503  | 503 | responded with status 503
+          mock/status-307  | 503 | responded with status 307
+          mock/dropped     | 503 | provider `mock` did not respond
+          mock/html        | 503 | it is not JSON
+          mock/short       | 503 | it has 1 results for 2 inputs
+          mock/misnumbered | 503 | the indexes of its results do not match the inputs
           mock/narrow      | 400 | model mock/narrow does not fit the vector ``: Vector dimension error: expected dim: 3, got 2
           status-429       | 429 | the inference service responded with status 429
           status-422       | 400 | the inference service responded with status 422
-          short            | 500 | it has 1 results for 2 inputs
+          short            | 503 | it has 1 results for 2 inputs
           sparse           | 400 | model sparse does not fit
           """)
   void aFaultyServerFailsTheWholeBatch(String model, int status, String error) {

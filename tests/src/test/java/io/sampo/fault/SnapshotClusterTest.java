@@ -85,7 +85,7 @@ class SnapshotClusterTest {
     lost.kill();
     for (var response : List.of(collection.count(heir), collection.upsert(heir, 1, 1, "weak"))) {
       assertThat(response.toString())
-          .contains("status=500", "peer " + id + " ")
+          .contains("status=503", "shard 0", "peer " + id + " ")
           .doesNotContain("io.sampo", "java.");
     }
     remove(cluster, id, heir);

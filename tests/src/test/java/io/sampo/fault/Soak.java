@@ -2,6 +2,7 @@ package io.sampo.fault;
 
 import io.sampo.fault.operator.OperatorRound;
 import io.sampo.fault.operator.RoundPlan;
+import io.sampo.peers.InternalErrors;
 import io.sampo.peers.LocalCluster;
 import io.sampo.peers.Peer;
 import io.sampo.peers.SmallDisk;
@@ -72,6 +73,12 @@ public final class Soak {
       }
       if (options.kinds().contains(SoakOptions.Kind.HISTORY)) {
         well &= runHistories(folder, out);
+      }
+      // The previous release responds with 500 to any outage.
+      if (options.launcher().isEmpty()) {
+        var internal = InternalErrors.drain();
+        internal.forEach(out::println);
+        well &= internal.isEmpty();
       }
     }
     summary.writeTo(System.out);

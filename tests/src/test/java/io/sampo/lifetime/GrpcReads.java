@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import io.sampo.contract.GrpcTarget;
+import io.sampo.peers.InternalErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -80,6 +81,9 @@ final class GrpcReads implements AutoCloseable {
       var target = Objects.requireNonNull(targets.get(peer));
       var response =
           target.call("qdrant.Points", Objects.requireNonNull(METHODS.get(route)), message);
+      if (response.status().equals("INTERNAL")) {
+        InternalErrors.note("gRPC " + route, 500, response.body().toString());
+      }
       return response.status().equals("OK")
           ? new Response(
               read.request(),

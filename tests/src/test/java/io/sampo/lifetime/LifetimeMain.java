@@ -1,5 +1,6 @@
 package io.sampo.lifetime;
 
+import io.sampo.peers.InternalErrors;
 import io.sampo.peers.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,6 +41,9 @@ public final class LifetimeMain {
         options.races()
             ? race(folder, options)
             : options.sites() == 1 ? run(folder, options) : runOnSites(folder, options);
+    var internal = InternalErrors.drain();
+    internal.forEach(line -> System.out.println(cut(line)));
+    passed &= internal.isEmpty();
     if (passed) {
       LocalCluster.delete(folder);
     }

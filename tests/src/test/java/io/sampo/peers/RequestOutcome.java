@@ -67,6 +67,7 @@ public sealed interface RequestOutcome {
       Optional.ofNullable(System.getProperty(API_KEY_PROPERTY))
           .ifPresent(key -> headers.put("api-key", key));
       var response = ConnectionPool.send(server, method, path, headers, body, limit);
+      InternalErrors.note(method + " " + path, response.status(), response.text());
       return new Responded(response.status(), response.text());
     } catch (ConnectException e) {
       return new Unsent(String.valueOf(e.getMessage()));

@@ -336,6 +336,9 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     return response.withEntity(
         HttpEntities.createChunked(
             GrpcHandlerDependencies.GRPC,
-            ResponseMemoryReleaser.sending(frame, memory).mapAsync(1, grant::pass)));
+            ResponseMemoryReleaser.sending(frame, memory)
+                // A client can also stall one call by flow control, while it reads the socket.
+                .backpressureTimeout(ResponseMemoryReleaser.STALL_TIMEOUT)
+                .mapAsync(1, grant::pass)));
   }
 }

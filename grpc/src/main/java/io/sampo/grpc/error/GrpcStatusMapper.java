@@ -5,10 +5,12 @@ import io.grpc.Status;
 import io.sampo.cluster.api.access.AccessLostException;
 import io.sampo.cluster.api.places.TooBusyException;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.OutageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.grpc.GrpcServiceException;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.stream.StreamIdleTimeoutException;
@@ -36,6 +38,12 @@ public final class GrpcStatusMapper {
       case InvalidArgumentException e ->
           new ErrorTrailers(Status.INVALID_ARGUMENT.withDescription(e.text()));
       case GrpcServiceException e -> new ErrorTrailers(e.status());
+      // Protobuf tells this case from a malformed message only by its text.
+      case InvalidProtocolBufferException e
+          when String.valueOf(e.getMessage()).contains("levels of nesting") ->
+          new ErrorTrailers(
+              Status.INVALID_ARGUMENT.withDescription(
+                  "the message exceeds the limit of 100 levels of nesting"));
       case InvalidProtocolBufferException e ->
           new ErrorTrailers(
               Status.INTERNAL.withDescription(
@@ -47,6 +55,8 @@ public final class GrpcStatusMapper {
       case StreamIdleTimeoutException _ ->
           new ErrorTrailers(
               Status.DEADLINE_EXCEEDED.withDescription("the rest of the message did not arrive"));
+      case OutageException _, TimeoutException _ ->
+          new ErrorTrailers(status(StorageException.rejectionOf(failure)));
       default -> {
         LOG.error("A gRPC call failed with an unexpected error", failure);
         yield new ErrorTrailers(
@@ -64,8 +74,7 @@ public final class GrpcStatusMapper {
           case Rejection.NotFound _ -> Status.NOT_FOUND;
           case Rejection.AlreadyExists _ -> Status.ALREADY_EXISTS;
           case Rejection.Forbidden _ -> Status.PERMISSION_DENIED;
-          case Rejection.Locked _, Rejection.Precondition _, Rejection.ConditionNotMet _ ->
-              Status.FAILED_PRECONDITION;
+          case Rejection.Locked _, Rejection.ConditionNotMet _ -> Status.FAILED_PRECONDITION;
           case Rejection.Standalone _, Rejection.NotImplemented _ -> Status.UNIMPLEMENTED;
           case Rejection.Timeout _ -> Status.DEADLINE_EXCEEDED;
           case Rejection.RateLimited _,
@@ -75,7 +84,8 @@ public final class GrpcStatusMapper {
               Status.RESOURCE_EXHAUSTED;
           case Rejection.Gone _ -> Status.OUT_OF_RANGE;
           case Rejection.Internal _ -> Status.INTERNAL;
-          case Rejection.ShardUnavailable _ -> Status.UNAVAILABLE;
+          case Rejection.Unavailable _, Rejection.ShardUnavailable _, Rejection.Precondition _ ->
+              Status.UNAVAILABLE;
         };
     return code.withDescription(rejection.text());
   }

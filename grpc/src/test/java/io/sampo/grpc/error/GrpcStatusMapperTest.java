@@ -36,7 +36,8 @@ class GrpcStatusMapperTest {
             Map.entry(new Rejection.Internal("x"), Status.Code.INTERNAL),
             Map.entry(new Rejection.Gone("x"), Status.Code.OUT_OF_RANGE),
             Map.entry(new Rejection.ConditionNotMet("x"), Status.Code.FAILED_PRECONDITION),
-            Map.entry(new Rejection.Precondition("x"), Status.Code.FAILED_PRECONDITION),
+            Map.entry(new Rejection.Precondition("x"), Status.Code.UNAVAILABLE),
+            Map.entry(new Rejection.Unavailable("x"), Status.Code.UNAVAILABLE),
             Map.entry(new Rejection.ShardUnavailable("x"), Status.Code.UNAVAILABLE),
             Map.entry(new Rejection.InsufficientStorage("x"), Status.Code.RESOURCE_EXHAUSTED),
             Map.entry(new Rejection.NotImplemented("x"), Status.Code.UNIMPLEMENTED));

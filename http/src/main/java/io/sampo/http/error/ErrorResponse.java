@@ -3,11 +3,13 @@ package io.sampo.http.error;
 import io.sampo.cluster.api.places.TooBusyException;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.OutageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
 import org.apache.pekko.stream.IOOperationIncompleteException;
@@ -56,6 +58,7 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           of(wrapper.getCause());
       case CompletionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
       case ExecutionException wrapper when wrapper.getCause() != null -> of(wrapper.getCause());
+      case OutageException _, TimeoutException _ -> of(StorageException.rejectionOf(failure));
       default -> {
         LOG.error("A request failed with an unexpected error", failure);
         yield of(new Rejection.Internal(failure.toString()));
@@ -91,9 +94,10 @@ public record ErrorResponse(int status, String text, OptionalLong retryAfterSeco
           case Rejection.Gone _ -> 410;
           case Rejection.TooLarge _ -> 413;
           case Rejection.RateLimited _, Rejection.Overloaded _ -> 429;
-          case Rejection.Internal _, Rejection.Precondition _ -> 500;
+          case Rejection.Internal _ -> 500;
           case Rejection.NotImplemented _ -> 501;
-          case Rejection.ShardUnavailable _ -> 503;
+          case Rejection.Unavailable _, Rejection.ShardUnavailable _, Rejection.Precondition _ ->
+              503;
           case Rejection.InsufficientStorage _ -> 507;
         };
     return new ErrorResponse(status, rejection.text(), rejection.retryAfterSeconds());

@@ -9,6 +9,7 @@ import io.sampo.storage.model.Rejection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 import org.apache.pekko.http.impl.engine.server.ServerTerminationDeadlineReached;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +29,9 @@ class ErrorResponseTest {
     assertThat(status(new Rejection.RateLimited("x", Duration.ofSeconds(1)))).isEqualTo(429);
     assertThat(status(new Rejection.Internal("x"))).isEqualTo(500);
     assertThat(status(new Rejection.ConditionNotMet("x"))).isEqualTo(409);
-    assertThat(status(new Rejection.Precondition("x"))).isEqualTo(500);
+    assertThat(status(new Rejection.Precondition("x"))).isEqualTo(503);
+    assertThat(status(new Rejection.Unavailable("x"))).isEqualTo(503);
+    assertThat(ErrorResponse.of(new TimeoutException()).status()).isEqualTo(503);
     assertThat(status(new Rejection.NotImplemented("x"))).isEqualTo(501);
     assertThat(status(new Rejection.ShardUnavailable("x"))).isEqualTo(503);
     assertThat(status(new Rejection.InsufficientStorage("x"))).isEqualTo(507);

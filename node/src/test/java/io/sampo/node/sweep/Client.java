@@ -19,10 +19,7 @@ record Client(Site site, int peer, Collection<String> damaged) {
 
   /** Timeouts that have the status 500. */
   private static final List<String> TIMEOUTS =
-      List.of(
-          "Waiting for consensus operation commit failed",
-          "leader is not established",
-          "did not answer in time");
+      List.of("Waiting for consensus operation commit failed", "leader is not established");
 
   Client(Site site, int peer) {
     this(site, peer, List.of());

@@ -376,7 +376,7 @@ public final class ReplicaCommandHandler {
     var rejection =
         group != null && isDiskFull(group.bytes())
             ? UpdateBatcher.DISK_FULL
-            : new Rejection.Internal("the log could not be written");
+            : new Rejection.Unavailable("the replica has stopped, or its log could not be written");
     if (group != null) {
       replica.reportMissedWrite(); // the other replicas may already have these updates
       group.fail(rejection);

@@ -159,7 +159,7 @@ public final class ReplicaRoutingAndConsistencyRules {
 
   /** Returns the error of a write that may have run, on too few replicas. */
   public static Rejection tooFewLogged(ReplicaId id, ReplicaSet set) {
-    return new Rejection.Internal(
+    return new Rejection.Unavailable(
         "Fewer than sampo_min_in_sync = %d replicas of shard %s have logged the update. It may still take effect. Please retry."
             .formatted(set.settings().minInSync(), id.shard()));
   }
@@ -293,7 +293,7 @@ public final class ReplicaRoutingAndConsistencyRules {
       return new ReplicatedWriteResult(
           null,
           Optional.of(
-              new Rejection.Internal(
+              new Rejection.Unavailable(
                   "Failed to apply operation to at least one `Active` replica. Consistency of this"
                       + " update is not guaranteed. Please retry. ")),
           List.of());

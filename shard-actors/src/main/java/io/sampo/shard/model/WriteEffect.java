@@ -24,6 +24,6 @@ public record WriteEffect(
   public static final WriteEffect UNCERTAIN = new WriteEffect(-1L, null, null);
 
   public static final Rejection UNCERTAIN_ERROR =
-      new Rejection.Internal(
+      new Rejection.Unavailable(
           "The update ran while its shard's leader was being replaced, so its result is unknown. Read the points to find out.");
 }

@@ -12,6 +12,7 @@ import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -326,10 +327,6 @@ public final class WalCatchUp {
   }
 
   private static Result logFailed(Throwable failure) {
-    var cause = Futures.cause(failure);
-    return new Result.LogFailed(
-        cause instanceof RejectedException rejected
-            ? rejected.rejection()
-            : new Rejection.Internal(String.valueOf(cause)));
+    return new Result.LogFailed(StorageException.rejectionOf(Futures.cause(failure)));
   }
 }

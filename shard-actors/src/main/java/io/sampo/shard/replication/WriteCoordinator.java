@@ -149,7 +149,7 @@ final class WriteCoordinator {
   }
 
   private static Rejection tooFew(ReplicaId id, ReplicaSet set) {
-    return new Rejection.Internal(
+    return new Rejection.Unavailable(
         ("Too few replicas of shard %s can be reached for write consistency factor %d, and the"
                 + " peers cannot agree now that the others are Dead. Please retry.")
             .formatted(id.shard(), set.writeFactor()));
@@ -273,7 +273,7 @@ final class WriteCoordinator {
         return reject(ReplicaRoutingAndConsistencyRules.tooFewLogged(id, set));
       }
       if (!awaitsDeactivation(kind, verdict)) {
-        return respond(verdict);
+        return respond(id, verdict);
       }
       if (verdict.failed().isEmpty() && sets.of(id).disabled().isEmpty()) {
         return afterDeactivation(verdict);
@@ -317,7 +317,7 @@ final class WriteCoordinator {
       }
       var lacking = ReplicaRoutingAndConsistencyRules.missingWrite(sets.of(id), outcomes);
       return lacking.isEmpty()
-          ? deactivation.propagated(id).thenCompose(_ -> respond(verdict))
+          ? deactivation.propagated(id).thenCompose(_ -> respond(id, verdict))
           : reject(deactivationTimeout(lacking.getFirst(), "it became complete meanwhile"));
     }
 
@@ -332,7 +332,7 @@ final class WriteCoordinator {
               case MERGE, EXCLUSIVE, EXCLUSIVE_BARRIER -> false;
             };
         return factorSuffices && ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes)
-            ? respond(verdict)
+            ? respond(id, verdict)
             : reject(tooFew(id, now));
       }
       var first = verdict.deactivate().getFirst();
@@ -340,7 +340,7 @@ final class WriteCoordinator {
     }
 
     private Rejection deactivationTimeout(PeerId peer, String reason) {
-      return new Rejection.Internal(
+      return new Rejection.Unavailable(
           ("Some replica of shard %s failed to apply operation and deactivation timed out."
                   + " Consistency of this update is not guaranteed. Please retry. Failed peer: %s,"
                   + " error: %s")
@@ -355,11 +355,15 @@ final class WriteCoordinator {
     }
   }
 
-  private static CompletionStage<UpdateResult> respond(ReplicatedWriteResult verdict) {
+  private static CompletionStage<UpdateResult> respond(
+      ReplicaId id, ReplicatedWriteResult verdict) {
     var result = verdict.result();
-    return result != null
-        ? CompletableFuture.completedFuture(result)
-        : reject(verdict.rejection().orElseThrow());
+    if (result != null) {
+      return CompletableFuture.completedFuture(result);
+    }
+    var error = verdict.rejection().orElseThrow();
+    return reject(
+        error instanceof Rejection.Unavailable ? error.about("shard " + id.shard()) : error);
   }
 
   private static CompletionStage<UpdateResult> reject(Rejection rejection) {

@@ -8,14 +8,15 @@ import io.sampo.shard.model.WriteOutcome;
 import io.sampo.shard.port.RemoteWriteCompletionFutures;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.shard.port.WriteCompletionFutures;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileDetail;
 import io.sampo.storage.model.RejectedException;
-import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.UpdateResult.Status;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
@@ -145,13 +146,9 @@ final class WriteOutcomeCollector {
     if (cause instanceof StaleLeaderException outdated) {
       return new WriteOutcome.Outdated(peer, outdated.rejection());
     }
-    return cause instanceof RejectedException rejected
-        ? new WriteOutcome.Failed(peer, rejected.rejection())
-        : new WriteOutcome.Failed(peer, new Rejection.Internal(String.valueOf(message(cause))));
-  }
-
-  private static @Nullable String message(@Nullable Throwable cause) {
-    return cause == null ? null : cause.getMessage();
+    var error = StorageException.rejectionOf(Objects.requireNonNull(cause));
+    return new WriteOutcome.Failed(
+        peer, cause instanceof RejectedException ? error : error.about("peer " + peer));
   }
 
   private static @Nullable Throwable cause(@Nullable Throwable failure) {

@@ -43,7 +43,10 @@ public final class UpdateQueue {
       return false;
     }
     if (waiting.size() >= MAX_UPDATES || bytes + update.bytes() > MAX_BYTES) {
-      update.fail(new Rejection.ShardUnavailable("too many updates wait to be written"));
+      update.fail(
+          new Rejection.ShardUnavailable(
+              "too many updates wait to be written (limit: %d, or %d MiB)"
+                  .formatted(MAX_UPDATES, MAX_BYTES >> 20)));
       return false;
     }
     waiting.addLast(update);

@@ -76,7 +76,8 @@ public final class WriteBackpressure {
         .exceptionallyCompose(_ ->
             RejectedException.failed(
                 new Rejection.Overloaded(
-                    "writes arrive faster than this node applies them; retry later")));
+                    "writes arrive faster than this node applies them (limit: %d MiB, half for one collection); retry later"
+                        .formatted(limitBytes >> 20))));
   }
 
   /** Delays the ack of a replicated write until the backlog has room, for at most 30 s. */

@@ -1,11 +1,15 @@
 package io.sampo.storage.io;
 
+import io.sampo.storage.model.OutageException;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Carries a {@link StorageFailure}. Its factories are the one place that classifies I/O errors. */
@@ -83,9 +87,13 @@ public final class StorageException extends RuntimeException {
 
   /** Returns the error for a client whose request has failed with an exception of any type. */
   public static Rejection rejectionOf(Throwable cause) {
-    return cause instanceof StorageException storage
-        ? storage.failure().rejection()
-        : new Rejection.Internal(String.valueOf(cause.getMessage()));
+    var text = Objects.requireNonNullElseGet(cause.getMessage(), cause::toString);
+    return switch (cause) {
+      case RejectedException rejected -> rejected.rejection();
+      case StorageException storage -> storage.failure().rejection();
+      case OutageException _, TimeoutException _ -> new Rejection.Unavailable(text);
+      default -> new Rejection.Internal(text);
+    };
   }
 
   public boolean isDiskFull() {

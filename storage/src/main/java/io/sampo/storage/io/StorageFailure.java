@@ -39,7 +39,8 @@ public sealed interface StorageFailure {
   default Rejection rejection() {
     return switch (this) {
       case DiskFull _ -> new Rejection.InsufficientStorage(describe());
-      case Corrupt _, Lost _, Unavailable _ -> new Rejection.Internal(describe());
+      case Corrupt _, Lost _ -> new Rejection.Internal(describe());
+      case Unavailable _ -> new Rejection.Unavailable(describe());
     };
   }
 

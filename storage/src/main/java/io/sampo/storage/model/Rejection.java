@@ -36,6 +36,7 @@ public sealed interface Rejection {
     OVERLOADED("Overloaded: ", Retry.LATER_OR_ELSEWHERE),
     TOO_LARGE("Too large: ", Retry.NEVER),
     INTERNAL("Service internal error: ", Retry.LATER_OR_ELSEWHERE),
+    UNAVAILABLE("Service unavailable: ", Retry.LATER_OR_ELSEWHERE),
     PRECONDITION("Pre-condition failure: ", Retry.ELSEWHERE),
     CONDITION_NOT_MET("Condition not met: ", Retry.NEVER),
     GONE("Gone: ", Retry.NEVER),
@@ -65,6 +66,7 @@ public sealed interface Rejection {
             case OVERLOADED -> new Overloaded(what);
             case TOO_LARGE -> new TooLarge(what);
             case INTERNAL -> new Internal(what);
+            case UNAVAILABLE -> new Unavailable(what);
             case PRECONDITION -> new Precondition(what);
             case CONDITION_NOT_MET -> new ConditionNotMet(what);
             case GONE -> new Gone(what);
@@ -95,6 +97,7 @@ public sealed interface Rejection {
       case Overloaded _ -> Kind.OVERLOADED;
       case TooLarge _ -> Kind.TOO_LARGE;
       case Internal _ -> Kind.INTERNAL;
+      case Unavailable _ -> Kind.UNAVAILABLE;
       case Precondition _ -> Kind.PRECONDITION;
       case ConditionNotMet _ -> Kind.CONDITION_NOT_MET;
       case Gone _ -> Kind.GONE;
@@ -107,6 +110,11 @@ public sealed interface Rejection {
   /** Returns the message for the client. */
   default String text() {
     return kind().prefix + what();
+  }
+
+  /** Returns the same error with its subject, such as a shard, in front of its message. */
+  default Rejection about(String subject) {
+    return kind().withMessage(subject + ": " + what()).orElse(this);
   }
 
   /** Returns true if a retry of the same request may succeed. */
@@ -189,7 +197,16 @@ public sealed interface Rejection {
   /** The request can never fit the node's memory budget. */
   record TooLarge(String what) implements Rejection {}
 
+  /**
+   * A bug or a damaged file, or one of the few errors that Qdrant's clients expect as status 500.
+   */
   record Internal(String what) implements Rejection {}
+
+  /**
+   * A peer, a replica or an outside server has failed to respond. Unlike after {@link
+   * ShardUnavailable}, a write may have taken effect, so the node does not repeat it by itself.
+   */
+  record Unavailable(String what) implements Rejection {}
 
   /** The current state does not allow the operation. */
   record Precondition(String what) implements Rejection {

@@ -33,7 +33,9 @@ public record ReadTask(
     /** Returns the client's error. */
     public Rejection rejection(Rejection timeout) {
       return switch (this) {
-        case FULL -> new Rejection.Overloaded("too many reads are waiting; retry later");
+        case FULL ->
+            new Rejection.Overloaded(
+                "too many reads are waiting (limit: 64 of one tenant for each MiB of heap); retry later");
         case LATE ->
             new Rejection.Overloaded(
                 "the read cannot start within its timeout, because others are waiting; retry later");

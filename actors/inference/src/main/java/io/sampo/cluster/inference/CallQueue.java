@@ -90,7 +90,9 @@ final class CallQueue {
     var lane = admit(request);
     if (lane == null) {
       return RejectedException.failed(
-          new Rejection.Overloaded("too many requests are waiting for " + server));
+          new Rejection.Overloaded(
+              "too many requests are waiting for %s (limit: %d, or %d MiB)"
+                  .formatted(server, MAX_REQUESTS, maxBytes >> 20)));
     }
     var allowed =
         timeout == null || timeout.compareTo(limits.timeout()) > 0 ? limits.timeout() : timeout;

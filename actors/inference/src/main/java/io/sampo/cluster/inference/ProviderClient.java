@@ -198,6 +198,6 @@ final class ProviderClient {
   }
 
   private RejectedException internal(String what) {
-    return new RejectedException(new Rejection.Internal(server + " " + what));
+    return new RejectedException(new Rejection.Unavailable(server + " " + what));
   }
 }

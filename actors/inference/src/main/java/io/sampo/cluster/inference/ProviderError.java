@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An error response of a model server. Its translation tells the client what to do: 400 to change
- * the input, 429 to wait, and 500 for a fault that is not the client's.
+ * the input, 429 to wait, and 503 for a fault that is not the client's.
  *
  * @param body the JSON of the response, or else its text
  * @param delay the time that the server wants to pass before the next call
@@ -53,7 +53,7 @@ record ProviderError(int status, JsonNode body, Duration delay) {
   RejectedException translate(String server, UnaryOperator<String> sanitizer) {
     if (rejectsCredentials()) {
       // Such a response often quotes a part of the key.
-      return internal(server + " rejected the credentials with status " + status);
+      return unavailable(server + " rejected the credentials with status " + status);
     }
     var detail = sanitizer.apply(message());
     var text =
@@ -66,8 +66,9 @@ record ProviderError(int status, JsonNode body, Duration delay) {
                   "Inference failed: " + text + "; check the model's name and the configured URL"));
       case TOO_MANY_REQUESTS -> translateLimit(text);
       // llama.cpp reports a text beyond its physical batch size as a fault of its own.
-      case 500 -> message().contains("too large to process") ? rejectInput(text) : internal(text);
-      default -> internal(text);
+      case 500 ->
+          message().contains("too large to process") ? rejectInput(text) : unavailable(text);
+      default -> unavailable(text);
     };
   }
 
@@ -75,7 +76,7 @@ record ProviderError(int status, JsonNode body, Duration delay) {
   private RejectedException translateLimit(String text) {
     if (Stream.of("/error/code", "/error/type")
         .anyMatch(field -> body.at(field).asText().equals("insufficient_quota"))) {
-      return internal(text);
+      return unavailable(text);
     }
     // The call alone exceeds the allowance of a minute.
     return message().startsWith("Request too large")
@@ -104,7 +105,7 @@ record ProviderError(int status, JsonNode body, Duration delay) {
     return new InputRejectedException("Inference failed: " + text);
   }
 
-  private static RejectedException internal(String text) {
-    return new RejectedException(new Rejection.Internal(text));
+  private static RejectedException unavailable(String text) {
+    return new RejectedException(new Rejection.Unavailable(text));
   }
 }

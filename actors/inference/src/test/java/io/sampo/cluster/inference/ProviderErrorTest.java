@@ -27,18 +27,18 @@ class ProviderErrorTest {
           422 | {'detail': [{'msg': 'too long'}]}                           | Inference   | true  | too long
           429 | {'error': {'message': 'Request too large for m'}}           | Inference   | true  | Request too large
           500 | {'error': {'message': 'input is too large to process'}}     | Inference   | true  | too large to process
-          500 | {'error': {'message': 'failed to decode'}}                  | Internal    | false | 500: failed to decode
+          500 | {'error': {'message': 'failed to decode'}}                  | Unavailable | false | 500: failed to decode
           404 | ""                                                          | Inference   | false | 404; check the model
           429 | {'error': 'overloaded'}                                     | RateLimited | false | 429: overloaded
           429 | [{'error': {'message': 'check your plan and billing'}}]     | RateLimited | false | 429: check your plan
-          429 | {'error': {'message': 'empty', 'code': 'insufficient_quota'}} | Internal  | false | 429: empty
-          429 | {'error': {'message': 'empty', 'type': 'insufficient_quota'}} | Internal  | false | 429: empty
-          400 | [{'error': {'details': [{'reason': 'API_KEY_INVALID'}]}}]   | Internal    | false | rejected the credentials
-          402 | {'detail': 'no balance'}                                    | Internal    | false | 402: no balance
-          405 | ""                                                          | Internal    | false | 405
-          407 | ""                                                          | Internal    | false | 407
-          408 | ""                                                          | Internal    | false | 408
-          424 | {'error': 'out of memory', 'error_type': 'Backend'}         | Internal    | false | 424: out of memory
+          429 | {'error': {'message': 'empty', 'code': 'insufficient_quota'}} | Unavailable | false | 429: empty
+          429 | {'error': {'message': 'empty', 'type': 'insufficient_quota'}} | Unavailable | false | 429: empty
+          400 | [{'error': {'details': [{'reason': 'API_KEY_INVALID'}]}}]   | Unavailable | false | rejected the credentials
+          402 | {'detail': 'no balance'}                                    | Unavailable | false | 402: no balance
+          405 | ""                                                          | Unavailable | false | 405
+          407 | ""                                                          | Unavailable | false | 407
+          408 | ""                                                          | Unavailable | false | 408
+          424 | {'error': 'out of memory', 'error_type': 'Backend'}         | Unavailable | false | 424: out of memory
           """)
   void blamesTheInputOnlyIfAnotherCanSucceed(
       int status, String body, String kind, boolean isHalved, String text) {

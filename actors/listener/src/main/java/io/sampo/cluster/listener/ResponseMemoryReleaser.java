@@ -17,8 +17,8 @@ public final class ResponseMemoryReleaser {
    */
   public static final int MAX_UNTRACKED_BYTES = 512 << 10;
 
-  /** A client that stops reading its response for this long is disconnected. */
-  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+  /** The time for which a client may take nothing of a response. The socket enforces it. */
+  public static final Duration STALL_TIMEOUT = SocketStage.STALL_TIMEOUT;
 
   /**
    * The time after which a response's memory is released if sending has not started. This prevents
@@ -26,7 +26,7 @@ public final class ResponseMemoryReleaser {
    */
   private static final Duration START_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final int SLICE_BYTES = 128 << 10;
+  private static final int SLICE_BYTES = 32 << 10;
 
   private ResponseMemoryReleaser() {}
 
@@ -35,21 +35,14 @@ public final class ResponseMemoryReleaser {
     memory.shrink(Math.max(0, memory.bytes() - body.length()));
     return Source.range(0, body.length() - 1, SLICE_BYTES)
         .map(from -> body.slice(from, Math.min(body.length() - from, SLICE_BYTES) + from))
-        .backpressureTimeout(STALL_TIMEOUT)
-        .via(closing(memory));
+        .via(streaming(memory));
   }
 
   /**
    * Returns a pass-through flow that closes {@code memory} when the response stream completes,
-   * fails or is cancelled. The timeout for stalled clients applies only if the stream holds memory,
-   * so file downloads are exempt.
+   * fails or is cancelled.
    */
   public static Flow<ByteString, ByteString, NotUsed> streaming(Reservation memory) {
-    var flow = closing(memory);
-    return memory.bytes() > 0 ? flow.backpressureTimeout(STALL_TIMEOUT) : flow;
-  }
-
-  private static Flow<ByteString, ByteString, NotUsed> closing(Reservation memory) {
     var started =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(false, START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

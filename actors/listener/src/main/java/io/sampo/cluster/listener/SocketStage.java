@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import java.util.Queue;
@@ -20,6 +21,7 @@ import org.apache.pekko.stream.stage.AbstractInOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStage;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.apache.pekko.stream.stage.TimerGraphStageLogic;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +30,20 @@ import org.jspecify.annotations.Nullable;
  * what the client sends. The poller reads, and the stream's own actor writes.
  *
  * <p>The socket closes when the input has completed and is written, and is reset if the stream
- * fails. If only the client stops sending, responses are still written.
+ * fails. If only the client stops sending, responses are still written. A client that takes no
+ * output for {@link #STALL_TIMEOUT} is disconnected.
  */
 final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
+  static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * A blocked write is repeated this often. The kernel reports a socket as writable only when a
+   * third of its buffer is free, which can take a slow client minutes.
+   */
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
+  private static final String RETRY = "retry";
+
   /** Reading pauses when this many chunks wait for demand. */
   private static final int MAX_UNREAD_CHUNKS = 2;
 
@@ -71,7 +84,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     return new Logic();
   }
 
-  private final class Logic extends GraphStageLogic implements SocketPoller.Handler {
+  private final class Logic extends TimerGraphStageLogic implements SocketPoller.Handler {
     private final AsyncCallback<ByteString> received = createAsyncCallback(this::receive);
     private final AsyncCallback<IOException> broken = createAsyncCallback(this::failWith);
     private final AsyncCallback<Done> writable = createAsyncCallback(_ -> flush());
@@ -88,6 +101,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     private ByteString unwritten = ByteString.emptyByteString();
     private boolean flushPending;
     private boolean finished;
+    private int retriesWithoutProgress;
 
     Logic() {
       super(shape());
@@ -207,7 +221,7 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
     }
 
     private void flush() {
-      connection.noteUse();
+      int before = unwritten.length();
       var buffer = WRITE_BUFFER.get();
       try {
         do {
@@ -218,11 +232,29 @@ final class SocketStage extends GraphStage<FlowShape<ByteString, ByteString>> {
         failWith(e);
         return;
       }
+      if (unwritten.length() < before) {
+        connection.noteUse();
+        retriesWithoutProgress = 0;
+      }
       flushPending = unwritten.nonEmpty();
       if (flushPending) {
         await(SelectionKey.OP_WRITE);
+        if (!isTimerActive(RETRY)) {
+          scheduleOnce(RETRY, RETRY_INTERVAL);
+        }
       }
       proceed();
+    }
+
+    @Override
+    public void onTimer(Object timer) {
+      if (++retriesWithoutProgress > STALL_TIMEOUT.dividedBy(RETRY_INTERVAL)) {
+        failStage(
+            new StreamTcpException(
+                "The client has not read for " + STALL_TIMEOUT.toSeconds() + " s"));
+      } else {
+        flush();
+      }
     }
 
     /** Requests more output if there is room, or ends the stage when all output is written. */

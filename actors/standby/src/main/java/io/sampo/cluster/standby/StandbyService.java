@@ -309,7 +309,8 @@ public final class StandbyService implements StandbyApi {
     return run(() -> {
       if (!served.tryAcquire()) {
         throw new RejectedException(
-            new Rejection.Overloaded("too many requests of standby clusters"));
+            new Rejection.Overloaded(
+                "too many requests of standby clusters (limit: " + MAX_SERVED_REQUESTS + ")"));
       }
       try {
         memory.grow((long) HEAP_PER_BYTE * body.length);

@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -69,11 +69,7 @@ final class JsonMessages {
       var error =
           cause instanceof RejectedException rejected
               ? rejected.rejection()
-              : new Rejection.Internal(
-                  "peer %s: %s"
-                      .formatted(
-                          self,
-                          Objects.requireNonNullElseGet(cause.getMessage(), cause::toString)));
+              : StorageException.rejectionOf(cause).about("peer " + self);
       return Optional.of(bytes(new Outcome(null, error)));
     }
 

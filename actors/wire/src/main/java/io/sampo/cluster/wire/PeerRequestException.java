@@ -1,7 +1,9 @@
 package io.sampo.cluster.wire;
 
+import io.sampo.storage.model.OutageException;
+
 /** Thrown if a request failed on another peer, or the connection to that peer failed. */
-public final class PeerRequestException extends RuntimeException {
+public final class PeerRequestException extends OutageException {
   private static final long serialVersionUID = 1;
 
   /** The reason why a call is not sent to a peer whose protocol version lacks it. */

@@ -42,7 +42,7 @@ public final class RequestPlaces {
   private void charge(Holder holder) {
     long beyond = holdings.total() - (long) open;
     if (beyond >= 0 && beyond >= (long) step * holdings.sum(holder, this::doublingsLeft)) {
-      throw new TooBusyException();
+      throw new TooBusyException(open);
     }
     holdings.add(holder);
   }

@@ -4,7 +4,11 @@ package io.sampo.cluster.api.places;
 public final class TooBusyException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  TooBusyException() {
-    super("Too many requests at a time, try again a little later", null, false, false);
+  TooBusyException(int limit) {
+    super(
+        "Too many requests at a time (limit: " + limit + "), try again a little later",
+        null,
+        false,
+        false);
   }
 }

@@ -235,7 +235,7 @@ record BackupCreator(
       // Guards against deletions that ignore pending backups, such as those of an earlier release.
       if (stored.size() < keys.size()) {
         throw new RejectedException(
-            new Rejection.Internal(
+            new Rejection.Unavailable(
                 "files of the backup have disappeared from the store; try again"));
       }
       long addedBytes = keys.stream().mapToLong(key -> added.getOrDefault(key, 0L)).sum();
@@ -369,7 +369,9 @@ record BackupCreator(
     if (DamagedReplicaException.descriptionIn(failure).isPresent()) {
       return peers.candidates().size() > 1; // another replica may be about to become current
     }
-    return failure instanceof RejectedException e && !(e.rejection() instanceof Rejection.Internal);
+    return failure instanceof RejectedException e
+        && !(e.rejection() instanceof Rejection.Internal
+            || e.rejection() instanceof Rejection.Unavailable);
   }
 
   private Collection<CollectionEntry> entries(List<String> named) {

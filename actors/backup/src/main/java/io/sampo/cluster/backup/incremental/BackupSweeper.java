@@ -124,7 +124,7 @@ record BackupSweeper(BackupRepository repository, Scheduler scheduler, Supplier<
         scheduler.pause(BACKOFF.after(failures)).join();
       } else {
         throw new RejectedException(
-            new Rejection.Internal(
+            new Rejection.Unavailable(
                 "%s is deleted, but the store keeps failing to delete its files; the next deletion of a backup removes them"
                     .formatted(deleted)));
       }

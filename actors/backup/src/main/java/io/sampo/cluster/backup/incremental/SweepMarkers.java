@@ -63,7 +63,7 @@ record SweepMarkers(BackupRepository repository, Scheduler scheduler) {
       while (since(start).compareTo(lifetime) < 0 && covers(marker, keys)) {
         if (since(start).compareTo(MAX_WAIT) >= 0) {
           throw new RejectedException(
-              new Rejection.Internal(
+              new Rejection.Unavailable(
                   "an unconfirmed deletion could still remove files of this backup; try again after "
                       + expiry));
         }

@@ -9,11 +9,11 @@ import io.sampo.cluster.control.job.StagedJob;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.actor.TransferActor;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
@@ -130,12 +130,7 @@ public final class RestoreJob implements StagedJob<RestoreEntry> {
   }
 
   static Rejection errorOf(Throwable thrown) {
-    var failure = Futures.cause(thrown);
-    var error =
-        failure instanceof RejectedException rejected
-            ? rejected.rejection()
-            : new Rejection.Internal(
-                Objects.requireNonNullElseGet(failure.getMessage(), failure::toString));
+    var error = StorageException.rejectionOf(Futures.cause(thrown));
     return error.text().length() > MAX_ERROR_CHARS
         ? new Rejection.BadInput(ErrorTextTruncator.abbreviate(error.text(), MAX_ERROR_CHARS))
         : error;

@@ -82,7 +82,7 @@ record BucketRetrier(BucketSettings bucket, Consumer<Duration> pause) {
     var reason =
         error instanceof BucketException ? error.getMessage() : "cannot be reached: " + error;
     return new RejectedException(
-        new Rejection.Internal(
+        new Rejection.Unavailable(
             ErrorTextTruncator.abbreviate(
                 "The store of snapshots " + bucket + " " + reason, MAX_ERROR_BYTES)));
   }

@@ -324,6 +324,6 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
   }
 
   private static RejectedException failed(String reason) {
-    return new RejectedException(new Rejection.Internal("The store of snapshots " + reason));
+    return new RejectedException(new Rejection.Unavailable("The store of snapshots " + reason));
   }
 }

@@ -1,6 +1,10 @@
 package io.sampo.cluster.control.catalog;
 
+import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
+import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * This peer's copy of the catalog, the cluster's metadata about collections, aliases and replicas.
@@ -87,6 +92,22 @@ public final class Catalog {
           .forEach(waiter -> waiter.completeAsync(() -> null, scheduler));
       waiting.headMap(next.index(), true).clear();
     }
+  }
+
+  /**
+   * Runs a request to a collection. A deletion closes the collection's replicas under its requests,
+   * which looks like an outage to them, so their errors then become "not found".
+   *
+   * @param name the name or alias by which the client has asked for {@code entry}
+   */
+  public <T> CompletionStage<T> unlessDeleted(
+      String name, CollectionEntry entry, Supplier<CompletionStage<T>> request) {
+    var response = RejectedException.catching(request);
+    return response.exceptionallyCompose(failure ->
+        state.collection(entry.uuid()).isEmpty()
+                && StorageException.rejectionOf(Futures.cause(failure)).isRetryableElsewhere()
+            ? RejectedException.failed(Rejection.NotFound.collection(name))
+            : response);
   }
 
   /** Completes when the state satisfies the condition, or fails with a {@code TimeoutException}. */

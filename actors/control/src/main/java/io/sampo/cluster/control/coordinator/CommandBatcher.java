@@ -92,6 +92,7 @@ public final class CommandBatcher {
   /** Returns false for a timeout, which the single commands would only repeat. */
   private static boolean isRejection(Throwable failure) {
     return Futures.cause(failure) instanceof RejectedException rejected
-        && !(rejected.rejection() instanceof Rejection.Internal);
+        && !(rejected.rejection() instanceof Rejection.Internal
+            || rejected.rejection() instanceof Rejection.Unavailable);
   }
 }

@@ -23,7 +23,7 @@ final class CommandHistory {
   private static final CommandOutcome UNKNOWN =
       new CommandOutcome(
           false,
-          new Rejection.Internal(
+          new Rejection.Unavailable(
               "Too many metadata changes overtook this one. Whether it was done is unknown"));
 
   private final SequencedMap<UUID, Known> outcomes = new LinkedHashMap<>();

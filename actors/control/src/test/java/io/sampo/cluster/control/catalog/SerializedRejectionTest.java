@@ -27,6 +27,7 @@ class SerializedRejectionTest {
           overloaded           | x  | '' | 0    | true  | true  | Overloaded: x
           too_large            | x  | '' | 0    | false | false | Too large: x
           internal             | x  | '' | 0    | true  | true  | Service internal error: x
+          unavailable          | x  | '' | 0    | true  | true  | Service unavailable: x
           precondition         | x  | '' | 0    | false | true  | Pre-condition failure: x
           condition_not_met    | x  | '' | 0    | false | false | Condition not met: x
           gone                 | x  | '' | 0    | false | false | Gone: x

@@ -30,7 +30,7 @@ class CommandHistoryTest {
     }
 
     assertThat(history.outcomeOf(request(1, 0L)).map(CommandOutcome::refusal))
-        .containsInstanceOf(Rejection.Internal.class);
+        .containsInstanceOf(Rejection.Unavailable.class);
     assertThat(history.outcomeOf(request(15_000, 0L))).contains(DONE);
     assertThat(history.outcomeOf(request(20_001, 15_000L))).isEmpty();
     assertThat(history.outcomeOf(request(20_002, null))).as("a first attempt").isEmpty();

@@ -219,7 +219,7 @@ class CoordinatorTest {
     var successor = coordinator(second);
 
     assertThat(retry(successor, 1, new SetKey("k", "1"), 0).outcome().refusal())
-        .isInstanceOf(Rejection.Internal.class);
+        .isInstanceOf(Rejection.Unavailable.class);
     assertThat(metadata.catalog().state().keys()).containsEntry("k", "200");
 
     assertThat(retry(successor, 201, new SetKey("k", "201"), 190).outcome().result()).isTrue();

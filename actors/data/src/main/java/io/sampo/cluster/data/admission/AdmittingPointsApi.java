@@ -81,7 +81,10 @@ public final class AdmittingPointsApi implements PointsApi {
       var entry = catalog.state().resolve(collection);
       return entry.isEmpty()
           ? runner.apply(request)
-          : admission.read(IncomingRead.of(entry.get(), request, options, runner));
+          : catalog.unlessDeleted(
+              collection,
+              entry.get(),
+              () -> admission.read(IncomingRead.of(entry.get(), request, options, runner)));
     });
   }
 
@@ -126,7 +129,7 @@ public final class AdmittingPointsApi implements PointsApi {
     }
     var strict = StrictMode.of(entry.config(), entry.indexes()).orElse(null);
     var exemption = new RepetitionExemption(options.idempotencyKey(), isRepeated);
-    return admission.update(
-        new IncomingUpdate(entry, strict, requests, options, exemption, permitted));
+    var update = new IncomingUpdate(entry, strict, requests, options, exemption, permitted);
+    return catalog.unlessDeleted(collection, entry, () -> admission.update(update));
   }
 }

@@ -218,7 +218,8 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
         .catalog()
         .state()
         .resolve(collection)
-        .map(request)
+        .map(entry ->
+            dependencies.catalog().unlessDeleted(collection, entry, () -> request.apply(entry)))
         .orElseGet(() -> RejectedException.failed(Rejection.NotFound.collection(collection)));
   }
 

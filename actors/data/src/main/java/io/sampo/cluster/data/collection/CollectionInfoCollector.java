@@ -126,7 +126,7 @@ public record CollectionInfoCollector(
           entry.stateAt(self, shard).isPresent()
               ? new Rejection.ShardUnavailable(
                   "the local replica of shard " + shard + " is not open yet")
-              : new Rejection.Internal("no peer that holds shard " + shard + " can be asked"));
+              : new Rejection.Unavailable("no peer that holds shard " + shard + " can be asked"));
     }
     return first(
         candidates.iterator(),

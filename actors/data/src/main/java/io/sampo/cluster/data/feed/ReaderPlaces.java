@@ -61,7 +61,8 @@ final class ReaderPlaces {
   synchronized Reader take(Holder holder) {
     if (seated.size() == capacity && (leaving == capacity || !displaceFor(holder))) {
       throw new RejectedException(
-          new Rejection.Overloaded("too many requests are waiting for changes"));
+          new Rejection.Overloaded(
+              "too many requests are waiting for changes (limit: " + capacity + ")"));
     }
     var reader = new Reader(holder);
     seated.add(reader);

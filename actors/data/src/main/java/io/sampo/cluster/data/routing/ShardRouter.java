@@ -109,7 +109,7 @@ public final class ShardRouter {
   }
 
   private static final Rejection REMOVED =
-      new Rejection.Internal("this peer was removed from its cluster");
+      new Rejection.Unavailable("this peer was removed from its cluster");
 
   private final ReplicaId id;
   private final Dependencies dependencies;
@@ -204,7 +204,7 @@ public final class ShardRouter {
     if (views.size() + coming < need.responses()) {
       dependencies.lacksReplicas().accept(id);
       throw new RejectedException(
-          new Rejection.Internal(
+          new Rejection.Unavailable(
               "The replica set for shard %s on peer %s does not have enough active replicas"
                   .formatted(id.shard(), set.self())));
     }

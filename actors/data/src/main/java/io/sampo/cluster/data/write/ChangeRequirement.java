@@ -24,7 +24,7 @@ final class ChangeRequirement {
     var changed = result.changed();
     if (changed == null) {
       throw new RejectedException(
-          new Rejection.Internal(
+          new Rejection.Unavailable(
               describe(
                   updates, index, "was accepted, but it is unknown whether it changed a point")));
     }

@@ -60,7 +60,8 @@ public final class UpdateSemaphore {
           removeIfIdle(collection, lane);
           return CompletableFuture.failedStage(
               new RejectedException(
-                  new Rejection.ShardUnavailable("too many updates wait for their turn")));
+                  new Rejection.ShardUnavailable(
+                      "too many updates wait for their turn (limit: " + MAX_WAITING + ")")));
         }
         lane.waiting.add(begin);
         waiting++;

@@ -56,7 +56,7 @@ class ChangeRequirementTest {
   void unknownCountIsNeitherSuccessNorAFailedCondition() {
     assertRejected(
         () -> ChangeRequirement.check(BATCH, 1, REQUIRED, changed(null)),
-        Rejection.Internal.class,
+        Rejection.Unavailable.class,
         "unknown");
   }
 }

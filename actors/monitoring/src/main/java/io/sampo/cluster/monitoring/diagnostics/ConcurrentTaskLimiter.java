@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /** Rejects a task while too many of its kind are running, instead of queueing it. Thread-safe. */
 final class ConcurrentTaskLimiter {
-  private final String tasks;
+  private final String error;
   private final Semaphore permits;
 
   /**
@@ -17,14 +17,13 @@ final class ConcurrentTaskLimiter {
    * the error message.
    */
   ConcurrentTaskLimiter(String tasks, int max) {
-    this.tasks = tasks;
+    error = "too many %s are running (limit: %d)".formatted(tasks, max);
     permits = new Semaphore(max);
   }
 
   <T> CompletionStage<T> run(Supplier<CompletionStage<T>> task) {
     if (!permits.tryAcquire()) {
-      return CompletableFuture.failedStage(
-          new RejectedException(new Rejection.Overloaded("too many " + tasks + " are running")));
+      return CompletableFuture.failedStage(new RejectedException(new Rejection.Overloaded(error)));
     }
     return CompletableFuture.completedStage(task)
         .thenCompose(Supplier::get)

@@ -110,7 +110,7 @@ public final class DistributedClusterApi implements ClusterApi {
   public CompletionStage<Boolean> recover() {
     if (dependencies.group().view().leader().isEmpty()) {
       return RejectedException.failed(
-          new Rejection.Internal("no leader is known that could give a snapshot"));
+          new Rejection.Unavailable("no leader is known that could give a snapshot"));
     }
     return dependencies.group().snapshot().handle((_, _) -> true);
   }

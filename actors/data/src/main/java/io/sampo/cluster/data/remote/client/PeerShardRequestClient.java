@@ -49,6 +49,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 
 /** The client for reads and forwarded writes to replicas on other peers. */
 public final class PeerShardRequestClient implements RemoteShardClient, ShardTransport {
@@ -167,6 +168,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     var body = encode(replica, request, "Update", limit, RemoteReadLimits.NONE);
     return send(
             peer,
+            replica.shard(),
             body,
             RemoteReadLimits.unlimited(options.profile()),
             (at, sent) ->
@@ -197,6 +199,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     var wait = limit.plus(NETWORK_MARGIN);
     return send(
         peer,
+        replica.shard(),
         body,
         limits,
         (at, sent) -> {
@@ -232,6 +235,7 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   private CompletionStage<ShardResponse> send(
       PeerId peer,
+      ShardId shard,
       byte[] request,
       RemoteReadLimits limits,
       BiFunction<Long, byte[], CompletionStage<byte[]>> transmit) {
@@ -240,7 +244,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
     memory.grow(body.length);
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());
     // Reserve memory asynchronously, because this code may run on a network event loop.
-    return step.endAfter(exchange(peer, body, at -> transmit.apply(at, askForProfile(body, step))))
+    return step.endAfter(
+            exchange(peer, shard, body, at -> transmit.apply(at, askForProfile(body, step))))
         .thenCompose(response ->
             memory
                 .growAsync(MessageHeapEstimator.toDecode(response.length, limits.maxItems()))
@@ -264,28 +269,30 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */
   private CompletionStage<byte[]> exchange(
-      PeerId peer, byte[] body, LongFunction<CompletionStage<byte[]>> transmit) {
+      PeerId peer, ShardId shard, byte[] body, LongFunction<CompletionStage<byte[]>> transmit) {
     if (body.length > PeerNetwork.MAX_MESSAGE_BYTES) {
       return RejectedException.failed(
           new Rejection.BadRequest(
               "the request for one shard exceeds %d bytes"
                   .formatted(PeerNetwork.MAX_MESSAGE_BYTES)));
     }
-    return reach(peer, transmit);
+    return reach(peer, () -> "shard " + shard, transmit);
   }
 
   /** Requests a file chunk from a peer and receives it directly into the buffer {@code place}. */
   CompletionStage<ByteBuffer> askInto(ByteBuffer place, PeerId peer, byte[] body, Duration limit) {
     return reach(
         peer,
+        () -> "a shard's file",
         at -> network.askInto(place, at, PeerRpcService.FILE, body, limit.plus(NETWORK_MARGIN)));
   }
 
   private static <T> CompletionStage<T> unknown(PeerId peer) {
-    return RejectedException.failed(new Rejection.Internal("no address found for peer " + peer));
+    return RejectedException.failed(new Rejection.Unavailable("no address found for peer " + peer));
   }
 
-  private <T> CompletionStage<T> reach(PeerId peer, LongFunction<CompletionStage<T>> request) {
+  private <T> CompletionStage<T> reach(
+      PeerId peer, Supplier<String> subject, LongFunction<CompletionStage<T>> request) {
     var at = metadata.state().peers().of(peer);
     if (at.isEmpty()) {
       return unknown(peer);
@@ -296,10 +303,11 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
           if (failure != null) {
             var cause = Futures.cause(failure);
             var error =
-                new Rejection.Internal(
-                    cause instanceof TimeoutException
-                        ? "peer " + peer + " did not answer in time"
-                        : "peer " + peer + " cannot answer: " + cause.getMessage());
+                new Rejection.Unavailable(
+                        cause instanceof TimeoutException
+                            ? "peer " + peer + " did not answer in time"
+                            : "peer " + peer + " cannot answer: " + cause.getMessage())
+                    .about(subject.get());
             var lost = cause instanceof PeerRequestException e ? e : null;
             throw lost != null && lost.isSilent()
                 ? new SilentPeerException(error)

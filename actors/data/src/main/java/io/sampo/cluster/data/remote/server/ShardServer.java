@@ -250,7 +250,7 @@ public final class ShardServer {
                   envelope.shard(),
                   envelope.collection());
       LOG.warn("Another peer's {}", message);
-      throw new RejectedException(new Rejection.Internal(message));
+      throw new RejectedException(new Rejection.Unavailable(message));
     });
   }
 

@@ -5,6 +5,7 @@ import io.sampo.cluster.data.routing.replica.SilentPeerException;
 import io.sampo.cluster.wire.CoarseTimeoutScheduler;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.replication.ReadFanOutSettings;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.shard.ViewLostException;
@@ -31,6 +32,7 @@ public final class HedgedRead<T> {
 
   private int notServing;
   private int silent;
+  private int broken;
 
   private HedgedRead(
       List<Supplier<CompletionStage<T>>> candidates, int needed, ReadFanOutSettings spread) {
@@ -123,6 +125,7 @@ public final class HedgedRead<T> {
     synchronized (this) {
       failures.add(text);
       notServing += ReplicaNotServingException.matches(cause) ? 1 : 0;
+      broken += StorageException.rejectionOf(cause) instanceof Rejection.Internal ? 1 : 0;
       silent += cause instanceof SilentPeerException ? 1 : 0;
       hopeless = candidates.size() - failures.size() < needed;
     }
@@ -146,10 +149,11 @@ public final class HedgedRead<T> {
   }
 
   private synchronized RejectedException allFailures() {
-    var all =
-        new Rejection.Internal(
-            "%d of %d read operations failed:\n  %s"
-                .formatted(failures.size(), candidates.size(), String.join("\n  ", failures)));
+    var text =
+        "%d of %d read operations failed:\n  %s"
+            .formatted(failures.size(), candidates.size(), String.join("\n  ", failures));
+    Rejection all =
+        broken == failures.size() ? new Rejection.Internal(text) : new Rejection.Unavailable(text);
     if (candidates.size() - failures.size() + notServing + silent < needed) {
       return new RejectedException(all);
     }

@@ -34,7 +34,8 @@ public record LocalFirstReader(ShardReader local, ShardReader fallback) implemen
     return cause instanceof StorageException
         || cause instanceof InternalError
         || (cause instanceof RejectedException rejected
-            && rejected.rejection() instanceof Rejection.Internal);
+            && (rejected.rejection() instanceof Rejection.Internal
+                || rejected.rejection() instanceof Rejection.Unavailable));
   }
 
   @Override

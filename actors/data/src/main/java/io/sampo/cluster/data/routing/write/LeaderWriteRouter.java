@@ -224,7 +224,7 @@ public final class LeaderWriteRouter {
             set, ordering(set), peer -> dependencies.peers().fitness(PeerUse.LEAD, peer));
     if (order.isEmpty()) {
       return retryLater(
-          new Rejection.Internal(
+          new Rejection.Unavailable(
               "The replica set for shard %s has no active replica".formatted(id.shard())));
     }
     // A write that is sent to a peer that is down could not be reported as having no effect.
