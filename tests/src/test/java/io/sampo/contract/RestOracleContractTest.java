@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RestOracleContractTest {
   /** Number of REST steps whose responses match the recording. */
-  private static final int EQUAL = 3823;
+  private static final int EQUAL = 3807;
 
   /**
    * Names of the steps whose responses differ from the recording. Version 1.20 matches whole words
@@ -44,6 +44,16 @@ class RestOracleContractTest {
               steps("fusion_formula mmr", 12),
               // IDF term counts also reflect deletions.
               steps("sparse idf", 17),
+              // A condition has an unknown member, or one that would be ignored.
+              steps("filters bad_filters", 56, 57, 58, 60),
+              steps("filters unindexed", 141),
+              steps("filters indexed", 153),
+              // An overwrite with a `key` is rejected.
+              steps("payload overwrite", 8, 9),
+              // An earlier update has both `points` and `filter`, and both apply.
+              steps("payload set", 11, 14, 17),
+              steps("points delete", 11, 13, 16),
+              steps("points update_vectors", 24, 25),
               // The limit cuts through texts with equal scores.
               Stream.of("local-1.20 bm25_prefetch_then_nearest"))
           .flatMap(Function.identity())
