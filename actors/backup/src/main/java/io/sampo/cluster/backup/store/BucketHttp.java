@@ -30,9 +30,11 @@ record BucketHttp(HttpConnector connector, Duration timeout) {
   /** A smaller body is buffered: after a streamed one, the JDK discards the text of status 401. */
   private static final int MIN_STREAMED_BYTES = 64 << 10;
 
-  /** Compression would hide the length of a download, so it is not offered either. */
+  /** The JDK frames a request itself, and compression would hide the length of a download. */
   private static final Pattern DROPPED_HEADERS =
-      Pattern.compile("(?i)user-agent|x-goog-api-client|x-client-.*|x-app-.*|accept-encoding");
+      Pattern.compile(
+          "(?i)user-agent|x-goog-api-client|x-client-.*|x-app-.*|accept-encoding"
+              + "|host|connection|content-length|(content-)?transfer-encoding");
 
   /** Microsoft's libraries would sleep for as long as these headers of a response say. */
   private static final Pattern RETRY_HEADERS = Pattern.compile("(?i)(x-ms-)?retry-after(-ms)?");
