@@ -25,6 +25,7 @@ import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.schema.CollectionConfig;
@@ -229,7 +230,8 @@ public final class TelemetryFixture {
 
   private static Local local() {
     return new Local(
-        new ShardInfo(CollectionInfo.Status.GREEN, null, 42, 0, 1, Map.of(), 5, 0, 0),
+        new ShardInfo(
+            CollectionInfo.Status.GREEN, null, 42, 0, 1, Map.of(), 5, 0, 0, IndexCheck.NONE),
         new ShardStats(
             1,
             new Optimizations(2, 900, Duration.ofMillis(3), NOW),

@@ -68,7 +68,8 @@ public record OracleStep(String file, int line, JsonNode json) {
     ignored.add("result.created_at"); // added in 1.20, after the recording
     ignored.addAll(
         List.of("result.collections.**.rescoring_strategy", "**.local.history")); // added in 1.21
-    ignored.addAll(List.of("result.changed", "result.*.changed")); // only in Sampo
+    ignored.addAll(
+        List.of("result.changed", "result.*.changed", "result.index_check")); // only in Sampo
     return ignored;
   }
 

@@ -11,6 +11,7 @@ import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
@@ -212,7 +213,8 @@ class CollectionRoundTripTest {
             given.strictMode(),
             given.metadata(),
             null);
-    var info = new CollectionInfo(Status.GREEN, null, 0, 0, 2, config, indexes, 0, 0);
+    var info =
+        new CollectionInfo(Status.GREEN, null, 0, 0, 2, config, indexes, 0, 0, IndexCheck.NONE);
     JsonValueWriter body = out -> CollectionInfoWriter.info(info, out);
     return JSON.readTree(body.toBytes());
   }

@@ -6,6 +6,7 @@ import io.sampo.cluster.api.upkeep.RecallReport;
 import io.sampo.cluster.data.incarnation.ReplicaLagTracker;
 import io.sampo.cluster.monitoring.diagnostics.NodeHealth;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.shard.ShardStats;
 import java.util.List;
@@ -25,10 +26,35 @@ record ReplicaMetrics(MetricBuilding kamon, TelemetryAnonymizationMode anonymity
     for (var collection : collections) {
       shards(collection, health.reachable());
       states(collection);
+      indexCheck(collection);
     }
     health.lags().forEach(this::lag);
     health.transfers().forEach(this::transfer);
     health.recall().forEach(this::recall);
+  }
+
+  private void indexCheck(CollectionTelemetry collection) {
+    var id = tags(collection.name());
+    var check =
+        collection.local().stream()
+            .map(local -> local.info().indexCheck())
+            .reduce(IndexCheck.NONE, IndexCheck::plus);
+    kamon
+        .gauge(
+            "sampo_index_check_recall",
+            "Recall of this peer's graphs in their checks, or 1 without any.")
+        .withTags(id)
+        .update(check.recall());
+    kamon
+        .gauge(
+            "sampo_index_check_rebuilt",
+            "Indexes on this peer that were built again after their check.")
+        .withTags(id)
+        .update((double) check.rebuilt());
+    kamon
+        .gauge("sampo_index_check_failed", "Indexes on this peer that have failed their check.")
+        .withTags(id)
+        .update((double) check.failed());
   }
 
   private void recall(RecallReport report) {

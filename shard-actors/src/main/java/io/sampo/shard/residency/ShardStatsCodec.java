@@ -3,6 +3,7 @@ package io.sampo.shard.residency;
 import io.sampo.runtime.ByteReader;
 import io.sampo.runtime.ByteWriter;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
@@ -21,6 +22,8 @@ import java.util.stream.IntStream;
 
 /** Binary codec for the info and the segment statistics in a {@link ReplicaSummary}. */
 final class ShardStatsCodec {
+  private record Content(ShardInfo info, List<SegmentStats> segments) {}
+
   private ShardStatsCodec() {}
 
   /** Encodes an idle shard, which has no error and no deferred points. */
@@ -30,20 +33,25 @@ final class ShardStatsCodec {
     out.int32(info.indexedPoints().size());
     info.indexedPoints().forEach((field, points) -> out.text(field.text()).int64(points));
     out.int64(info.vectorBytes()).int64(info.payloadBytes());
-    return out.list(segments, segment -> putSegment(out, segment)).toBytes();
+    out.list(segments, segment -> putSegment(out, segment));
+    var check = info.indexCheck();
+    return out.int64(check.expected())
+        .int64(check.found())
+        .int64(check.rebuilt())
+        .int64(check.failed())
+        .toBytes();
   }
 
   static ShardInfo readInfo(byte[] bytes) {
-    return getInfo(ByteReader.littleEndian(bytes));
+    return read(bytes).info();
   }
 
   static List<SegmentStats> readSegments(byte[] bytes) {
-    var in = ByteReader.littleEndian(bytes);
-    var _ = getInfo(in);
-    return IntStream.range(0, in.int32()).mapToObj(_ -> getSegment(in)).toList();
+    return read(bytes).segments();
   }
 
-  private static ShardInfo getInfo(ByteReader in) {
+  private static Content read(byte[] bytes) {
+    var in = ByteReader.littleEndian(bytes);
     var status = CollectionInfo.Status.valueOf(in.text());
     long points = in.int64();
     long indexedVectors = in.int64();
@@ -52,8 +60,27 @@ final class ShardStatsCodec {
     for (int left = in.int32(); left > 0; left--) {
       indexed.put(JsonPath.of(in.text()), in.int64());
     }
-    return new ShardInfo(
-        status, null, points, indexedVectors, segments, indexed, 0, in.int64(), in.int64());
+    long vectorBytes = in.int64();
+    long payloadBytes = in.int64();
+    var stats = IntStream.range(0, in.int32()).mapToObj(_ -> getSegment(in)).toList();
+    // The summaries of 0.6.0 and earlier end here.
+    var check =
+        in.hasRemaining()
+            ? new IndexCheck(in.int64(), in.int64(), in.int64(), in.int64())
+            : IndexCheck.NONE;
+    return new Content(
+        new ShardInfo(
+            status,
+            null,
+            points,
+            indexedVectors,
+            segments,
+            indexed,
+            0,
+            vectorBytes,
+            payloadBytes,
+            check),
+        stats);
   }
 
   private static void putSegment(ByteWriter out, SegmentStats segment) {

@@ -3,6 +3,7 @@ package io.sampo.shard.actor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardSchema;
@@ -105,7 +106,8 @@ public final class RecordingEngine implements ShardEngine {
 
   @Override
   public ShardInfo info() {
-    return new ShardInfo(CollectionInfo.Status.GREEN, null, ids.size(), 0, 1, Map.of(), 0, 0, 0);
+    return new ShardInfo(
+        CollectionInfo.Status.GREEN, null, ids.size(), 0, 1, Map.of(), 0, 0, 0, IndexCheck.NONE);
   }
 
   @Override

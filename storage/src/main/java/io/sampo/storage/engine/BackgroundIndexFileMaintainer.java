@@ -14,7 +14,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -96,15 +96,18 @@ final class BackgroundIndexFileMaintainer {
     return true;
   }
 
-  /** Returns true if a sealed segment's files differ from those in the manifest. Thread-safe. */
+  /** Returns true if a sealed segment's files or check differ from the manifest's. Thread-safe. */
   static boolean hasChangedSince(Manifest manifest, ShardSearcher shard) {
-    var listed = new HashMap<Integer, Set<String>>();
-    manifest
-        .allSegments()
-        .forEach(entry -> listed.put(entry.number(), entry.files().extents().keySet()));
+    var listed = new HashMap<Integer, Manifest.SegmentEntry>();
+    manifest.allSegments().forEach(entry -> listed.put(entry.number(), entry));
     return sealed(shard).stream()
         .map(SegmentView::segment)
-        .anyMatch(segment -> !segment.files().keySet().equals(listed.get(segment.number())));
+        .anyMatch(segment -> {
+          var entry = listed.get(segment.number());
+          return entry == null
+              || !segment.files().keySet().equals(entry.files().extents().keySet())
+              || !Objects.equals(segment.settledCheck(), entry.check());
+        });
   }
 
   /**

@@ -84,7 +84,10 @@ final class InlineCopier {
     try {
       for (var copy : eligible(view)) {
         if (copy.index() == null && !isOver.getAsBoolean()) {
-          copy.build(segment.place().disk(), new GraphBuildParallelLoop(Runnable::run, 1, isOver));
+          copy.build(
+              segment.place().disk(),
+              new GraphBuildParallelLoop(Runnable::run, 1, isOver),
+              segment.place()::retire);
         }
       }
     } catch (CancellationException _) {

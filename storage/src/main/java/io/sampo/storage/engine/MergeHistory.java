@@ -86,7 +86,7 @@ final class MergeHistory {
     var segment = view.segment();
     long unindexed = 0;
     long dropped = 0;
-    boolean outdated = false;
+    boolean outdated = segment.needsRebuild();
     boolean hasGraph = false;
     var indexing = view.indexing().of(segment);
     for (int slot = 0; slot < segment.layout().slots().size(); slot++) {

@@ -4,6 +4,7 @@ import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.payload.PayloadEditor;
 import io.sampo.storage.segment.PointInTimePayloadReader;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
@@ -69,7 +70,9 @@ final class SegmentMerger {
     Stream<SegmentMergeInputGraph> reusableLinks(VectorField field, Segment output) {
       int rows = output.rowCount();
       int slot = segment.layout().slot(field);
-      return (slot < 0 ? List.<GraphIndex>of() : segment.vectors(slot).graphs())
+      return (slot < 0 || segment.settledCheck() == null
+              ? List.<GraphIndex>of()
+              : segment.vectors(slot).graphs())
           .stream()
               .filter(
                   graph -> !RowsByPayloadValueGrouper.isStale(graph, output.indexes(), payloads))
@@ -244,7 +247,9 @@ final class SegmentMerger {
   void finish(VectorIndexPolicy indexing, GraphBuildParallelLoop workers) {
     merged.checkWritten();
     if (!preservesRowNumbers) {
-      merged.indexVectors(indexing, this::reusableLinks, workers);
+      var check = merged.indexVectors(indexing, this::reusableLinks, workers);
+      boolean isRebuild = sources().stream().anyMatch(Segment::needsRebuild);
+      merged.setIndexCheck(isRebuild ? check.plus(IndexCheck.REBUILT) : check);
       SegmentChecker.of(merged).checkVectorIndexes();
       verifyIndexesOfSources(workers.cancelled());
     }

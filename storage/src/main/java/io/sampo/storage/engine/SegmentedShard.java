@@ -1,10 +1,12 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.ExpiryCutoff;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardSchema;
@@ -18,6 +20,8 @@ import io.sampo.storage.search.ShardSearcher;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
+import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.segment.VectorAudit;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
@@ -32,9 +36,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -101,6 +109,10 @@ public final class SegmentedShard implements ShardEngine {
   private final ShardCommitter committer;
   private final ShardCacheClient cache;
   private final ShardIndexMaintainer maintainer;
+
+  /** The numbers of the segments whose {@link VectorAudit} has been started. */
+  private final Set<Integer> audited = ConcurrentHashMap.newKeySet();
+
   private volatile ShardSchema schema;
 
   /** The WAL position whose number the unpublished parts of an operation have, or 0. */
@@ -161,6 +173,33 @@ public final class SegmentedShard implements ShardEngine {
         view -> SegmentPageCachePolicy.disableReadAhead(view.segment(), view.indexing()));
     cache.update();
     readInBackground(() -> cache.sealed().forEach(view -> view.segment().updates().index()));
+  }
+
+  /** Has the segments of earlier releases checked in the background, and rebuilt if they fail. */
+  private void startAudits() {
+    for (var view : state.view().segments()) {
+      var segment = view.segment();
+      if (segment.indexCheck() == null && view.bound() > 0 && audited.add(segment.number())) {
+        readInBackground(() ->
+            state.view().segments().stream()
+                .filter(now -> now.segment() == segment)
+                .forEach(this::audit));
+      }
+    }
+  }
+
+  private void audit(SegmentView view) {
+    var workers = new GraphBuildParallelLoop(Runnable::run, 1, state::isClosed);
+    try {
+      VectorAudit.run(
+          view,
+          workers,
+          found -> state.runBetweenOperations(() -> writer.repairs().reportStored(List.of(found))));
+    } catch (CancellationException _) {
+      return; // the next opening starts again
+    }
+    state.runBetweenOperations(optimizer::wake);
+    maintainer.startIfDue();
   }
 
   private void readInBackground(Runnable read) {
@@ -340,6 +379,7 @@ public final class SegmentedShard implements ShardEngine {
   public void retryIndexes() {
     settings.cache().pollInlineCopies();
     damageHandler.expireVerifications();
+    startAudits();
     maintainer.startIfDue();
   }
 
@@ -464,7 +504,11 @@ public final class SegmentedShard implements ShardEngine {
         indexed,
         view.deferred(),
         vectorBytes,
-        payloadBytes);
+        payloadBytes,
+        view.segments().stream()
+            .map(one -> one.segment().indexCheck())
+            .filter(Objects::nonNull)
+            .reduce(IndexCheck.NONE, IndexCheck::plus));
   }
 
   @Override

@@ -89,7 +89,7 @@ final class ShardOpener {
         reportRebuild(settings, e.failure());
       }
     }
-    writer.repairs().reportOpening(repairs);
+    writer.repairs().reportStored(repairs);
     try {
       store(writer, flush, !intact.equals(stored));
     } catch (RuntimeException e) {

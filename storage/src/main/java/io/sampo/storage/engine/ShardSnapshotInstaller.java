@@ -128,7 +128,8 @@ public final class ShardSnapshotInstaller {
               segment.vectors(),
               segment.files(),
               segment.counts(),
-              segment.modifierChanged()));
+              segment.modifierChanged(),
+              segment.check()));
     }
     return renumbered;
   }

@@ -495,7 +495,9 @@ final class ShardWriter {
               segment.order().isSorted(),
               segment.layout().slots(),
               SegmentFiles.of(files),
-              segment.vectorCounts()));
+              segment.vectorCounts(),
+              false,
+              segment.settledCheck()));
     }
     return entries;
   }

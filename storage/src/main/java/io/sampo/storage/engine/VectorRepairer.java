@@ -6,6 +6,7 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.shard.VectorRepair;
 import io.sampo.storage.shard.VectorRepair.Outcome;
 import io.sampo.storage.vector.SparseDamage;
+import io.sampo.storage.vector.VectorLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Repairs the damaged sparse vectors that reach a shard in writes, and reports those and the
  * repairs of its files. They come from peers, logs and archives of 0.2.0 and 0.3.0, and rejecting
- * them would stop replication. Not thread-safe.
+ * them would stop replication. For the same reason it only reports vectors that are not finite. Not
+ * thread-safe.
  */
 final class VectorRepairer {
   private static final Logger LOG = LoggerFactory.getLogger(VectorRepairer.class);
@@ -31,7 +33,7 @@ final class VectorRepairer {
   private final List<Consumer<VectorRepair>> listeners = new ArrayList<>();
 
   /** The repairs of opening the shard, which happen before there is a listener. */
-  private List<VectorRepair> ofFiles = List.of();
+  private final List<VectorRepair> ofFiles = new ArrayList<>();
 
   private record Kind(String vector, Outcome outcome) {}
 
@@ -58,6 +60,9 @@ final class VectorRepairer {
    * they look, because a client may have sent them.
    */
   @Nullable VectorValue storable(PointId id, String name, VectorValue value) {
+    if (!VectorLimits.isFinite(value)) {
+      pending.computeIfAbsent(new Kind(name, Outcome.NOT_FINITE), _ -> new ArrayList<>()).add(id);
+    }
     return value instanceof VectorValue.Sparse sparse && !SparseDamage.isOrdered(sparse)
         ? recover(id, name, sparse)
         : value;
@@ -70,10 +75,15 @@ final class VectorRepairer {
     return value;
   }
 
-  /** Logs the repairs that opening has made to the files, and keeps them for the first listener. */
-  void reportOpening(List<VectorRepair> repairs) {
+  /**
+   * Logs what was found in the files, and passes it to the listeners, or keeps it for the first.
+   */
+  void reportStored(List<VectorRepair> repairs) {
     repairs.forEach(this::log);
-    ofFiles = repairs;
+    if (listeners.isEmpty()) {
+      ofFiles.addAll(repairs);
+    }
+    listeners.forEach(repairs::forEach);
   }
 
   /** Logs the repairs of an operation, and passes them to the listeners. */
@@ -89,7 +99,7 @@ final class VectorRepairer {
   void listen(Consumer<VectorRepair> repairs) {
     listeners.add(repairs);
     ofFiles.forEach(repairs);
-    ofFiles = List.of();
+    ofFiles.clear();
   }
 
   private void log(VectorRepair repair) {
@@ -97,7 +107,7 @@ final class VectorRepairer {
         .gather(Gatherers.windowFixed(POINTS_PER_LINE))
         .forEach(line ->
             LOG.warn(
-                "{}: the sparse vector `{}` of these points {}: {}",
+                "{}: the vector `{}` of these points {}: {}",
                 folder,
                 repair.vector(),
                 repair.outcome().description(),

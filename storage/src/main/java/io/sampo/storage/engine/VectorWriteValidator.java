@@ -1,5 +1,6 @@
 package io.sampo.storage.engine;
 
+import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
@@ -45,6 +46,17 @@ public final class VectorWriteValidator {
    */
   public void check(Map<String, VectorValue> vectors) {
     vectors.forEach((name, value) -> schema.require(name).checkWritten(value));
+  }
+
+  /** Validates the vectors of a client's point, which must also be finite. */
+  public void check(PointId id, Map<String, VectorValue> vectors) {
+    check(vectors);
+    vectors.forEach((name, value) ->
+        schema
+            .require(name)
+            .checkFinite(
+                value,
+                () -> "Vector " + (name.isEmpty() ? "" : "'" + name + "' ") + "of point " + id));
   }
 
   /** Rejects vector names that are not in the schema. */

@@ -21,7 +21,8 @@ public record CollectionInfo(
     CollectionConfig config,
     Map<JsonPath, IndexInfo> payloadSchema,
     long updateQueueLength,
-    long deferredPoints) {
+    long deferredPoints,
+    IndexCheck indexCheck) {
 
   public CollectionInfo withPoints(long counted) {
     return new CollectionInfo(
@@ -33,7 +34,8 @@ public record CollectionInfo(
         config,
         payloadSchema,
         updateQueueLength,
-        deferredPoints);
+        deferredPoints,
+        indexCheck);
   }
 
   /** Returns the info of a collection with a replica that still lacks a change. */
@@ -47,7 +49,8 @@ public record CollectionInfo(
         config,
         payloadSchema,
         updateQueueLength,
-        deferredPoints);
+        deferredPoints,
+        indexCheck);
   }
 
   /** Returns true if {@code prevent_unoptimized} is on, which hides points until indexed. */

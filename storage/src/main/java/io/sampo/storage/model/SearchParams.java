@@ -28,6 +28,10 @@ public record SearchParams(
     return new SearchParams(ef, exact, indexedOnly, quantization, acorn, idfCorpus, maxSparseDims);
   }
 
+  public SearchParams asExact() {
+    return new SearchParams(hnswEf, true, indexedOnly, quantization, acorn, idfCorpus, null);
+  }
+
   /** Controls how a search uses quantized vectors. */
   public record Quantization(
       boolean ignore, @Nullable Boolean rescore, @Nullable Double oversampling) {}

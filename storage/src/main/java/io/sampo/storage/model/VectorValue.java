@@ -4,6 +4,16 @@ import java.util.Arrays;
 
 /** A vector as exchanged with clients. The arrays are shared and must not be modified. */
 public sealed interface VectorValue {
+  /** Returns the components of all dense vectors, or the weights of a sparse one. */
+  default float[] numbers() {
+    return switch (this) {
+      case Dense(var values) -> values;
+      case Sparse(var _, var values) -> values;
+      case Multi(var flat, var _) -> flat;
+      case Pending pending -> throw pending.unresolved();
+    };
+  }
+
   record Dense(float[] values) implements VectorValue {
     @Override
     public boolean equals(Object other) {

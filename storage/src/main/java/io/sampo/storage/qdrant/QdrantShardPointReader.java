@@ -2,7 +2,6 @@ package io.sampo.storage.qdrant;
 
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
-import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.qdrant.PointIdLocationTable.Mention;
 import io.sampo.storage.qdrant.segment.PointIdMappingListener;
 import io.sampo.storage.qdrant.segment.QdrantSegmentMetadata;
@@ -144,7 +143,6 @@ public final class QdrantShardPointReader implements AutoCloseable {
       while (point.isEmpty() && at < table.size()) {
         point = resolve(table.id(at));
       }
-      point.ifPresent(this::requireNumbers);
       return point;
     }
 
@@ -216,24 +214,6 @@ public final class QdrantShardPointReader implements AutoCloseable {
 
     private int nextSource(PointId id) {
       return at < table.size() && table.id(at).equals(id) ? table.get(at).source() : END;
-    }
-
-    private void requireNumbers(Point point) {
-      for (var vector : point.vectors().values()) {
-        var values =
-            switch (vector) {
-              case VectorValue.Dense dense -> dense.values();
-              case VectorValue.Pending pending -> throw pending.unresolved();
-              case VectorValue.Multi multi -> multi.flat();
-              case VectorValue.Sparse sparse -> sparse.values();
-            };
-        for (float value : values) {
-          if (Float.isNaN(value)) {
-            throw UnreadableQdrantDataException.damaged(
-                path, "a vector of point " + point.id() + " has NaN");
-          }
-        }
-      }
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.storage.quantization;
 
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.vector.VectorLimits;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -63,6 +64,12 @@ public final class BinaryQuantizedBlockEncoder {
    */
   public void put(MemorySegment block, long offset, int place, float[] middle, float[] vector) {
     kernels.encode(middle, vector, block, offset + BITS, place, sums);
+    if (!VectorLimits.isIndexable(sums[0])) {
+      // Its estimate says nothing, but must be a number, because scans take a block's maximum.
+      block.set(FLOAT, offset + 4L * place, 0);
+      block.set(FLOAT, offset + TIMES + 4L * place, 0);
+      return;
+    }
     // Σ r², Σ |r|, base · r, base · signs, where r is the residual
     float times = sums[1] > 0 ? sums[0] / sums[1] : 0;
     boolean isEuclid = space.isEuclid();
@@ -80,6 +87,10 @@ public final class BinaryQuantizedBlockEncoder {
    */
   void putError(MemorySegment errors, long offset, int place, int size) {
     float squares = sums[0];
+    if (!VectorLimits.isIndexable(squares)) {
+      errors.set(FLOAT, offset + 4L * place, Float.MAX_VALUE);
+      return;
+    }
     float spread = sums[1] > 0 ? squares * size / (sums[1] * sums[1]) - 1 : 0;
     var error = (float) Math.sqrt(squares * Math.max(spread, 0) / (size - 1));
     errors.set(FLOAT, offset + 4L * place, space.isEuclid() ? 2 * error : error);

@@ -1,6 +1,7 @@
 package io.sampo.storage.quantization;
 
 import io.sampo.storage.schema.Distance;
+import io.sampo.storage.vector.VectorLimits;
 
 /**
  * The coordinate space in which vectors are quantized and queried. Immutable.
@@ -42,7 +43,7 @@ public final class PreQuantizationVectorTransform {
     this.centroid = centroid;
     this.isCentred = isCentred;
     this.maxLength = maxLength;
-    centroidSquared = QuantizationTrainingSample.squaredLength(centroid);
+    centroidSquared = VectorLimits.squaredLength(centroid);
     rotation = new RandomRotation(centroid.length);
     rotatedMiddle = new float[rotation.size()];
     rotation.apply(centroid, rotatedMiddle, new float[rotation.size()]);
@@ -54,8 +55,7 @@ public final class PreQuantizationVectorTransform {
       Distance distance, QuantizationTrainingSample sample, float maxLength) {
     var centroid = sample.centroid();
     boolean isFar =
-        Math.sqrt(QuantizationTrainingSample.squaredLength(centroid))
-            > MAX_OFFSET * sample.radius(centroid);
+        Math.sqrt(VectorLimits.squaredLength(centroid)) > MAX_OFFSET * sample.radius(centroid);
     return new PreQuantizationVectorTransform(distance, centroid, isFar, maxLength);
   }
 

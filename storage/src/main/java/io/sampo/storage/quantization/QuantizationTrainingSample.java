@@ -1,14 +1,22 @@
 package io.sampo.storage.quantization;
 
+import io.sampo.storage.vector.VectorLimits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 
-/** A non-empty sample of a segment's vectors, for estimating their centroid and spread. */
+/**
+ * A non-empty sample of a segment's vectors, for estimating their centroid and spread. It keeps
+ * only {@linkplain VectorLimits indexable} ones, or else the zero vector.
+ */
 public record QuantizationTrainingSample(List<float[]> vectors) {
   /** Maximum rounds of outlier removal when estimating the centroid. */
   private static final int MAX_TRIMMINGS = 4;
+
+  /** A vector that is this many times longer than nearly all others must not set their scale. */
+  private static final double OUTLIER_LENGTH_RATIO = 16;
 
   private static final int MAX_VECTORS = 512;
 
@@ -16,7 +24,8 @@ public record QuantizationTrainingSample(List<float[]> vectors) {
   private static final int MAX_NUMBERS = 1 << 20;
 
   public QuantizationTrainingSample {
-    vectors = List.copyOf(vectors);
+    var indexable = vectors.stream().filter(VectorLimits::isIndexable).toList();
+    vectors = indexable.isEmpty() ? List.of(new float[vectors.getFirst().length]) : indexable;
   }
 
   /** Samples the vectors with indexes below {@code count}, which is at least 1. */
@@ -62,13 +71,19 @@ public record QuantizationTrainingSample(List<float[]> vectors) {
     return median(distances(centre));
   }
 
+  /** Returns the length of the longest sampled vector that is no outlier. */
   public float maxLength() {
-    return (float)
-        Math.sqrt(
-            vectors.stream()
-                .mapToDouble(QuantizationTrainingSample::squaredLength)
-                .max()
-                .orElseThrow());
+    return maxLength(lengths());
+  }
+
+  /** Returns the largest of these lengths that is no outlier beside the sample. */
+  public float maxLength(DoubleStream lengths) {
+    double bound = VectorLimits.outlierBound(lengths(), OUTLIER_LENGTH_RATIO);
+    return (float) lengths.filter(length -> length <= bound).max().orElse(0);
+  }
+
+  private DoubleStream lengths() {
+    return vectors.stream().mapToDouble(VectorLimits::squaredLength).map(Math::sqrt);
   }
 
   public static double distance(float[] a, float[] b) {
@@ -78,14 +93,6 @@ public record QuantizationTrainingSample(List<float[]> vectors) {
       squares += gap * gap;
     }
     return Math.sqrt(squares);
-  }
-
-  static double squaredLength(float[] vector) {
-    double squares = 0;
-    for (double number : vector) {
-      squares += number * number;
-    }
-    return squares;
   }
 
   private double[] distances(float[] centre) {

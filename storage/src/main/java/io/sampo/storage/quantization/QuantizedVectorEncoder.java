@@ -1,5 +1,6 @@
 package io.sampo.storage.quantization;
 
+import io.sampo.storage.vector.VectorLimits;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -58,13 +59,19 @@ final class QuantizedVectorEncoder {
 
   /**
    * Quantizes a rotated vector into {@code memory}, and returns the factor that scales the stored
-   * integers in score estimates.
+   * integers in score estimates. A vector that is not indexable gets the lowest estimate, and the
+   * factor NaN, with which its error bounds rule nothing out.
    */
   float put(MemorySegment memory, long offset, float[] vector) {
     float squares = 0;
     for (int i = 0; i < centroid.length; i++) {
       float gap = vector[i] - centroid[i];
       squares += gap * gap;
+    }
+    if (!VectorLimits.isIndexable(squares)) {
+      memory.set(FLOAT, offset + ADD, BinaryQuantizedBlockEncoder.NOTHING);
+      memory.set(FLOAT, offset + TIMES, 0);
+      return Float.NaN;
     }
     var perStep = 0.5f / (half(bits) * (float) Math.sqrt(squares / centroid.length));
     int most = (1 << bits) - 1;

@@ -1,5 +1,7 @@
 package io.sampo.storage.quantization;
 
+import io.sampo.storage.vector.VectorLimits;
+
 /**
  * Computes a guaranteed upper bound on a row's similarity to one query. By Cauchy-Schwarz,
  * quantizing either vector changes the dot product by at most that vector's quantization error
@@ -53,7 +55,7 @@ public final class SimilarityUpperBoundCalculator {
   }
 
   private static float length(float[] vector) {
-    return (float) Math.sqrt(QuantizationTrainingSample.squaredLength(vector));
+    return (float) Math.sqrt(VectorLimits.squaredLength(vector));
   }
 
   public float upperBound(int row) {

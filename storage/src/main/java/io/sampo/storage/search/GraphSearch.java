@@ -162,8 +162,9 @@ public final class GraphSearch implements SegmentSearchStrategy {
         || (params.accepted() < MIN_INLINE_ACCEPTED && !rejectsFew())) {
       return graph;
     }
-    if (graph.linked() / query.search().fraction() >= InlineCopy.MIN_SEARCHED_ROWS) {
-      graph.inlineCopy().countSearch();
+    if (graph.linked() / query.search().fraction() >= InlineCopy.MIN_SEARCHED_ROWS
+        && query.field().isPlain()) {
+      graph.inlineCopy().countSearch(query.dense());
     }
     var copy = graph.inlineCopy().index();
     isInline = copy != null && graph.cold().cached(view.segment().cache()).hasInlineCopy();

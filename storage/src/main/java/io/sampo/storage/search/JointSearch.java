@@ -118,8 +118,7 @@ final class JointSearch implements ParallelTopKSearch.Position {
     }
     var scores = Arrays.copyOf(best, best.length + hits.size());
     for (int i = 0; i < hits.size(); i++) {
-      float score = hits.score(i);
-      scores[best.length + i] = Float.isNaN(score) ? Float.NEGATIVE_INFINITY : score;
+      scores[best.length + i] = hits.score(i);
     }
     Arrays.sort(scores);
     best = Arrays.copyOfRange(scores, Math.max(0, scores.length - limit), scores.length);

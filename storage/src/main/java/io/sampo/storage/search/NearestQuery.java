@@ -8,6 +8,7 @@ import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
+import io.sampo.storage.vector.VectorLimits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,10 +28,13 @@ public record NearestQuery(
   public static NearestQuery of(
       VectorField field, ShardVectorSearchRequest search, Deadline deadline) {
     field.checkQueried(search.query());
+    var vector = field.toQuery(search.query());
+    // The estimates of an index would overflow, even where the scores do not.
+    boolean needsScan = field.size() > 0 && !VectorLimits.isIndexable(vector.numbers());
     return new NearestQuery(
         field,
-        search,
-        field.toQuery(search.query()),
+        needsScan ? search.withParams(search.params().asExact()) : search,
+        vector,
         minScore(field.distance(), search.scoreThreshold()),
         deadline);
   }

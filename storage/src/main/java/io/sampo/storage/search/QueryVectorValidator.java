@@ -20,10 +20,13 @@ public final class QueryVectorValidator {
   /**
    * Validates a query vector.
    *
-   * @throws RejectedException for an unknown name, or a wrong vector type or dimension
+   * @throws RejectedException for an unknown name, a wrong vector type or dimension, or a number
+   *     that is not finite
    */
   public void check(String using, VectorValue value) {
-    schema.require(using).checkQueried(value);
+    var field = schema.require(using);
+    field.checkQueried(value);
+    field.checkFinite(value, () -> "The query vector");
   }
 
   /** Returns the named vector's metric, or the dot product for sparse vectors and unknown names. */

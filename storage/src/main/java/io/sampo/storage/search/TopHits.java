@@ -86,9 +86,9 @@ final class TopHits {
     return rows[index];
   }
 
-  /** Adds a row if it is among the best so far. NaN ranks highest. */
+  /** Adds a row if it is among the best so far. A score that is not finite is no hit. */
   void offer(float score, int segment, int row) {
-    if (score < floor) {
+    if (score < floor || !Float.isFinite(score)) {
       return;
     }
     if (size < limit) {

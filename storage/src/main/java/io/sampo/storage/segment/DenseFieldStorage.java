@@ -4,6 +4,7 @@ import io.sampo.storage.index.graph.GraphBuildParallelLoop;
 import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.field.VectorField;
@@ -132,12 +133,12 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  void buildIndex(
+  IndexCheck buildIndex(
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rowsWithVector,
       List<SegmentMergeInputGraph> known,
       GraphBuildParallelLoop workers) {
-    graphs.build(place, indexing, sealed(), bytes(), rowsWithVector, known, workers);
+    return graphs.build(place, indexing, sealed(), bytes(), rowsWithVector, known, workers);
   }
 }

@@ -1,5 +1,6 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.field.VectorField;
@@ -7,6 +8,7 @@ import io.sampo.storage.segment.field.VectorSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commit point of a shard: lists its files as of a flush. Unlisted files are garbage.
@@ -84,7 +86,8 @@ public record Manifest(
                     entry.vectors,
                     files,
                     entry.counts,
-                    entry.modifierChanged)
+                    entry.modifierChanged,
+                    entry.check)
                 : entry;
     return new Manifest(
         operation,
@@ -137,6 +140,8 @@ public record Manifest(
    * @param counts the vector count of each slot; empty if the rows have to be counted
    * @param modifierChanged true if 0.2.0 or 0.3.0 created the segment before the modifier of one of
    *     its sparse vectors changed
+   * @param check the result of checking its vector indexes, or {@code null} if that is yet to be
+   *     done
    */
   public record SegmentEntry(
       int number,
@@ -145,7 +150,8 @@ public record Manifest(
       List<VectorField> vectors,
       SegmentFiles files,
       List<VectorCount> counts,
-      boolean modifierChanged) {
+      boolean modifierChanged,
+      @Nullable IndexCheck check) {
     public SegmentEntry {
       counts = List.copyOf(counts);
       vectors = List.copyOf(vectors);
@@ -163,7 +169,7 @@ public record Manifest(
         List<VectorField> vectors,
         SegmentFiles files,
         List<VectorCount> counts) {
-      this(number, sealed, sorted, vectors, files, counts, false);
+      this(number, sealed, sorted, vectors, files, counts, false, null);
     }
 
     /**

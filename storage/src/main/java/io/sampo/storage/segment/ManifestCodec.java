@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.storage.hash.Crc32c;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.operation.OperationCodec;
 import io.sampo.storage.payload.Payloads;
@@ -111,6 +112,15 @@ public final class ManifestCodec {
       writeCounts(segment.counts(), json);
       if (segment.modifierChanged()) {
         json.writeBooleanField("modifier_changed", true);
+      }
+      var check = segment.check();
+      if (check != null) {
+        json.writeObjectFieldStart("index_check");
+        json.writeNumberField("expected", check.expected());
+        json.writeNumberField("found", check.found());
+        json.writeNumberField("rebuilt", check.rebuilt());
+        json.writeNumberField("failed", check.failed());
+        json.writeEndObject();
       }
       json.writeObjectFieldStart("files");
       for (var file : segment.files().extents().entrySet()) {
@@ -310,7 +320,18 @@ public final class ManifestCodec {
         members.values.containsKey("vector_counts")
             ? members.list("vector_counts").stream().map(count -> count(Members.of(count))).toList()
             : List.of(),
-        members.values.containsKey("modifier_changed") || hasOtherModifier(members, shard));
+        members.values.containsKey("modifier_changed") || hasOtherModifier(members, shard),
+        members.values.containsKey("index_check")
+            ? check(Members.of(members.require("index_check")))
+            : null);
+  }
+
+  private static IndexCheck check(Members members) {
+    return new IndexCheck(
+        members.number("expected"),
+        members.number("found"),
+        members.number("rebuilt"),
+        members.number("failed"));
   }
 
   /** Only the manifests of 0.6.0 and earlier name the modifiers of sparse vectors. */

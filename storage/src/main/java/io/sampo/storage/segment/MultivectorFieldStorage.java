@@ -5,6 +5,7 @@ import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.quantization.QuantizedVectorFile;
@@ -17,6 +18,7 @@ import io.sampo.storage.vector.DenseVectorEncoding;
 import io.sampo.storage.vector.MaxSim;
 import io.sampo.storage.vector.MultivectorMeanPooling;
 import io.sampo.storage.vector.VariableLengthRows;
+import io.sampo.storage.vector.VectorLimits;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
@@ -175,23 +177,25 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  void buildIndex(
+  IndexCheck buildIndex(
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rows,
       List<SegmentMergeInputGraph> known,
       GraphBuildParallelLoop workers) {
-    if (indexing.graphFor(field(), bytes()) != null) {
-      var file =
-          AppendFile.create(
-              place.disk(), place.file(SegmentFiles.means(field())), place.vectorChunkBytes());
-      means = file;
-      writeMeans(file, workers);
-      graphs.build(place, indexing, rows(file), bytes(), rows, known, workers);
-      if (graph() != null && bits(indexing) > 0) {
-        quantize(place, bits(indexing), workers);
-      }
+    if (indexing.graphFor(field(), bytes()) == null) {
+      return IndexCheck.NONE;
     }
+    var file =
+        AppendFile.create(
+            place.disk(), place.file(SegmentFiles.means(field())), place.vectorChunkBytes());
+    means = file;
+    writeMeans(file, workers);
+    var check = graphs.build(place, indexing, rows(file), bytes(), rows, known, workers);
+    if (graph() != null && bits(indexing) > 0) {
+      quantize(place, bits(indexing), workers);
+    }
+    return check;
   }
 
   @Override
@@ -260,6 +264,10 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     for (int i = 0; i * dimension < flat.length; i++) {
       System.arraycopy(vector(first + i), 0, flat, i * dimension, dimension);
     }
-    return MultivectorMeanPooling.of(flat, dimension, field().distance());
+    var mean = MultivectorMeanPooling.of(flat, dimension, field().distance());
+    if (!VectorLimits.isIndexable(flat)) {
+      Arrays.fill(mean, Float.NaN); // a normalized mean would let the point into the graph
+    }
+    return mean;
   }
 }

@@ -7,6 +7,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.memory.CachedFiles;
 import io.sampo.storage.memory.MappedFilePrefetcher;
 import io.sampo.storage.memory.PageCacheControl;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
@@ -66,6 +67,7 @@ public final class Segment {
   private final DeletedBytesCounter deadBytes = new DeletedBytesCounter();
   private final CachedFiles cache = new CachedFiles();
   private volatile boolean sealed;
+  private volatile @Nullable IndexCheck indexCheck = IndexCheck.NONE;
   private final Reservation memory;
   private final AtomicLong footprintBytes = new AtomicLong();
   private final AtomicLong idTableBytes = new AtomicLong();
@@ -176,6 +178,7 @@ public final class Segment {
 
   private void load(Manifest.SegmentEntry entry) {
     var files = entry.files();
+    indexCheck = entry.check();
     openIds(files);
     updates.open(files);
     for (int slot = 0; slot < vectors.size(); slot++) {
@@ -381,21 +384,53 @@ public final class Segment {
   }
 
   /**
-   * Builds the vector indexes of a sealed segment that is not yet published.
+   * Builds and checks the vector indexes of a sealed segment that is not yet published.
    *
    * @param known returns the source segments' graphs for a field, whose links may be reused
    * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
-  public void indexVectors(
+  public IndexCheck indexVectors(
       VectorIndexPolicy indexing,
       Function<VectorField, List<SegmentMergeInputGraph>> known,
       GraphBuildParallelLoop workers) {
-    for (int i = 0; i < vectors.size(); i++) {
-      int slot = i;
-      var with = IntStream.range(0, rowCount).filter(row -> rows.hasVector(row, slot)).toArray();
+    var sum = IndexCheck.NONE;
+    for (int slot = 0; slot < vectors.size(); slot++) {
       var field = layout.slots().get(slot);
-      vectors.get(slot).buildIndex(place, indexing.of(this), with, known.apply(field), workers);
+      sum =
+          sum.plus(
+              vectors(slot)
+                  .buildIndex(
+                      place,
+                      indexing.of(this),
+                      rowsWith(slot, rowCount),
+                      known.apply(field),
+                      workers));
     }
+    return sum;
+  }
+
+  int[] rowsWith(int slot, int bound) {
+    return IntStream.range(0, bound).filter(row -> rows.hasVector(row, slot)).toArray();
+  }
+
+  /** Returns how the vector indexes did, or {@code null} until the {@link VectorAudit} has run. */
+  public @Nullable IndexCheck indexCheck() {
+    return indexCheck;
+  }
+
+  public void setIndexCheck(IndexCheck check) {
+    indexCheck = check;
+  }
+
+  /** Returns the check unless it has failed or is yet to run, in which case an opening runs it. */
+  public @Nullable IndexCheck settledCheck() {
+    var check = indexCheck;
+    return check == null || check.needsRebuild() ? null : check;
+  }
+
+  public boolean needsRebuild() {
+    var check = indexCheck;
+    return check != null && check.needsRebuild();
   }
 
   /** Returns, for each vector field, how many rows have that vector. Writer thread only. */

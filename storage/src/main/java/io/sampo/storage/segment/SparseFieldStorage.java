@@ -9,6 +9,7 @@ import io.sampo.storage.index.sparse.PostingsWriter;
 import io.sampo.storage.index.sparse.WeightEncoding;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
@@ -224,7 +225,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   @Override
-  void buildIndex(
+  IndexCheck buildIndex(
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rowsWithVector,
@@ -236,6 +237,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
       int bound = rowsWithVector[rowsWithVector.length - 1] + 1;
       file = PostingsWriter.write(place.disk(), path, rows, bound, encoding, memory);
     }
+    return IndexCheck.NONE;
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.memory.PageCacheControl;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.schema.VectorShape;
@@ -169,13 +170,13 @@ public abstract sealed class VectorFieldStorage
   abstract void openIndex(SegmentIo place, SegmentFiles files);
 
   /**
-   * Builds the index of a sealed segment that is not yet published.
+   * Builds and checks the index of a sealed segment that is not yet published.
    *
    * @param rows the rows that have the vector
    * @param known the source segments' graphs, whose links may be reused
    * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
-  abstract void buildIndex(
+  abstract IndexCheck buildIndex(
       SegmentIo place,
       VectorIndexPolicy indexing,
       int[] rows,

@@ -1,6 +1,7 @@
 package io.sampo.storage.shard;
 
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,8 @@ public record ShardInfo(
     Map<JsonPath, Long> indexedPoints,
     long deferred,
     long vectorBytes,
-    long payloadBytes) {
+    long payloadBytes,
+    IndexCheck indexCheck) {
 
   public ShardStatusAndSize summary() {
     return new ShardStatusAndSize(status, points, vectorBytes + payloadBytes);

@@ -3,7 +3,7 @@ package io.sampo.storage.shard;
 import io.sampo.storage.model.PointId;
 import java.util.List;
 
-/** What a shard has done about the values of a sparse vector that 0.2.0 or 0.3.0 damaged. */
+/** What a shard has done about values of a vector that an earlier release damaged or let in. */
 public record VectorRepair(String vector, Outcome outcome, List<PointId> points) {
   public VectorRepair {
     points = List.copyOf(points);
@@ -15,7 +15,10 @@ public record VectorRepair(String vector, Outcome outcome, List<PointId> points)
     /** What was last written is unknown, so the point no longer has the vector. */
     REMOVED("was damaged by an earlier release beyond repair, and is removed"),
     /** The last write either repeated the value or deleted it without effect. The value stays. */
-    DOUBTFUL("is kept, but an earlier release may have ignored its deletion");
+    DOUBTFUL("is kept, but an earlier release may have ignored its deletion"),
+
+    /** The value has NaN or an infinity. It stays, so that replicas agree, but is never a hit. */
+    NOT_FINITE("has a number that is not finite, so searches do not find it");
 
     private final String description;
 

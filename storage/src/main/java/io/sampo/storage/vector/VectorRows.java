@@ -79,6 +79,17 @@ public record VectorRows(
     kernels().gatherScattered(distance, query, memory, chosen, count, scores);
   }
 
+  /** Scores one row against several preprocessed queries. */
+  public void scoreAll(float[][] queries, int row, float[] scores) {
+    kernels().scoreAll(distance, queries, memory, offset(row), scores);
+  }
+
+  /** Returns true if a graph can link the row; see {@link VectorLimits}. */
+  public boolean isIndexable(int row) {
+    return VectorLimits.isIndexable(
+        kernels().between(Distance.DOT, memory, offset(row), offset(row), dimension));
+  }
+
   /** Returns the similarity of two rows. */
   public float between(int row, int other) {
     return kernels().between(distance, memory, offset(row), offset(other), dimension);

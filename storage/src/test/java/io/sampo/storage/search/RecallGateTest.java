@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RecallGateTest {
   private static final int POINTS = 1_200;
   private static final int EF = 32;
+  private static final int DEFAULT_EF = 64;
+  private static final int DRIFT_QUERIES = 200;
+  private static final double MAX_DRIFT_LOSS = 0.01;
   private static final double MIN_RECALL = 0.95;
   private static final double MIN_QUANTIZED_RECALL = 0.9;
   private static final SearchParams EXACT = new SearchParams(null, true, false, null, null, null);
@@ -169,6 +172,61 @@ class RecallGateTest {
   void bulkInsertedVectorsAreFoundInMoreDistributions(
       VectorDistribution data, Distance metric, int dimension) {
     bulkInsertedVectorsAreFound(data, metric, dimension);
+  }
+
+  /**
+   * The late points arrive in equal steps. Small steps join the graph by a consolidation, and large
+   * ones by an ordinary merge. A vacuum follows.
+   */
+  @ParameterizedTest
+  @CsvSource({"NEW_TOPIC, COSINE, 3000, 60, 1", "LATE_TENANTS, EUCLID, 2000, 300, 5"})
+  void latePointsAreFoundAsInAFreshGraph(
+      Drift drift, Distance metric, int early, int late, int steps) {
+    var params = VectorParams.of(64, metric);
+    var values = drift.draw(params.size(), early, late, DRIFT_QUERIES);
+    try (var grown = new RecallHarness(folder.resolve("grown"), params, values, early + late)) {
+      grown.fill(0, early);
+      grown.index(null);
+      long rebuilds = 0;
+      for (int step = 0; step < steps; step++) {
+        grown.fill(early + step * late / steps, early + (step + 1) * late / steps);
+        grown.consolidate();
+        rebuilds += grown.engine().engine().info().indexCheck().rebuilt();
+      }
+      assertThat(rebuilds)
+          .as("rebuilds, which would hide a poor merge")
+          .isLessThanOrEqualTo(steps / 10);
+      for (boolean isVacuumed : List.of(false, true)) {
+        try (var fresh =
+            new RecallHarness(folder.resolve("fresh" + isVacuumed), params, values, early + late)) {
+          fresh.fill();
+          if (isVacuumed) {
+            List.of(grown, fresh).forEach(rig -> rig.delete(3, 0));
+          }
+          List.of(grown, fresh).forEach(rig -> rig.index(null));
+          double least = fresh.graphRecall(DEFAULT_EF, 1) - MAX_DRIFT_LOSS;
+          require(isVacuumed ? "vacuumed" : "merged", grown.graphRecall(DEFAULT_EF, 1), least);
+        }
+      }
+    }
+  }
+
+  static Stream<Arguments> driftsAndMetrics() {
+    return Stream.of(Distance.values())
+        .flatMap(metric ->
+            Stream.of(
+                Arguments.of(Drift.NEW_TOPIC, metric, 20_000, 400, 1),
+                Arguments.of(Drift.NEW_TOPIC, metric, 9_000, 9_000, 1),
+                Arguments.of(Drift.LATE_TENANTS, metric, 10_000, 1_000, 10),
+                Arguments.of(Drift.SORTED, metric, 4_000, 6_000, 10)));
+  }
+
+  @ParameterizedTest
+  @Tag("long")
+  @MethodSource("driftsAndMetrics")
+  void latePointsAreFoundWithEveryDriftAndMetric(
+      Drift drift, Distance metric, int early, int late, int steps) {
+    latePointsAreFoundAsInAFreshGraph(drift, metric, early, late, steps);
   }
 
   private void checkWithoutQuantization(RecallHarness rig) {

@@ -77,17 +77,14 @@ public final class RecallHarness implements AutoCloseable {
       VectorParams params,
       int count,
       int queryCount) {
+    this(folder, params, draw(distribution, params, count, queryCount), count);
+  }
+
+  /** Opens a shard for the first {@code count} of these values. The others are the queries. */
+  public RecallHarness(Path folder, VectorParams params, List<float[][]> values, int count) {
     this.params = params;
-    var random = new Random(7);
-    int size = params.size();
-    points =
-        Stream.generate(() -> vectors(() -> distribution.point(random, size)))
-            .limit(count)
-            .toList();
-    queries =
-        Stream.generate(() -> vectors(() -> distribution.query(random, size)))
-            .limit(queryCount)
-            .toList();
+    points = values.subList(0, count);
+    queries = values.subList(count, values.size());
     truth =
         queries.stream()
             .map(query ->
@@ -98,8 +95,19 @@ public final class RecallHarness implements AutoCloseable {
     rig = new EngineHarness(folder, config(0, null), LocalDisk.INSTANCE, 1 << 24);
   }
 
-  private float[][] vectors(Supplier<float[]> next) {
-    return Stream.generate(next).limit(isMulti() ? 3 : 1).toArray(float[][]::new);
+  /** Returns the points, followed by the queries. */
+  public static List<float[][]> draw(
+      VectorDistribution data, VectorParams params, int points, int queries) {
+    var random = new Random(7);
+    var values = new ArrayList<float[][]>();
+    for (int i = 0; i < points + queries; i++) {
+      Supplier<float[]> next =
+          i < points
+              ? () -> data.point(random, params.size())
+              : () -> data.query(random, params.size());
+      values.add(Stream.generate(next).limit(params.multivector() ? 3 : 1).toArray(float[][]::new));
+    }
+    return values;
   }
 
   private boolean isMulti() {
@@ -138,6 +146,15 @@ public final class RecallHarness implements AutoCloseable {
     rig.runBackground();
   }
 
+  /** Merges all segments, as the searches of a busy shard do. */
+  public void consolidate() {
+    rig.runBackground();
+    var oldest = rig.engine().view().segments().getFirst().segment();
+    IntStream.range(0, 2_000_000).forEach(_ -> oldest.cache().countSearch());
+    rig.engine().retryIndexes();
+    rig.runBackground();
+  }
+
   /** Deletes every {@code step}th point, and the {@code nearest} ones to each query. */
   void delete(int step, int nearest) {
     IntStream.range(0, points.size()).filter(id -> id % step == 0).forEach(deleted::set);
@@ -148,6 +165,12 @@ public final class RecallHarness implements AutoCloseable {
           .limit(nearest)
           .forEach(deleted::set);
     }
+    deleteIds(List.of());
+  }
+
+  /** Deletes these points. Their rows stay in the graph until a vacuum. */
+  void deleteIds(List<Integer> ids) {
+    ids.forEach(deleted::set);
     rig.apply(
         new UpdateOperation.DeletePoints(
             deleted.stream().<PointId>mapToObj(PointId::num).toList()));
@@ -156,7 +179,8 @@ public final class RecallHarness implements AutoCloseable {
   /** Returns the segment that holds the points. */
   public SegmentView segment() {
     return rig.engine().view().seen().stream()
-        .filter(view -> view.bound() == points.size())
+        .filter(view ->
+            view.bound() == points.size() || view.live() == points.size() - deleted.cardinality())
         .findFirst()
         .orElseThrow();
   }
@@ -198,11 +222,11 @@ public final class RecallHarness implements AutoCloseable {
     var graph = Objects.requireNonNull(slot.graph());
 
     var scope =
-        step == 1
+        step == 1 && view.live() == view.bound()
             ? GraphSearchFilter.ALL
-            : GraphSearchFilter.of(row -> number(view.id(row)) % step == 0);
+            : GraphSearchFilter.of(row -> view.isAlive(row) && number(view.id(row)) % step == 0);
     return recall(
-        id -> id % step == 0,
+        id -> id % step == 0 && !deleted.get(id),
         query -> {
           var search =
               new ShardVectorSearchRequest(

@@ -334,7 +334,10 @@ final class StrategyShard implements AutoCloseable {
             && !has(Trait.MULTIVECTOR)) {
           graph
               .inlineCopy()
-              .build(LocalDisk.INSTANCE, new GraphBuildParallelLoop(Runnable::run, 1, () -> false));
+              .build(
+                  LocalDisk.INSTANCE,
+                  new GraphBuildParallelLoop(Runnable::run, 1, () -> false),
+                  _ -> {});
         }
         cached.add(graph.cold().cached(view.segment().cache()));
       }

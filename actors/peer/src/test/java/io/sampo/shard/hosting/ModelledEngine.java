@@ -2,6 +2,7 @@ package io.sampo.shard.hosting;
 
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardSchema;
@@ -90,7 +91,8 @@ final class ModelledEngine implements ShardEngine {
 
   @Override
   public ShardInfo info() {
-    return new ShardInfo(CollectionInfo.Status.GREEN, null, 0, 0, 1, Map.of(), 0, 0, 0);
+    return new ShardInfo(
+        CollectionInfo.Status.GREEN, null, 0, 0, 1, Map.of(), 0, 0, 0, IndexCheck.NONE);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.sampo.http.json.JsonEnumNames;
 import io.sampo.http.json.JsonValueWriter;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardKey;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /** Writes a collection's info, payload indexes, shard keys and point count as JSON. */
 public final class CollectionInfoWriter {
   private record UpdateQueue(long length, @Nullable Long deferredPoints) {}
+
+  private record Check(double recall, long rebuilt, long failed) {}
 
   private CollectionInfoWriter() {}
 
@@ -64,6 +67,10 @@ public final class CollectionInfoWriter {
             "update_queue",
             new UpdateQueue(
                 info.updateQueueLength(), info.defers() ? info.deferredPoints() : null));
+    var check = info.indexCheck();
+    if (!check.equals(IndexCheck.NONE)) {
+      members.field("index_check", new Check(check.recall(), check.rebuilt(), check.failed()));
+    }
     var created = info.config().params().createdMicros();
     if (created != null) {
       members.field("created_at", Instant.EPOCH.plus(created, ChronoUnit.MICROS));

@@ -251,11 +251,12 @@ public final class QuotaAndIssueJsonCodec {
           case REPAIRED -> "Delete the vector again if you deleted it after its last update";
           case REMOVED -> "Write the vector of these points again, unless you had deleted it";
           case DOUBTFUL -> "Delete the vector again if you had deleted it";
+          case NOT_FINITE -> "Write a finite vector, or delete these points";
         };
     describe(
         members,
         "DAMAGED_VECTORS/%s/%s/%s".formatted(issue.collection(), repair.vector(), repair.outcome()),
-        "In collection `%s`, the sparse vector `%s` of these points %s: %s%s"
+        "In collection `%s`, the vector `%s` of these points %s: %s%s"
             .formatted(
                 issue.collection(),
                 repair.vector(),

@@ -147,4 +147,18 @@ record AdjacencyLists(MemorySegment memory, int places, int size, long ownBytes)
       free(row, place);
     }
   }
+
+  /** Counts the links that lead from {@code sources} to each of the first {@code rows} rows. */
+  int[] inDegrees(int[] sources, int rows) {
+    var degrees = new int[rows];
+    for (int source : sources) {
+      for (int place = 0; place < capacity(); place++) {
+        int linked = get(source, place);
+        if (linked != FREE) {
+          degrees[linked]++;
+        }
+      }
+    }
+    return degrees;
+  }
 }

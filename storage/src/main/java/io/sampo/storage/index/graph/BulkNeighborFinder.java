@@ -175,11 +175,16 @@ final class BulkNeighborFinder {
       int start =
           Math.floorMod(Arrays.hashCode(split.members), split.members.length - split.leaders + 1);
       var leaders = Arrays.copyOfRange(split.members, start, start + split.leaders);
-      matrix.reset(row(leaders[0]));
+      matrix.reset(ordinary(row(leaders[0]), row(leaders[1]), row(leaders[2])));
       for (int from = 0; from < leaders.length; from += BLOCK) {
         load(leaders, from);
         matrix.addColumns();
       }
+    }
+
+    /** Returns one of the closest two rows. An outlier as the origin would blur all distances. */
+    private int ordinary(int a, int b, int c) {
+      return rows.between(b, c) > Math.max(rows.between(a, b), rows.between(a, c)) ? b : a;
     }
 
     void assign(Split split, int fromBlock, int toBlock) {

@@ -69,7 +69,9 @@ final class EntryPointSelector {
     var scores = new float[first.length];
     rows.scores(vector, first, first.length, scores);
     for (int i = 0; i < first.length; i++) {
-      beam.offer(BeamCandidateList.entry(scores[i], first[i]));
+      if (Float.isFinite(scores[i])) {
+        beam.offer(BeamCandidateList.entry(scores[i], first[i]));
+      }
     }
   }
 }

@@ -7,8 +7,11 @@ import io.sampo.storage.quantization.QuantizedRows;
 import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +40,8 @@ final class GraphBuilder {
   private final GraphBuildParallelLoop workers;
 
   /**
-   * The rows of each subgraph, such as a tenant's, in insertion order. Rows with duplicate vectors
-   * are left out.
+   * The rows of each subgraph, such as a tenant's, in insertion order. Rows whose vectors are
+   * duplicates or not indexable are left out.
    */
   private final List<int[]> groups;
 
@@ -77,12 +80,18 @@ final class GraphBuilder {
     // Shuffle before removing duplicates, so that a vector with many copies tends to come early and
     // become an entry point.
     var originals = copies.toOriginals(rows.count());
-    this.groups = groups.stream().map(group -> originals.apply(spread(group))).toList();
-    all = originals.apply(spread(members));
+    var extreme = new BitSet();
+    Arrays.stream(members).filter(row -> !rows.isIndexable(row)).forEach(extreme::set);
+    UnaryOperator<int[]> toLinked =
+        some ->
+            Arrays.stream(originals.apply(spread(some))).filter(row -> !extreme.get(row)).toArray();
+    this.groups = groups.stream().map(toLinked).toList();
+    all = toLinked.apply(members);
     lengths = lengths(rows);
-    var space =
-        PreQuantizationVectorTransform.fitting(
-            rows.distance(), EntryPoints.sample(rows, all), max(lengths));
+    var sample = EntryPoints.sample(rows, all.length == 0 ? members : all);
+    float maxLength =
+        sample.maxLength(IntStream.range(0, lengths.length).mapToDouble(row -> lengths[row]));
+    var space = PreQuantizationVectorTransform.fitting(rows.distance(), sample, maxLength);
     long stride = AdjacencyLists.linkBytes(settings.places(), 0);
     var links =
         new AdjacencyLists(workspace.allocate(rows.count() * stride), settings.places(), 0, 0);
@@ -109,14 +118,6 @@ final class GraphBuilder {
       lengths[row] = (float) Math.sqrt(rows.between(row, row));
     }
     return lengths;
-  }
-
-  private static float max(float[] lengths) {
-    float max = 0;
-    for (float length : lengths) {
-      max = Math.max(max, length);
-    }
-    return max;
   }
 
   /**
@@ -160,14 +161,12 @@ final class GraphBuilder {
 
   /** Inserts the rows in {@code order} into the graph, linking them only to each other. */
   private void link(int[] order) {
-    int done = reusableLinks.map(known -> inherit(known, order)).orElse(0);
-    if (done == 0) {
-      done = seed(order);
-    }
+    int inherited = reusableLinks.map(known -> inherit(known, order)).orElse(0);
+    int done = inherited == 0 ? seed(order) : inherited;
     var bulk = new BulkGraphInserter(graph, settings, workers, linkers);
     int bulkStart = bulk.start(order, done, lengths);
     if (done < bulkStart) {
-      insertBySearch(order, done, bulkStart);
+      insertBySearch(order, inherited, done, bulkStart);
     }
     if (bulkStart < order.length) {
       bulk.insert(order, bulkStart, workspace);
@@ -176,12 +175,17 @@ final class GraphBuilder {
     linkTo(poorlyConnected(order));
   }
 
-  /** Inserts {@code order[from..to)} in batches, searching the graph for each row's neighbors. */
-  private void insertBySearch(int[] order, int from, int to) {
+  /**
+   * Inserts {@code order[from..to)} in batches, searching the graph for each row's neighbors.
+   * Batches grow with the new rows that are linked, not with the inherited ones, because the new
+   * rows may have neighbors only among themselves.
+   */
+  private void insertBySearch(int[] order, int inherited, int from, int to) {
     var tour = CacheFriendlyInsertionOrder.of(graph, order, from, to, workers);
     int done = from;
     while (done < to) {
-      int size = Math.max(MIN_BATCH, Math.min(done / 8, to / BATCH_SIZE_DIVISOR));
+      int size =
+          Math.clamp((done - inherited) / 8, 1, Math.max(MIN_BATCH, to / BATCH_SIZE_DIVISOR));
       int end = Math.min(to, done + Math.min(size, InsertionBatch.MAX_ROWS));
       tour.sort(order, done, end);
       batch.begin(order, done, end);
@@ -245,17 +249,7 @@ final class GraphBuilder {
 
   /** Returns the rows with an in-degree of at most {@code m / 2}. */
   private int[] poorlyConnected(int[] order) {
-    var links = graph.links();
-    var leading = new int[graph.rows().count()];
-    for (var row : order) {
-      for (int place = 0; place < links.capacity(); place++) {
-        int linked = links.get(row, place);
-        if (linked != AdjacencyLists.FREE) {
-          leading[linked]++;
-        }
-      }
-    }
-
+    var leading = graph.links().inDegrees(order, graph.rows().count());
     return Arrays.stream(order).filter(row -> leading[row] <= settings.m() / 2).toArray();
   }
 

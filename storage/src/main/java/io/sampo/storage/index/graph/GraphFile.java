@@ -181,6 +181,19 @@ final class GraphFile {
     return file;
   }
 
+  /** Writes the mapped content of a deleted file to its former path. */
+  static AppendFile rewrite(Disk disk, AppendFile deleted) {
+    var file = AppendFile.create(disk, deleted.path(), CHUNK);
+    try {
+      appendUnpadded(file, deleted.whole());
+    } catch (RuntimeException e) {
+      file.close();
+      throw e;
+    }
+    file.seal();
+    return file;
+  }
+
   private static int format(Graph graph) {
     return graph.space().isCentred()
             || graph.copies().count() > 0

@@ -4,6 +4,7 @@ import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.schema.Distance;
 import java.lang.foreign.MemorySegment;
 import java.util.function.Consumer;
 import java.util.function.IntToLongFunction;
@@ -100,8 +101,10 @@ final class GraphFileSectionEncoder {
         own.read(row, base);
       }
       graph.links().read(row, slots);
+      // Estimates that start from an outlier have errors of its size, and would fill the beam.
+      boolean isOutlier = links.areCoded() && isOutlier(row);
       for (int place = 0; place < slots.length; place++) {
-        if (slots[place] == AdjacencyLists.FREE) {
+        if (slots[place] == AdjacencyLists.FREE || (isOutlier && !isOutlier(slots[place]))) {
           links.free(index, place);
           continue;
         }
@@ -117,6 +120,11 @@ final class GraphFileSectionEncoder {
         }
       }
     };
+  }
+
+  private boolean isOutlier(int row) {
+    return graph.rows().distance() == Distance.DOT
+        && Math.sqrt(graph.rows().between(row, row)) > 2 * space.maxLength();
   }
 
   /** Writes the 1-bit vectors of all rows, including those outside the graph. */

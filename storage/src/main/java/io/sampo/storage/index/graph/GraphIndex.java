@@ -5,6 +5,7 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.vector.VectorLimits;
 import io.sampo.storage.vector.VectorRows;
 import java.nio.file.Path;
 import java.util.List;
@@ -124,14 +125,26 @@ public final class GraphIndex {
     return content.graph();
   }
 
-  /** Returns false for an old-format graph with poor recall, which searches must not traverse. */
+  /** Returns false for a faulty graph of an earlier release, which searches must not traverse. */
   public boolean isReliable() {
     var known = isReliable;
     if (known == null) {
-      known = !content.isLegacy() || LegacyGraphRecallCheck.isReliable(graph());
+      known =
+          VectorLimits.isIndexable(graph().space().centroid())
+              && (!content.isLegacy() || LegacyGraphRecallCheck.isReliable(graph()));
       isReliable = known;
     }
     return known;
+  }
+
+  /** Keeps searches from using this graph and its codes. */
+  public void markUnreliable() {
+    isReliable = false;
+  }
+
+  /** Writes this graph's file again, after its name was given to another graph for a while. */
+  public GraphIndex rewrite(Disk disk) {
+    return new GraphIndex(GraphFile.read(GraphFile.rewrite(disk, file()), graph().rows()));
   }
 
   /** Returns the view of this graph for searches that must not wait for the disk. */

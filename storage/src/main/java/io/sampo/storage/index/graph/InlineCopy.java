@@ -5,7 +5,15 @@ import io.sampo.storage.io.Disk;
 import io.sampo.storage.schema.HnswConfig;
 import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +33,19 @@ public final class InlineCopy {
 
   // Enough usual searches for the JIT to optimize their code.
   private static final int REHEARSALS = 256;
-  private static final int REHEARSAL_EF = 100;
-  private static final int REHEARSAL_LIMIT = 10;
+  private static final int LIMIT = 10;
 
+  /** The number of clients' queries by which a copy is judged, beside as many rows. */
+  private static final int JUDGING_QUERIES = 64;
+
+  /** The loss of recall up to which a copy counts as equally good. */
+  private static final double MAX_LOSS = 0.01;
+
+  /** Recent queries by their hash. Threads race for the slots, and any query will do. */
+  private final AtomicReferenceArray<float @Nullable []> queries =
+      new AtomicReferenceArray<>(JUDGING_QUERIES);
+
+  private volatile boolean isWorse;
   private final LongAdder searches = new LongAdder();
   private final GraphFile.Content content;
   private final GraphSettings settings;
@@ -39,12 +57,13 @@ public final class InlineCopy {
     settings = new GraphSettings(compact.m(), compact.ef(), true, 0, 0, compact.pointByPoint());
   }
 
-  /** Returns its size, whether it exists or not, or 0 if it would not make searches faster. */
+  /** Returns its size, whether it exists or not, or 0 if it would not be faster, or is worse. */
   public long bytes() {
     var graph = content.graph();
     var compact = content.settings();
     boolean isUseful =
-        !compact.coded()
+        !isWorse
+            && !compact.coded()
             && compact.bits() == 0
             && compact.group() == 0
             && graph.codes() != null
@@ -58,8 +77,11 @@ public final class InlineCopy {
   }
 
   /** Counts a search of the graph that the copy would have made faster. */
-  public void countSearch() {
+  public void countSearch(float[] query) {
     searches.increment();
+    if (index == null && bytes() > 0) {
+      queries.set(Math.floorMod(Arrays.hashCode(query), JUDGING_QUERIES), query);
+    }
   }
 
   public boolean isDeserved() {
@@ -78,11 +100,12 @@ public final class InlineCopy {
   }
 
   /**
-   * Writes the copy beside the graph's file.
+   * Writes the copy beside the graph's file, and keeps it if it finds as much as the graph.
    *
+   * @param discard gets the mapping of a copy that is not kept
    * @throws java.util.concurrent.CancellationException if the workers are cancelled
    */
-  public void build(Disk disk, GraphBuildParallelLoop workers) {
+  public void build(Disk disk, GraphBuildParallelLoop workers, Consumer<MemorySegment> discard) {
     var graph = content.graph();
     Path source = content.file().path();
     var path = source.resolveSibling(source.getFileName() + ".inline");
@@ -103,7 +126,12 @@ public final class InlineCopy {
               new GraphFile.Content(
                   file, settings, content.linked(), coded, content.table(), null, false));
       rehearse(copy, workers);
-      index = copy;
+      isWorse = loss(copy) > MAX_LOSS;
+      if (isWorse) {
+        discard.accept(file.whole());
+      } else {
+        index = copy;
+      }
     }
   }
 
@@ -114,10 +142,47 @@ public final class InlineCopy {
   private void rehearse(GraphIndex copy, GraphBuildParallelLoop workers) {
     var rows = content.graph().rows();
     for (int i = 0; i < REHEARSALS && !workers.cancelled().getAsBoolean(); i++) {
-      var query = rows.get(i * (rows.count() / REHEARSALS));
-      var _ =
-          copy.search(query, REHEARSAL_EF, GraphSearchFilter.ALL, REHEARSAL_LIMIT, (_, _) -> {});
+      search(copy, rows.get(i * (rows.count() / REHEARSALS)));
     }
+  }
+
+  /** Returns how much lower the copy's recall is, with the best hits of both forms as the truth. */
+  private double loss(GraphIndex copy) {
+    var rows = content.graph().rows();
+    var judging = new ArrayList<float[]>();
+    for (int i = 0; i < JUDGING_QUERIES; i++) {
+      judging.add(rows.get(i * (rows.count() / JUDGING_QUERIES)));
+      Optional.ofNullable(queries.getAndSet(i, null)).ifPresent(judging::add);
+    }
+    var original = new GraphIndex(content);
+    long lost = 0;
+    for (var query : judging) {
+      var ofOriginal = search(original, query);
+      var ofCopy = search(copy, query);
+      var both = new HashSet<>(ofOriginal);
+      both.addAll(ofCopy);
+      double floor =
+          both.stream()
+              .mapToDouble(row -> rows.score(query, row))
+              .sorted()
+              .skip(Math.max(0, both.size() - LIMIT))
+              .findFirst()
+              .orElse(0);
+      Predicate<Integer> isTrue = row -> rows.score(query, row) >= floor;
+      lost += ofOriginal.stream().filter(isTrue).count() - ofCopy.stream().filter(isTrue).count();
+    }
+    return (double) lost / (judging.size() * LIMIT);
+  }
+
+  private List<Integer> search(GraphIndex form, float[] query) {
+    var hits = new ArrayList<Integer>();
+    form.search(
+        query,
+        Math.max(settings.ef(), 2 * LIMIT),
+        GraphSearchFilter.ALL,
+        LIMIT,
+        (row, _) -> hits.add(row));
+    return hits;
   }
 
   public void drop() {

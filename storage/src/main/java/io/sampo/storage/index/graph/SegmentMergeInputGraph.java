@@ -81,7 +81,8 @@ public final class SegmentMergeInputGraph {
     return graph.graph().links();
   }
 
-  boolean has(int row) {
+  /** Returns true if a row of the merged segment has links to reuse. */
+  public boolean has(int row) {
     return origins[row] != GONE;
   }
 

@@ -3,9 +3,12 @@ package io.sampo.storage.index.sparse;
 import static io.sampo.storage.index.sparse.PostingsFile.FLOAT;
 
 import io.sampo.storage.schema.Datatype;
+import io.sampo.storage.vector.VectorLimits;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
+import java.util.function.Supplier;
+import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +30,9 @@ public enum WeightEncoding {
       ValueLayout.JAVA_SHORT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
   private static final float MAX_FLOAT16 = 65_504;
   private static final int MAX_LEVEL = 255;
+
+  /** A weight this far above the others is clamped, because they would all round to one level. */
+  private static final double OUTLIER_RATIO = 1024;
 
   private final String suffix;
 
@@ -81,15 +87,15 @@ public enum WeightEncoding {
   }
 
   private static void quantize(MemorySegment weights, int count) {
-    var range =
-        IntStream.range(0, count)
-            .mapToDouble(i -> weights.getAtIndex(FLOAT, i))
-            .summaryStatistics();
+    Supplier<DoubleStream> all =
+        () -> IntStream.range(0, count).mapToDouble(i -> weights.getAtIndex(FLOAT, i));
+    double bound = VectorLimits.outlierBound(all.get().map(Math::abs), OUTLIER_RATIO);
+    var range = all.get().filter(weight -> Math.abs(weight) <= bound).summaryStatistics();
     double step = (range.getMax() - range.getMin()) / MAX_LEVEL;
     for (int i = 0; i < count; i++) {
       long level =
           step == 0 ? 0 : Math.round((weights.getAtIndex(FLOAT, i) - range.getMin()) / step);
-      weights.set(ValueLayout.JAVA_BYTE, i, (byte) level);
+      weights.set(ValueLayout.JAVA_BYTE, i, (byte) Math.clamp(level, 0, MAX_LEVEL));
     }
     weights.set(FLOAT, count, (float) range.getMin());
     weights.set(FLOAT, (long) count + Float.BYTES, (float) step);

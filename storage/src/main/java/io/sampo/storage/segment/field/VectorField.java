@@ -4,14 +4,17 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.VectorShape;
 import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.DenseVectorEncoding;
+import io.sampo.storage.vector.VectorLimits;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -20,6 +23,8 @@ import java.util.function.UnaryOperator;
  * @param number a unique id that distinguishes it from a dropped vector of the same name
  */
 public record VectorField(int number, String name, VectorShape shape) {
+  /** The least magnitude that float16 rounds to infinity. */
+  private static final float FLOAT16_OVERFLOW = 65_520;
 
   /** Returns the vector fields of a new collection. */
   public static List<VectorField> of(CollectionParams params) {
@@ -61,6 +66,25 @@ public record VectorField(int number, String name, VectorShape shape) {
   /** Rejects a value whose type or dimension does not fit this field, for a query. */
   public void checkQueried(VectorValue value) {
     check(value, "");
+  }
+
+  /**
+   * Rejects a client's value that would not be finite in this field's datatype. Shards do not,
+   * since they must apply whatever an earlier release has acknowledged.
+   *
+   * @param subject names the value in the error
+   */
+  public void checkFinite(VectorValue value, Supplier<String> subject) {
+    boolean isHalf =
+        shape instanceof VectorShape.Dense(var _, var distance, var _, var datatype)
+            && datatype == Datatype.FLOAT16
+            && distance != Distance.COSINE;
+    if (!VectorLimits.isWithin(value, isHalf ? FLOAT16_OVERFLOW : Float.POSITIVE_INFINITY)) {
+      throw new RejectedException(
+          new Rejection.BadInput(
+              "%s has a number that is NaN, infinite or too large for %s"
+                  .formatted(subject.get(), isHalf ? "float16" : "float32")));
+    }
   }
 
   private void check(VectorValue value, String suffix) {

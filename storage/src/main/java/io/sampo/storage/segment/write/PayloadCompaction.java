@@ -61,7 +61,9 @@ public final class PayloadCompaction {
             source.order().isSorted(),
             source.layout().slots(),
             new SegmentFiles(extents),
-            source.vectorCounts());
+            source.vectorCounts(),
+            false,
+            source.indexCheck());
     return Segment.open(empty.place(), entry, source.layout());
   }
 

@@ -382,6 +382,61 @@ class GraphIndexTest {
     recallHoldsWhenFilteredOutRowsAreSkipped(coded, ef);
   }
 
+  /** One tenant grows by a new topic, and another arrives late with a subgraph of its own. */
+  @Test
+  void theSubgraphsOfTenantsFindTheirLateRows() {
+    try (var arena = Arena.ofConfined()) {
+      var rows = rows(arena, 2_400, 16, Distance.EUCLID);
+      for (int row = 1_500; row < rows.count(); row++) {
+        rows.memory().set(ValueLayout.JAVA_FLOAT, rows.offset(row), 30);
+      }
+      var settings = new GraphSettings(8, 50, false, 0, 1, false);
+      var old = build(select(arena, rows, IntStream.range(0, 1_500).toArray()), settings, ALONE);
+      var known = new SegmentMergeInputGraph(old, rows.count(), row -> row);
+      var groups =
+          List.of(
+              IntStream.range(0, 1_600).toArray(), IntStream.range(1_600, rows.count()).toArray());
+      var members = IntStream.range(0, rows.count()).toArray();
+
+      var index =
+          GraphIndex.build(
+              LocalDisk.INSTANCE,
+              folder.resolve("next"),
+              rows,
+              members,
+              groups,
+              settings,
+              Optional.of(known),
+              ALONE);
+
+      for (var group : groups) {
+        var check = new GraphCheck(index, List.of(group), row -> !known.has(row), ALONE);
+        assertThat(check.result().recall()).isGreaterThan(0.98);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anInlineCopyIsKeptOnlyIfItFindsAsMuchForTheClientsQueries(boolean areLikeRows) {
+    try (var arena = Arena.ofConfined()) {
+      var rows = rows(arena, 5_000, 64, Distance.DOT);
+      var copy = build(rows, graphSettings(8, areLikeRows ? 100 : 20, false), ALONE).inlineCopy();
+      var random = new Random(1);
+      for (int i = 0; i < 200; i++) {
+        var noise = new float[rows.dimension()];
+        IntStream.range(0, noise.length).forEach(at -> noise[at] = (float) random.nextGaussian());
+        copy.countSearch(areLikeRows ? query(rows, i) : noise);
+      }
+      var discarded = new ArrayList<MemorySegment>();
+
+      copy.build(LocalDisk.INSTANCE, ALONE, discarded::add);
+
+      assertThat(List.of(copy.index() != null, copy.bytes() > 0, discarded.isEmpty()))
+          .containsOnly(areLikeRows);
+    }
+  }
+
   @Test
   void servesFromItsFile() {
     try (var arena = Arena.ofConfined()) {

@@ -16,6 +16,7 @@ import io.sampo.cluster.wire.TestPeer;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVectorSummary;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.shard.ShardInfo;
@@ -129,7 +130,9 @@ class PeerStatusServiceTest {
     var stats =
         new ShardStats(0, rewrites, List.of(sealed, appendable), new Usage(0, 0, 0, 0, 0, 0, 99));
     var history = new VersionVectorSummary(3, new UUID(1, 2));
-    var info = new ShardInfo(CollectionInfo.Status.YELLOW, null, 8, 0, 2, Map.of(), 0, 0, 0);
+    var info =
+        new ShardInfo(
+            CollectionInfo.Status.YELLOW, null, 8, 0, 2, Map.of(), 0, 0, 0, IndexCheck.NONE);
 
     assertThat(
             PeerStatusService.report(

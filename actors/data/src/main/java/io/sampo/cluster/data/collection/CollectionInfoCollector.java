@@ -16,6 +16,7 @@ import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.CollectionInfo;
 import io.sampo.storage.model.CollectionInfo.IndexInfo;
 import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -48,7 +49,7 @@ public record CollectionInfoCollector(
     Executor executor) {
 
   private static final ReplicaStatusAndCounts UNOPENED =
-      new ReplicaStatusAndCounts(Status.YELLOW, null, 0, 0, 0, 0, Map.of(), 0, 0, 0);
+      new ReplicaStatusAndCounts(Status.YELLOW, null, 0, 0, 0, 0, Map.of(), 0, 0, 0, null);
 
   private static final Set<ReplicaState> NEW =
       Set.of(ReplicaState.INITIALIZING, ReplicaState.RESHARDING, ReplicaState.PARTIAL);
@@ -173,6 +174,7 @@ public record CollectionInfoCollector(
     long segments = 0;
     long pending = 0;
     long deferred = 0;
+    var check = IndexCheck.NONE;
     var indexedPoints = new TreeMap<String, Long>();
     for (var shard : shards) {
       status = status.compareTo(shard.status()) < 0 ? shard.status() : status;
@@ -182,6 +184,7 @@ public record CollectionInfoCollector(
       segments += shard.segments();
       pending += shard.pending();
       deferred += shard.deferred();
+      check = shard.indexCheck() == null ? check : check.plus(shard.indexCheck());
       shard.indexedPoints().forEach((field, count) -> indexedPoints.merge(field, count, Long::sum));
     }
     var schema = new LinkedHashMap<JsonPath, IndexInfo>();
@@ -190,6 +193,6 @@ public record CollectionInfoCollector(
             schema.put(
                 JsonPath.of(field), new IndexInfo(index, indexedPoints.getOrDefault(field, 0L))));
     return new CollectionInfo(
-        status, error, indexed, points, segments, entry.config(), schema, pending, deferred);
+        status, error, indexed, points, segments, entry.config(), schema, pending, deferred, check);
   }
 }

@@ -20,11 +20,11 @@ public final class RequestVectorValidator {
     switch (request) {
       case UpdateRequest.Upsert upsert -> {
         var writes = new VectorWriteValidator(params);
-        upsert.points().forEach(point -> writes.check(point.vectors()));
+        upsert.points().forEach(point -> writes.check(point.id(), point.vectors()));
       }
       case UpdateRequest.UpdateVectors update -> {
         var writes = new VectorWriteValidator(params);
-        update.points().forEach(point -> writes.check(point.vectors()));
+        update.points().forEach(point -> writes.check(point.id(), point.vectors()));
       }
       case UpdateRequest.DeleteVectors delete ->
           new VectorWriteValidator(params).check(delete.names());

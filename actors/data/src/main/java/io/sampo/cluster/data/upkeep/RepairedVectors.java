@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** The repairs of sparse vectors that this peer has made since startup. Thread-safe. */
+/** The repairs of vectors that this peer has made since startup. Thread-safe. */
 public final class RepairedVectors {
   /** The most points that an issue names. The log has all. */
   static final int MAX_POINTS = 1000;

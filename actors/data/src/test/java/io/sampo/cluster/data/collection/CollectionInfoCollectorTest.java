@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Tests how shard stats from several peers are aggregated into collection info. */
 class CollectionInfoCollectorTest {
   private static ReplicaStatusAndCounts shard(Status status, @Nullable String error) {
-    return new ReplicaStatusAndCounts(status, error, 10, 4, 2, 1, Map.of(), 3, 0, 0);
+    return new ReplicaStatusAndCounts(status, error, 10, 4, 2, 1, Map.of(), 3, 0, 0, null);
   }
 
   private static CollectionInfo sum(ReplicaStatusAndCounts... shards) {

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.routing.replica;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.shard.handle.ReplicaStats;
 import io.sampo.storage.model.CollectionInfo.Status;
+import io.sampo.storage.model.IndexCheck;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param deferred points whose latest version is hidden until it is indexed
  * @param vectorBytes the vector size of live points
  * @param payloadBytes the payload size of live points
+ * @param indexCheck {@code null} from a peer of 0.6.0
  */
 public record ReplicaStatusAndCounts(
     Status status,
@@ -27,7 +29,8 @@ public record ReplicaStatusAndCounts(
     Map<String, Long> indexedPoints,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long deferred,
     @JsonInclude(JsonInclude.Include.NON_DEFAULT) long vectorBytes,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long payloadBytes) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long payloadBytes,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable IndexCheck indexCheck) {
 
   public static ReplicaStatusAndCounts of(ReplicaStats replica) {
     var info = replica.info();
@@ -43,6 +46,7 @@ public record ReplicaStatusAndCounts(
         indexed,
         info.deferred(),
         info.vectorBytes(),
-        info.payloadBytes());
+        info.payloadBytes(),
+        info.indexCheck());
   }
 }

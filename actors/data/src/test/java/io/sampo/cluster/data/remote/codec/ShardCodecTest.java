@@ -234,7 +234,7 @@ class ShardCodecTest {
         new ShardResponse.Rejected(new Rejection.Timeout("Query", Duration.ofSeconds(3))),
         new ShardResponse.Stats(
             new ReplicaStatusAndCounts(
-                CollectionInfo.Status.YELLOW, null, 1, 2, 3, 4, Map.of("a.b", 5L), 6, 0, 0)),
+                CollectionInfo.Status.YELLOW, null, 1, 2, 3, 4, Map.of("a.b", 5L), 6, 0, 0, null)),
         new ShardResponse.Amount(Long.MAX_VALUE),
         new ShardResponse.Records(
             List.of(
