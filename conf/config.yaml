@@ -228,6 +228,9 @@ storage:
   # Rate at which the checksums of stored files are verified in the background, starting a minute
   # after startup and then weekly. 0 turns the scrub off.
   scrub_mb_per_sec: 16
+  # Seconds within which deleted and overwritten data leave the segments and the WAL. Every segment
+  # with such data is rewritten that often, and then enters the next backup whole.
+  erase_deleted_within_sec: 604800
   # Seconds in which no fsync has finished, after which the disk counts as hung. Beside a healthy
   # majority, writes then stop waiting for this peer, and it is not ready.
   disk_stall_limit_sec: 7

@@ -59,7 +59,7 @@ final class RecordedSnapshots implements SnapshotsApi {
 
   @Override
   public CompletionStage<ShardManifest> manifest(SnapshotScope.OfShard shard) {
-    return respond("manifest " + shard, new ShardManifest(Set.of(), null));
+    return respond("manifest " + shard, new ShardManifest(Set.of(), null, null));
   }
 
   @Override

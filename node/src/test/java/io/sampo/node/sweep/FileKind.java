@@ -54,6 +54,7 @@ enum FileKind {
   MEMBERS(Part.NODE, Size.SECTOR, "storage/members"),
   PEER_PROTOCOLS(Part.NODE, Size.SECTOR, "storage/peer_protocols"),
   CLOCK_HISTORY(Part.NODE, Size.SECTOR, "storage/clock_history"),
+  ERASURE_PROGRESS(Part.NODE, Size.SECTOR, "storage/erasure"),
   SCRUB_PROGRESS(Part.NODE, Size.SECTOR, "storage/scrub"),
 
   RECORD_TWIN(Part.NODE, Size.SECTOR, "storage/replicas/[^/]+"),

@@ -93,9 +93,7 @@ public record FrozenReplica(ReplicaId id, Optional<ReplicaFiles> source, Path fo
     } catch (StorageException e) {
       if (e.failure() instanceof StorageFailure.Corrupt damage && damage.file().equals(path)) {
         throw new DamagedReplicaException(
-            id,
-            report(file, damage).describe(),
-            SegmentFiles.isDerived(String.valueOf(path.getFileName())));
+            id, report(file, damage).describe(), SegmentFiles.isDerived(file.name()));
       }
       throw e;
     }

@@ -107,8 +107,7 @@ public record ReplicationComponents(
             sets,
             dependencies.peers(),
             new ListenerWatermarks(dependencies.replicas(), sets, dependencies.client(), catchUp)),
-        new TombstoneSweeper(
-            dependencies.replicas(), dependencies.scheduler(), dependencies.executor()));
+        new TombstoneSweeper(dependencies.replicas()));
   }
 
   /** Starts the background checks of this peer's replicas. */
@@ -116,6 +115,5 @@ public record ReplicationComponents(
     caughtUp.start();
     deactivation.start();
     antiEntropy.start();
-    sweeper.start();
   }
 }

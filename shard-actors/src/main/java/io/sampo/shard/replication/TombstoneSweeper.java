@@ -1,6 +1,5 @@
 package io.sampo.shard.replication;
 
-import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
@@ -8,7 +7,6 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,30 +16,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class TombstoneSweeper {
   private static final Logger LOG = LoggerFactory.getLogger(TombstoneSweeper.class);
-  private static final Duration PERIOD = Duration.ofMinutes(2);
+  public static final Duration PERIOD = Duration.ofMinutes(2);
 
   /** About 3.6 MB. Fewer are not worth opening a closed replica. */
   private static final long MIN_TOMBSTONES = 50_000;
 
   private final ReplicaRegistry replicas;
-  private final Scheduler scheduler;
-  private final Executor executor;
 
   /** The replicas that have closed since the last sweep. */
   private final Set<ReplicaId> closed = ConcurrentHashMap.newKeySet();
 
-  TombstoneSweeper(ReplicaRegistry replicas, Scheduler scheduler, Executor executor) {
+  TombstoneSweeper(ReplicaRegistry replicas) {
     this.replicas = replicas;
-    this.scheduler = scheduler;
-    this.executor = executor;
-  }
-
-  public void start() {
     replicas.onClosed(closed::add);
-    scheduler.repeat(PERIOD, executor, this::sweep);
   }
 
-  private void sweep() {
+  /** Starts the purges that are due. Call it at least once per {@link #PERIOD}. */
+  public void sweep() {
     var due = new HashSet<>(closed);
     closed.removeAll(due);
     due.addAll(replicas.resident().keySet());

@@ -108,7 +108,7 @@ public record ClosedShard(Disk disk, Path folder) {
     return !cursor.isStopped() && !manifest.isChecked() && needsRepair(manifest);
   }
 
-  private Manifest readManifest() {
+  public Manifest readManifest() {
     var file = folder.resolve(Manifest.NAME);
     return ManifestCodec.decode(file, disk.read(file));
   }

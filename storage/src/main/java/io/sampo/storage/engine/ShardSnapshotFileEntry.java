@@ -68,6 +68,11 @@ public record ShardSnapshotFileEntry(
     return files;
   }
 
+  /** Returns the file's name within its segment. */
+  public String name() {
+    return path.substring(path.lastIndexOf('/') + 1);
+  }
+
   private static String key(
       Keys keys, FileLengthAndChecksums rows, String name, FileLengthAndChecksums extent) {
     boolean byId = keys == Keys.BY_ID && extent.id() != null && extent.lengthBytes() > 0;

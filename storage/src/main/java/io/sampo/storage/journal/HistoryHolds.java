@@ -13,4 +13,9 @@ record HistoryHolds(long maxBytes, ToLongFunction<String> sinceMillis) {
   boolean covers(String persistenceId) {
     return maxBytes > 0 && sinceMillis.applyAsLong(persistenceId) != Long.MAX_VALUE;
   }
+
+  /** Returns true if a persistence id's events of that time are needed. */
+  boolean covers(String persistenceId, long writtenMillis) {
+    return maxBytes > 0 && sinceMillis.applyAsLong(persistenceId) <= writtenMillis;
+  }
 }

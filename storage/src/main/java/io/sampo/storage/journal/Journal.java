@@ -230,6 +230,13 @@ final class Journal implements AutoCloseable {
     return state == null ? 1 : state.deletedTo + 1;
   }
 
+  /** Starts removing the history from before a time, unless readers of changes need it. */
+  void expireHistory(long beforeMillis) {
+    loop.expireHistory(beforeMillis);
+    wake();
+    ChainedExecutor.releaseFollowUp();
+  }
+
   /** Verifies the index and the segments. The index comes first, since it must name the losses. */
   void scrub(ScrubCursor cursor) throws IOException {
     try {

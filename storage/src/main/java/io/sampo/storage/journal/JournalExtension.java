@@ -165,6 +165,11 @@ public final class JournalExtension implements Extension {
     return journal().firstLive(persistenceId);
   }
 
+  /** Starts removing the history from before a time, unless readers of changes need it. */
+  public void expireHistory(long beforeMillis) {
+    journal().expireHistory(beforeMillis);
+  }
+
   /** Verifies the WAL on the device, and acts on any damage. Blocks. */
   public void scrub(ScrubCursor cursor) {
     try {

@@ -175,7 +175,7 @@ final class LogCleaner {
     long writtenMillis = files.modifiedMillis(segment);
     for (var state : index.states().entrySet()) {
       if (index.space().hasHistory(segment, state.getValue().number)
-          && holds.sinceMillis().applyAsLong(state.getKey()) <= writtenMillis) {
+          && holds.covers(state.getKey(), writtenMillis)) {
         return historyBytes < files.usableBytes();
       }
     }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.iq80.leveldb.DB;
 import org.iq80.leveldb.DBException;
@@ -369,19 +370,22 @@ final class LogIndex implements AutoCloseable {
    * events of the same replicas.
    *
    * @param maxEvents approximate limit per call; the caller repeats it while events remain
+   * @param which selects the replicas
+   * @return the number of evicted events
    */
-  void evictHistory(int segment, int maxEvents) {
-    run(() -> {
+  int evictHistory(int segment, int maxEvents, Predicate<String> which) {
+    return guarded(() -> {
       try (var pending = new WalIndexWriteBatch(db, force)) {
-        int left = maxEvents;
-        for (var part : space.lastOf(segment)) {
-          if (left <= 0) {
-            break;
+        int evicted = 0;
+        for (var entry : pids.entrySet()) {
+          var state = entry.getValue();
+          long last = space.lastOf(segment, state.number);
+          if (last > 0 && evicted < maxEvents && which.test(entry.getKey())) {
+            evicted += evictBelow(pending, state, last + 1, maxEvents - evicted);
           }
-          var state = requireNonNull(byNumber.get(part.pidNumber()));
-          left -= evictBelow(pending, state, part.last() + 1, left);
         }
         pending.finish(false);
+        return evicted;
       }
     });
   }

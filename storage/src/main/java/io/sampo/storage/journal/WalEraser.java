@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes the events of deleted replicas from the segments that other replicas still need. An event
- * is <em>evicted</em> once it is neither live nor retained as history. Commit loop only.
+ * Removes the events of deleted replicas, and expired history, from the segments that are still
+ * needed. An event is <em>evicted</em> once it is neither live nor retained as history. Commit loop
+ * only.
  *
  * <ol>
  *   <li>The deletion of a replica makes the segments with its events <em>due</em>. A start makes
@@ -99,6 +100,12 @@ final class WalEraser {
         markDue(segment);
       }
     });
+  }
+
+  /** Erases a segment's evicted events without the delay. */
+  void hurry(int segment) {
+    due.remove(segment);
+    round.add(segment);
   }
 
   /** Returns the time until the next step, or {@link Long#MAX_VALUE} if nothing is due. */

@@ -36,6 +36,7 @@ final class WalGroupCommitLoop {
   private final WalIndexHolder indexes;
   private final LogCleaner reclaimer;
   private final WalEraser eraser;
+  private final HistoryExpiry expiry;
   private final GroupCommitAppender appender;
   private final Consumer<WalHole> damage;
 
@@ -80,6 +81,7 @@ final class WalGroupCommitLoop {
     this.indexes = indexes;
     this.reclaimer = new LogCleaner(files, settings, log, holds, damage);
     this.eraser = new WalEraser(files, settings, log, nanoTime, damage);
+    this.expiry = new HistoryExpiry(files, log, holds, eraser);
     this.appender = new GroupCommitAppender(settings, log, indexes, holds);
     this.mayResume = settings.fsync() == JournalSettings.Fsync.ALWAYS;
     this.lastForceNanos = nanoTime.getAsLong();
@@ -118,12 +120,17 @@ final class WalGroupCommitLoop {
     return !closing;
   }
 
+  /** Asks for the {@link HistoryExpiry}. Thread-safe. */
+  void expireHistory(long beforeMillis) {
+    expiry.request(beforeMillis);
+  }
+
   /** Returns the time until background work is due, or {@link Long#MAX_VALUE} if none will be. */
   long nanosUntilWork() {
     if (stopped != null) {
       return mayResume ? resumeNanos - nanoTime.getAsLong() : Long.MAX_VALUE;
     }
-    if (reclaimer.hasWork()) {
+    if (reclaimer.hasWork() || expiry.hasWork()) {
       return 0;
     }
     long pause = eraser.nanosUntilWork();
@@ -148,7 +155,7 @@ final class WalGroupCommitLoop {
     forceWhenDue();
     boolean looks = !indexIsBroken && nanosUntilCheck() <= 0;
     boolean erases = eraser.nanosUntilWork() <= 0;
-    if (stopped != null || !(reclaimer.hasWork() || looks || erases)) {
+    if (stopped != null || !(reclaimer.hasWork() || expiry.hasWork() || looks || erases)) {
       return;
     }
     ChainedExecutor.releaseFollowUp();
@@ -161,6 +168,10 @@ final class WalGroupCommitLoop {
       int segment = reclaimer.segmentToEvict(indexes.current());
       if (segment != 0) {
         evictHistory(segment);
+      } else if (expiry.hasWork()) {
+        expiry.step(indexes.current(), EVICTION_BATCH);
+        settle(group, false);
+        historyEvicted();
       } else if (reclaimer.hasWork()) {
         reclaimer.step(indexes.current(), group.changes);
         settle(group, reclaimer.isDropping() || settings.fsync() == JournalSettings.Fsync.ALWAYS);
@@ -187,6 +198,7 @@ final class WalGroupCommitLoop {
 
   private void pauseBackgroundWork() {
     reclaimer.pause();
+    expiry.cancel();
     eraser.postpone();
   }
 
@@ -329,9 +341,12 @@ final class WalGroupCommitLoop {
   }
 
   private void evictHistory(int segment) {
-    var index = indexes.current();
-    changingIndex(() -> index.evictHistory(segment, EVICTION_BATCH));
-    listener.historyRetained(index.space().historyBytes());
+    changingIndex(() -> indexes.current().evictHistory(segment, EVICTION_BATCH, _ -> true));
+    historyEvicted();
+  }
+
+  private void historyEvicted() {
+    listener.historyRetained(indexes.current().space().historyBytes());
     reclaimer.wake();
   }
 

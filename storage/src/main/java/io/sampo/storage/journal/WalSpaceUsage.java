@@ -1,7 +1,6 @@
 package io.sampo.storage.journal;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -107,16 +106,9 @@ final class WalSpaceUsage {
     return history.isEmpty() ? 0 : history.firstKey();
   }
 
-  /**
-   * The sequence number of a replica's last truncated event that a WAL segment still holds for
-   * catch-up. {@code pidNumber} identifies the replica.
-   */
-  record HistoryEnd(int pidNumber, long last) {}
-
-  /** Returns each replica's last truncated event that this WAL segment still holds for catch-up. */
-  List<HistoryEnd> lastOf(int segment) {
-    return history.getOrDefault(segment, Map.of()).entrySet().stream()
-        .map(part -> new HistoryEnd(part.getKey(), part.getValue().last))
-        .toList();
+  /** Returns a replica's last truncated event that a segment holds for catch-up, or 0. */
+  long lastOf(int segment, int pidNumber) {
+    var part = history.getOrDefault(segment, Map.of()).get(pidNumber);
+    return part == null ? 0 : part.last;
   }
 }

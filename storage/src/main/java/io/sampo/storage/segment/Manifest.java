@@ -76,28 +76,18 @@ public record Manifest(
 
   /** Returns a copy in which one segment lists other files. */
   public Manifest withFiles(int segment, SegmentFiles files) {
-    UnaryOperator<SegmentEntry> change =
-        entry ->
-            entry.number == segment
-                ? new SegmentEntry(
-                    segment,
-                    entry.sealed,
-                    entry.sorted,
-                    entry.vectors,
-                    files,
-                    entry.counts,
-                    entry.modifierChanged,
-                    entry.check)
-                : entry;
-    return new Manifest(
-        operation,
-        shift,
-        replicaState,
-        nextSegment,
-        schema,
-        indexes,
-        segments.stream().map(change).toList(),
-        tombstones.stream().map(change).toList());
+    return map(entry ->
+        entry.number == segment
+            ? new SegmentEntry(
+                segment,
+                entry.sealed,
+                entry.sorted,
+                entry.vectors,
+                files,
+                entry.counts,
+                entry.modifierChanged,
+                entry.check)
+            : entry);
   }
 
   /** Returns a copy with another entry in place of a point segment. It may have a new number. */
@@ -120,9 +110,35 @@ public record Manifest(
 
   /** Returns true if the files may hold deleted or overwritten points, payloads or vectors. */
   public boolean hasDeletedData() {
-    return allSegments().stream()
-        .filter(entry -> entry.files.extent(SegmentFiles.ROWS).lengthBytes() > 0)
-        .anyMatch(entry -> entry.files.hasLoggedChanges() || !schema.hasAll(entry.vectors));
+    return allSegments().stream().anyMatch(this::hasDeletedData);
+  }
+
+  /**
+   * Returns true if a segment may hold payloads or vectors that no client can read. A tombstone has
+   * those that were written to a point that does not exist.
+   */
+  public boolean hasHiddenData(SegmentEntry entry) {
+    return tombstones.contains(entry)
+        ? entry.files.extent(SegmentFiles.PAYLOADS).lengthBytes() > 0
+        : hasDeletedData(entry);
+  }
+
+  private boolean hasDeletedData(SegmentEntry entry) {
+    return entry.files.extent(SegmentFiles.ROWS).lengthBytes() > 0
+        && (entry.files.hasLoggedChanges() || !schema.hasAll(entry.vectors));
+  }
+
+  /** Returns a copy in which each segment's entry is replaced. */
+  public Manifest map(UnaryOperator<SegmentEntry> change) {
+    return new Manifest(
+        operation,
+        shift,
+        replicaState,
+        nextSegment,
+        schema,
+        indexes,
+        segments.stream().map(change).toList(),
+        tombstones.stream().map(change).toList());
   }
 
   /** Returns the point segments followed by the tombstone segments. */

@@ -72,10 +72,15 @@ public final class SegmentAppender {
       var fromSlot = from.layout().slot(field);
       if (fromSlot >= 0 && from.rows().hasVector(row, fromSlot) && !but.contains(field.name())) {
         from.readVectorsAhead(fromSlot, row, 1);
-        tally.vectorsRead(vectors[slot].copy(from.vectors(fromSlot), row));
-        RowMetadataFile.setVector(flags, slot);
+        copyVector(slot, from.vectors(fromSlot), row);
       }
     }
+  }
+
+  /** Sets the next row's vector in field {@code slot} to that of a row of any segment. */
+  public void copyVector(int slot, VectorFieldStorage from, int row) {
+    tally.vectorsRead(vectors[slot].copy(from, row));
+    RowMetadataFile.setVector(flags, slot);
   }
 
   /**

@@ -69,7 +69,7 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   }
 
   /** Returns the name of the file with a multivector's quantized vectors. */
-  static String quantized(VectorField field) {
+  public static String quantized(VectorField field) {
     return "quantized-" + field.number();
   }
 
@@ -178,7 +178,7 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   }
 
   /** Reverses {@link #of(VectorField, VariableLengthRows)}. */
-  static VariableLengthRows variableRows(VectorField field, Map<String, AppendFile> files) {
+  public static VariableLengthRows variableRows(VectorField field, Map<String, AppendFile> files) {
     return new VariableLengthRows(
         Objects.requireNonNull(files.get(vectors(field))),
         Objects.requireNonNull(files.get(ends(field))));

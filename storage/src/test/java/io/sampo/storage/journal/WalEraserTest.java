@@ -83,6 +83,32 @@ class WalEraserTest {
   }
 
   @Test
+  void oldHistoryIsErasedUnlessAReaderOfChangesNeedsIt() throws IOException {
+    var settings = JournalFixture.settings(folder(), HISTORY_BYTES);
+    var holds = new HistoryHolds(HISTORY_BYTES, pid -> pid.equals("kept") ? 0 : Long.MAX_VALUE);
+    try (var journal = Journal.open(settings, new JournalStats(), nanos::get, holds, Set::of)) {
+      interleave(journal);
+      get(journal.deleteTo("gone", 39));
+      journal.expireHistory(0);
+      runRound(journal);
+      assertThat(assertKept(journal, "gone")).isEqualTo(1);
+
+      journal.expireHistory(Long.MAX_VALUE);
+      letReclaim(journal);
+      letReclaim(journal);
+
+      assertThat(holds(folder(), "gone#1")).isFalse();
+      assertThat(holds(folder(), "gone#39")).isFalse();
+    }
+    LogIndex.destroy(folder().resolve(WalRecovery.INDEX_FOLDER));
+    try (var journal = open(folder())) {
+      assertThat(assertKept(journal, "gone")).isEqualTo(40);
+      assertThat(numbers(journal, "gone")).containsExactly(40L);
+      assertOthersIntact(journal);
+    }
+  }
+
+  @Test
   void erasesADeletedReplicaFromAClosedWalAndKeepsTheOthers() throws IOException {
     try (var journal = open(folder())) {
       interleave(journal);

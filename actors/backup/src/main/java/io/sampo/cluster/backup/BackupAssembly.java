@@ -20,6 +20,7 @@ import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
 import io.sampo.cluster.backup.snapshot.ListenerCatchUp;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
+import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.snapshot.SnapshotSelector;
 import io.sampo.cluster.control.catalog.RestoreEntry;
@@ -114,7 +115,8 @@ public final class BackupAssembly {
             frozen,
             ids);
     var ofBackups = backupDependencies();
-    local = new LocalBackups(ofBackups, pinner);
+    var captures = newCaptures(pinner);
+    local = new LocalBackups(ofBackups, captures);
     archives = new ArchiveService(archiveContext(local), foundation.archiverClient());
     restoreClient =
         new PeerRestoreClient(
@@ -130,7 +132,11 @@ public final class BackupAssembly {
                 services.members(),
                 foundation.store(),
                 foundation.temporary(),
-                newCreator(pinner),
+                new SnapshotCreator(
+                    captures,
+                    foundation.temporary(),
+                    dependencies.memory(),
+                    () -> services.members().bounded(dependencies.clock().instant())),
                 pinner,
                 staged,
                 restores,
@@ -143,7 +149,7 @@ public final class BackupAssembly {
             archives);
   }
 
-  private SnapshotCreator newCreator(ReplicaFilePinner pinner) {
+  private ShardCapture newCaptures(ReplicaFilePinner pinner) {
     var listener =
         new ListenerCatchUp(
             services.self(),
@@ -160,7 +166,7 @@ public final class BackupAssembly {
             services.replicas(),
             listener,
             services.scheduler());
-    return new SnapshotCreator(selector, listener, pinner);
+    return new ShardCapture(services.catalog(), selector, listener, pinner, foundation.peers());
   }
 
   private LocalBackups.Dependencies backupDependencies() {

@@ -7,6 +7,7 @@ import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
 import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
+import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.data.custody.CopyRecords;
 import io.sampo.cluster.data.custody.Custody;
 import io.sampo.cluster.data.custody.LocalWalOwner;
@@ -30,6 +31,7 @@ import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.cluster.data.salvage.SalvageContext;
 import io.sampo.cluster.data.salvage.SalvageService;
 import io.sampo.cluster.data.upkeep.DamagedFiles;
+import io.sampo.cluster.data.upkeep.DeletedDataEraser;
 import io.sampo.cluster.data.upkeep.RepairedVectors;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.runtime.ClusterClock;
@@ -46,6 +48,7 @@ import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetReplicator;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
+import io.sampo.shard.replication.TombstoneSweeper;
 import io.sampo.storage.engine.Scrubber;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.DiskBudget;
@@ -57,6 +60,8 @@ import io.sampo.storage.scheduling.Tenant;
 import io.sampo.storage.segment.EngineSettings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,9 +70,13 @@ import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Wires together a node's replicas: their storage engines, their actors and replication. */
 final class DataPlane {
+  private static final Logger LOG = LoggerFactory.getLogger(DataPlane.class);
+
   /** A shard is flushed after this many logged bytes, which bounds WAL replay at restart. */
   private static final long FLUSH_AFTER_BYTES = 128L << 20;
 
@@ -98,6 +107,7 @@ final class DataPlane {
   private final RepairedVectors repairs;
   private final DamagedFiles damagedFiles;
   private final ExpiredPointDeleter expiredPoints;
+  private final DeletedDataEraser eraser;
   private final RecallSampler recall;
   private final Executor moves;
   private final ClusterClock clock;
@@ -175,6 +185,16 @@ final class DataPlane {
     var sets = new ReplicaSetTracker(committed, self, FENCING);
     replication = newReplication(sets, committed);
     expiredPoints = newExpiredPointDeleter();
+    eraser =
+        new DeletedDataEraser(
+            settings.get(StorageKeys.ERASURE_LIMIT),
+            new DeletedDataEraser.Dependencies(
+                disk,
+                folders,
+                catalog::state,
+                registry,
+                settings.clock(),
+                JournalExtension.get(system)::expireHistory));
     recall =
         new RecallSampler(
             new RecallSampler.Dependencies(
@@ -401,12 +421,43 @@ final class DataPlane {
     registry.onClosed(replication.sets()::evict); // after the listeners that fill this cache
     expiredPoints.start(executors.gathers());
     custody.start(incarnations, loaded);
+    var _ = loaded.thenRun(this::startSweeping);
     catalog.listenToCollections(_ -> copies.refresh());
     catalog.listenToCollections(_ -> reporter.reportAll());
     registry.onOpened(_ -> reporter.reportAll());
 
     copies.refresh();
     reporter.reportAll();
+  }
+
+  /** Removes tombstones and deleted data, also from replicas that are no longer written. */
+  private void startSweeping() {
+    var pause =
+        Collections.min(
+            List.of(
+                TombstoneSweeper.PERIOD, settings.get(StorageKeys.ERASURE_LIMIT).dividedBy(32)));
+    var erasure =
+        new RepeatedTask(
+            settings.nanoTime(),
+            executors.gathers(),
+            Duration.ZERO,
+            TombstoneSweeper.PERIOD,
+            eraser::runRound,
+            error -> LOG.warn("Cannot erase deleted data now, and will retry: {}", error));
+    erasure.startIfDue();
+    settings
+        .scheduler()
+        .repeat(
+            pause,
+            executors.gathers(),
+            () -> {
+              replication.sweeper().sweep();
+              erasure.startIfDue();
+            });
+  }
+
+  DeletedDataEraser eraser() {
+    return eraser;
   }
 
   Custody custody() {

@@ -53,7 +53,7 @@ class DamagedReplicaCopyTest extends CopyFixture {
             () -> snapshots.create(COLLECTION),
             () -> snapshots.create(new SnapshotScope.OfNode()),
             () -> snapshots.createTemporary(SHARD),
-            () -> snapshots.createTemporary(SHARD, new ShardManifest(Set.of(), "")),
+            () -> snapshots.createTemporary(SHARD, new ShardManifest(Set.of(), "", null)),
             () -> node.fork("fork"));
     var faults = List.of(Fault.values());
     for (var copy : copies) {

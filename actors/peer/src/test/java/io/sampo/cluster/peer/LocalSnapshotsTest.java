@@ -565,7 +565,8 @@ class LocalSnapshotsTest {
         call.sendResponseHeaders(401, -1);
         return;
       }
-      var made = await(node().snapshots().createTemporary(source, new ShardManifest(known, null)));
+      var made =
+          await(node().snapshots().createTemporary(source, new ShardManifest(known, null, null)));
       if (made.isEmpty()) {
         call.sendResponseHeaders(304, -1);
         return;

@@ -22,7 +22,8 @@ public final class PartialSnapshotRequestReader {
         new HashSet<>(
             fields.required(
                 "files", files -> JsonValueConverters.list(files, JsonValueConverters::text))),
-        fields.optional("indexes", JsonValueConverters::text));
+        fields.optional("indexes", JsonValueConverters::text),
+        fields.optional("data", JsonValueConverters::text));
   }
 
   /** Reads the URL and API key of the server from which to fetch a partial snapshot. */

@@ -109,15 +109,21 @@ final class DuplicateVectorMap {
     if (count() == 0) {
       return UnaryOperator.identity();
     }
+    var originals = originals(rowCount);
+    return rows -> {
+      var seen = new RoaringBitmap();
+      return Arrays.stream(rows).map(row -> originals[row]).filter(seen::checkedAdd).toArray();
+    };
+  }
+
+  /** Returns the original of each row, which is the row itself unless it is a duplicate. */
+  int[] originals(int rowCount) {
     var originals = IntStream.range(0, rowCount).toArray();
     for (int i = 0; i < count(); i++) {
       long pair = memory.getAtIndex(LONG, i);
       originals[(int) pair] = (int) (pair >> Integer.SIZE);
     }
-    return rows -> {
-      var seen = new RoaringBitmap();
-      return Arrays.stream(rows).map(row -> originals[row]).filter(seen::checkedAdd).toArray();
-    };
+    return originals;
   }
 
   /** Returns a filter that accepts a node if {@code scope} accepts any row with its vector. */

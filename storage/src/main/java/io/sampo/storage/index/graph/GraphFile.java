@@ -211,7 +211,7 @@ final class GraphFile {
     file.appendHole(aligned(file.lengthBytes(), alignment) - file.lengthBytes());
   }
 
-  private static void appendUnpadded(AppendFile file, MemorySegment part) {
+  static void appendUnpadded(AppendFile file, MemorySegment part) {
     for (long at = 0; at < part.byteSize(); at += CHUNK) {
       file.append(part.asSlice(at, Math.min(CHUNK, part.byteSize() - at)).asByteBuffer());
     }

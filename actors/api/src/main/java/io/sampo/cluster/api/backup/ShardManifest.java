@@ -10,18 +10,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param files the keys of the shard's files
  * @param indexes a hash of the payload index definitions, or {@code null} if unknown
+ * @param data a hash of the keys of all files but the payload indexes, or {@code null} if unknown
  */
 public record ShardManifest(
-    Set<String> files, @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String indexes) {
+    Set<String> files,
+    @JsonInclude(JsonInclude.Include.ALWAYS) @Nullable String indexes,
+    @Nullable String data) {
   public ShardManifest {
     files = Set.copyOf(files);
   }
 
   /**
    * Returns true if this shard already matches {@code source}, so that no partial snapshot is
-   * needed.
+   * needed. It may have built the payload indexes that a snapshot with deleted data omits.
    */
   public boolean isUpToDateWith(ShardManifest source) {
-    return files.equals(source.files) && (indexes == null || indexes.equals(source.indexes));
+    boolean hasSameData = files.equals(source.files) || (data != null && data.equals(source.data));
+    return hasSameData
+        && files.containsAll(source.files)
+        && (indexes == null || indexes.equals(source.indexes));
   }
 }

@@ -45,6 +45,9 @@ public final class StorageKeys {
   public static final ConfigKey<Long> SCRUB_BYTES_PER_SECOND =
       KEYS.declare("storage.scrub_mb_per_sec", megabytes(0, 1 << 20), 16);
 
+  public static final ConfigKey<Duration> ERASURE_LIMIT =
+      KEYS.declare("storage.erase_deleted_within_sec", seconds(10, Integer.MAX_VALUE), 604_800);
+
   public static final ConfigKey<Duration> REPLICA_IDLE_TIME =
       KEYS.declare("storage.residency.idle_sec", seconds(0, Integer.MAX_VALUE), 60);
   public static final ConfigKey<Integer> MAX_OPEN_REPLICAS =

@@ -88,7 +88,8 @@ class ApiJsonTest {
             "s", List.of(), 60, 1, 7, true, Instant.EPOCH, 5, false, "b", TIME, null),
         "{'name':'s','collections':[],'interval_sec':60,'offset_sec':1,'keep_last':7,'verify':true,'next_run_at':'1970-01-01T00:00:00Z','age_sec':5,'overdue':false,'last_backup':'b','last_success_at':%s}"
             .formatted(TIME_TEXT));
-    assertBinds(new ShardManifest(Set.of("f"), null), "{'files':['f'],'indexes':null}");
+    assertBinds(
+        new ShardManifest(Set.of("f"), null, "d"), "{'files':['f'],'indexes':null,'data':'d'}");
   }
 
   @Test

@@ -103,7 +103,7 @@ final class BackupCalls {
   static final PeerCall<FindDamaged, DamagedBackups> FIND_DAMAGED =
       PeerTasks.call("find_damaged", FindDamaged.class, DamagedBackups.class);
 
-  /** Requests the index of the peer's catalog. */
+  /** Requests the index of the peer's catalog. Only peers of 0.6.0 send it. */
   record CatalogIndex() {}
 
   static final PeerCall<CatalogIndex, Long> CATALOG_INDEX =

@@ -1,7 +1,7 @@
 package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
-import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
+import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.control.catalog.Catalog;
@@ -85,7 +85,7 @@ public final class LocalBackups {
   /** A repeated step of a restore may ask for a shard whose download is still running. */
   private final PerKeyTaskQueue<Path> downloads = new PerKeyTaskQueue<>();
 
-  public LocalBackups(Dependencies dependencies, ReplicaFilePinner pinner) {
+  public LocalBackups(Dependencies dependencies, ShardCapture captures) {
     this.dependencies = dependencies;
     repository = dependencies.repository();
     peers = dependencies.peers();
@@ -94,11 +94,11 @@ public final class LocalBackups {
     bases = new BaseIndex(repository);
     verifier = new PoolVerifier(repository, bases);
     links = new LinkReplacer(repository);
-    uploader = new BackupUploader(repository, verifier, links, peers, pinner.frozen());
+    uploader = new BackupUploader(repository, verifier, links, peers, captures.pinner().frozen());
     creator =
         new BackupCreator(
             dependencies.catalog(),
-            pinner,
+            captures,
             repository,
             sweeper,
             uploader,

@@ -1,6 +1,6 @@
 package io.sampo.cluster.backup.restore;
 
-import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
+import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
@@ -141,7 +141,7 @@ public final class LocalForkReplicas {
         frozen.files().forEach(frozen::verify);
         return;
       } catch (DamagedReplicaException e) {
-        if (!e.isIndex() || attempt == ReplicaFilePinner.MAX_DAMAGED_ATTEMPTS) {
+        if (!e.isIndex() || attempt == ShardCapture.MAX_DAMAGED_ATTEMPTS) {
           throw e;
         }
         LocalDisk.INSTANCE.delete(folder);

@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Gatherers;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,9 +51,10 @@ public record ListenerCatchUp(
   }
 
   /** Catches up those of the replicas that are Listeners, and returns one of them per source. */
-  Map<PeerId, ReplicaId> run(Stream<ReplicaId> replicas) {
+  Map<PeerId, ReplicaId> run(List<ShardCapture.Part> parts) {
     var used = new HashMap<PeerId, ReplicaId>();
-    replicas
+    parts.stream()
+        .flatMap(part -> part.shards().stream().map(part.entry()::replica))
         .filter(id -> listening(id).isPresent())
         .gather(
             Gatherers.mapConcurrent(
@@ -65,7 +65,7 @@ public record ListenerCatchUp(
   }
 
   /**
-   * Waits for the metadata that the sources have now. The fetched writes may be those of a
+   * Waits for the metadata that the sources have now. Their writes or files may be those of a
    * resharding or restore of which this peer has yet to learn.
    */
   void awaitCatalogOf(Map<PeerId, ReplicaId> sources) {
@@ -76,7 +76,7 @@ public record ListenerCatchUp(
       } catch (CompletionException e) {
         throw new RejectedException(
             new Rejection.ShardUnavailable(
-                "this listener may lack the metadata of peer " + peer + "; try again"));
+                "this peer may lack the metadata of peer " + peer + "; try again"));
       }
     });
   }

@@ -4,10 +4,12 @@ import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.shard.handle.FrozenReplica;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
+import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * A point-in-time copy of a local or remote replica's files. The files are kept until this object
@@ -27,6 +29,9 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
    * @throws DamagedReplicaException if the file is damaged
    */
   void fetch(ShardSnapshotFileEntry file, Path to, boolean mayLink);
+
+  /** Returns the files on this peer. Those of another peer are downloaded to a new folder. */
+  FrozenReplica local(Path folder);
 
   @Override
   void close();
@@ -48,6 +53,11 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
     }
 
     @Override
+    public FrozenReplica local(Path folder) {
+      return files;
+    }
+
+    @Override
     public void close() {
       LocalDisk.INSTANCE.delete(files.folder());
     }
@@ -65,6 +75,19 @@ public sealed interface PinnedReplicaFiles extends AutoCloseable {
         var damage = DamagedReplicaException.descriptionIn(e).orElseThrow(() -> e);
         throw new DamagedReplicaException(replica, "on peer " + peer + ", " + damage, false);
       }
+    }
+
+    @Override
+    public FrozenReplica local(Path folder) {
+      for (var file : ShardSnapshotFileEntry.of(manifest)) {
+        var to = folder.resolve(file.path());
+        LocalDisk.INSTANCE.createFolder(to.resolveSibling(""));
+        DiskBudget.meterBulk(to).accept(file.extent().lengthBytes());
+        fetch(file, to, true);
+      }
+      LocalDisk.INSTANCE.replaceWithoutSync(
+          folder.resolve(ShardSnapshotFileEntry.MANIFEST), manifest);
+      return new FrozenReplica(replica, Optional.empty(), folder);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.sampo.cluster.backup.snapshot;
 
-import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
 import io.sampo.cluster.data.resharding.ReshardingHashRings;
@@ -10,9 +9,6 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.NewVector;
-import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.ManifestCodec;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -39,26 +35,13 @@ public final class ReadableShards {
   }
 
   /**
-   * Returns true if no resharding of the collection has started, advanced or ended in {@code now}.
-   * Otherwise points may have left a shard before its files were pinned.
+   * Makes the checks of a restore that depend on a pinned shard's manifest. The files were checked
+   * when they were written.
    */
-  public static boolean areUnchanged(CollectionEntry entry, CatalogState now) {
-    return now.collection(entry.uuid()).stream().allMatch(entry::hasSameReshardingState);
-  }
-
-  public static RejectedException changed() {
-    return new RejectedException(
-        new Rejection.ShardUnavailable(
-            "a resharding, restore or recovery changed the shards meanwhile; try again"));
-  }
-
-  /**
-   * Makes the checks of a restore that depend on a pinned shard's manifest, and returns it. The
-   * files were checked when they were written.
-   */
-  public static Manifest requireRestorable(CollectionEntry entry, ShardId shard, byte[] content) {
-    var manifest = ManifestCodec.decodeCopy(Path.of(Manifest.NAME), content);
-    var subject = "shard " + shard + " of " + entry.name();
+  static void requireRestorable(ReplicaFilePinner.PinnedShard pinned) {
+    var entry = pinned.entry();
+    var manifest = pinned.manifest();
+    var subject = "shard " + pinned.shard() + " of " + entry.name();
     if (!ValidatedShardSnapshot.matches(manifest, NewVector.of(entry.config().params()))) {
       throw new RejectedException(
           new Rejection.ShardUnavailable(
@@ -68,6 +51,5 @@ public final class ReadableShards {
       throw new RejectedException(
           new Rejection.Internal("the replica state of " + subject + " is invalid"));
     }
-    return manifest;
   }
 }

@@ -10,18 +10,17 @@ import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
-import io.sampo.storage.engine.ShardSnapshotFileEntry;
-import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.segment.Manifest;
+import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.transfer.files.RemoteFileDownloader;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -50,12 +49,17 @@ public record ReplicaFilePinner(
     Path frozen,
     Supplier<UUID> ids) {
 
-  /** How often the copy of a shard may meet damage, in different replicas or index files. */
-  public static final int MAX_DAMAGED_ATTEMPTS = 8;
-
   /** A shard and a point-in-time copy of its files. */
   public record PinnedShard(CollectionEntry entry, ShardId shard, PinnedReplicaFiles files)
       implements AutoCloseable {
+    public ReplicaId id() {
+      return entry.replica(shard);
+    }
+
+    public Manifest manifest() {
+      return ManifestCodec.decodeCopy(Path.of(Manifest.NAME), files.manifest());
+    }
+
     @Override
     public void close() {
       files.close();
@@ -63,20 +67,23 @@ public record ReplicaFilePinner(
   }
 
   /**
-   * Takes a point-in-time copy of every shard of the collections. The copies are taken
-   * concurrently, so that they are close together in time. Blocks.
+   * Takes a point-in-time copy of every shard of the parts. The copies are taken concurrently, so
+   * that they are close together in time. Blocks.
    *
+   * @param isLocal true to take this peer's replicas, unless they are damaged
    * @param suspects per shard, the peers on which earlier attempts have met damage, in that order.
    *     They are tried last, and succeed if they have only lost an index.
    */
-  public List<PinnedShard> hold(
-      Collection<CollectionEntry> entries, Map<ReplicaId, List<PeerId>> suspects) {
+  List<PinnedShard> hold(
+      List<ShardCapture.Part> parts, boolean isLocal, Map<ReplicaId, List<PeerId>> suspects) {
     var holding = new ArrayList<CompletableFuture<PinnedShard>>();
-    for (var entry : entries) {
-      for (var shard : ReadableShards.of(entry)) {
+    for (var part : parts) {
+      var entry = part.entry();
+      for (var shard : part.shards()) {
         var peers = entry.holders(shard, ReplicaState::isActive).toList();
+        var tried = suspects.getOrDefault(entry.replica(shard), List.of());
         holding.add(
-            hold(entry, shard, peers, suspects.getOrDefault(entry.replica(shard), List.of()))
+            (isLocal ? holdOwn(entry, shard, peers, tried) : hold(entry, shard, peers, tried))
                 .thenApply(files -> new PinnedShard(entry, shard, files))
                 .toCompletableFuture());
       }
@@ -89,45 +96,18 @@ public record ReplicaFilePinner(
     }
   }
 
-  /**
-   * Fills a folder with the verified files of another replica, in place of this peer's damaged one.
-   * Throws {@code damage} if there is none, but an error worth a retry if one is only unavailable.
-   * Blocks.
-   */
-  FrozenReplica substitute(CollectionEntry entry, DamagedReplicaException damage, Path folder) {
-    var shard = damage.replica().shard();
-    var peers =
-        entry.holders(shard, ReplicaState::isActive).filter(peer -> !peer.equals(self)).toList();
-    var suspects = new ArrayList<PeerId>();
-    while (!peers.isEmpty() && suspects.size() < MAX_DAMAGED_ATTEMPTS) {
-      try (var pinned = Futures.join(hold(entry, shard, peers, suspects))) {
-        suspects.add(pinned.peer());
-        download(pinned, folder);
-        return new FrozenReplica(damage.replica(), Optional.empty(), folder);
-      } catch (DamagedReplicaException _) {
-        // That peer is a suspect now.
-      } catch (CompletionException e) {
-        if (!(Futures.cause(e) instanceof DamagedReplicaException)) {
-          throw e;
-        }
-        break;
-      }
+  private CompletionStage<PinnedReplicaFiles> holdOwn(
+      CollectionEntry entry, ShardId shard, List<PeerId> holders, List<PeerId> suspects) {
+    var peers = holders.stream().filter(peer -> !peer.equals(self)).toList();
+    var own = here(entry, shard).filter(_ -> peers.isEmpty() || !suspects.contains(self));
+    if (own.isEmpty()) {
+      return hold(entry, shard, peers, suspects);
     }
-    throw damage;
-  }
-
-  private static void download(PinnedReplicaFiles pinned, Path folder) {
-    LocalDisk.INSTANCE.delete(folder);
-    LocalDisk.INSTANCE.createFolder(folder);
-    var manifest = pinned.manifest();
-    for (var file : ShardSnapshotFileEntry.of(manifest)) {
-      var to = folder.resolve(file.path());
-      LocalDisk.INSTANCE.createFolder(to.resolveSibling(""));
-      DiskBudget.meterBulk(to).accept(file.extent().lengthBytes());
-      pinned.fetch(file, to, true);
-    }
-    LocalDisk.INSTANCE.replaceWithoutSync(
-        folder.resolve(ShardSnapshotFileEntry.MANIFEST), manifest);
+    return hold(entry.replica(shard), own.get())
+        .exceptionallyCompose(failure ->
+            Futures.cause(failure) instanceof DamagedReplicaException && !peers.isEmpty()
+                ? hold(entry, shard, peers, suspects)
+                : CompletableFuture.failedStage(failure));
   }
 
   /** Makes a point-in-time copy of a replica that has all writes acknowledged so far. */

@@ -1,6 +1,7 @@
 package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.api.backup.SnapshotScope;
+import io.sampo.cluster.backup.snapshot.ShardCapture.Part;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
@@ -9,7 +10,6 @@ import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
-import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -18,11 +18,8 @@ import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Selects the local replicas for a snapshot: those with a whole copy of their shard. Any other
@@ -42,13 +39,6 @@ public record SnapshotSelector(
   private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Duration POLL = Duration.ofMillis(50);
-
-  /**
-   * A collection and its selected replicas.
-   *
-   * @param omitted the other shards that are assigned to this peer; on a listener, all others
-   */
-  record Part(CollectionEntry entry, Map<ShardId, ReplicaHandle> replicas, List<ShardId> omitted) {}
 
   /** Waits, for a limited time, for replicas that are about to be whole or reachable. Blocks. */
   CatalogState awaitSettled(SnapshotScope scope) {
@@ -88,7 +78,7 @@ public record SnapshotSelector(
 
   List<Part> select(SnapshotScope scope, CatalogState state) {
     var parts = entries(scope, state).stream().map(entry -> part(scope, entry)).toList();
-    boolean isEmpty = parts.stream().allMatch(part -> part.replicas().isEmpty());
+    boolean isEmpty = parts.stream().allMatch(part -> part.shards().isEmpty());
     if (isEmpty && scope instanceof SnapshotScope.OfShard(_, var shard)) {
       if (!ReadableShards.of(parts.getFirst().entry()).contains(shard)) {
         throw new RejectedException(
@@ -127,23 +117,14 @@ public record SnapshotSelector(
     }
   }
 
-  /**
-   * Returns true if the replicas have stayed whole, in the same incarnations and hash rings.
-   *
-   * @param substituted the shards that are taken from other peers, whose local replicas do not
-   *     matter
-   */
-  boolean isUnchanged(Part part, Set<ReplicaId> substituted) {
-    var state = catalog.state();
-    var before = part.entry();
-    return ReadableShards.areUnchanged(before, state)
-        && state.collection(before.uuid()).stream()
-            .allMatch(now ->
-                part.replicas().keySet().stream()
-                    .allMatch(shard ->
-                        (substituted.contains(now.replica(shard)) || whole(now, shard).isPresent())
-                            && now.epochsOf(shard).incarnation()
-                                == before.epochsOf(shard).incarnation()));
+  /** Returns true if the pinned replica has stayed whole, in the same incarnation. */
+  boolean isStillWhole(ReplicaFilePinner.PinnedShard pinned) {
+    var shard = pinned.shard();
+    return catalog.state().collection(pinned.entry().uuid()).stream()
+        .allMatch(now ->
+            (!pinned.files().peer().equals(self) || whole(now, shard).isPresent())
+                && now.epochsOf(shard).incarnation()
+                    == pinned.entry().epochsOf(shard).incarnation());
   }
 
   private Part part(SnapshotScope scope, CollectionEntry entry) {
@@ -151,13 +132,13 @@ public record SnapshotSelector(
     if (unfilled.isPresent() && !(scope instanceof SnapshotScope.OfShard)) {
       throw new RejectedException(unfilled.get());
     }
-    var here = new LinkedHashMap<ShardId, ReplicaHandle>();
+    var here = new ArrayList<ShardId>();
     var omitted = new ArrayList<ShardId>();
     for (var shard : shards(scope, entry)) {
       // On a normal peer, a damaged replica that is still in sync is substituted.
       var replica = whole(entry, shard).filter(found -> !isListener || found.damage().isEmpty());
       if (replica.isPresent()) {
-        here.put(shard, replica.get());
+        here.add(shard);
       } else if (isListener || entry.stateAt(self, shard).isPresent()) {
         omitted.add(shard);
       }
