@@ -48,6 +48,7 @@ final class BrokenResponseFilter extends TurboFilter {
   private static boolean isExpected(Throwable cause) {
     return cause instanceof AccessLostException
         || (cause instanceof RejectedException rejected
-            && rejected.rejection() instanceof Rejection.ShardUnavailable);
+            && (rejected.rejection() instanceof Rejection.ShardUnavailable
+                || rejected.rejection() instanceof Rejection.Unavailable));
   }
 }

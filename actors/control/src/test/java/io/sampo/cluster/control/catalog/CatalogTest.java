@@ -3,6 +3,8 @@ package io.sampo.cluster.control.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.cluster.control.job.ManualScheduler;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -12,6 +14,23 @@ class CatalogTest {
 
   private final ManualScheduler scheduler = new ManualScheduler();
   private final Catalog catalog = new Catalog(CatalogState.EMPTY, scheduler);
+
+  @Test
+  void anOutageOfADeletedCollectionIsNotFound() {
+    var existing = CatalogFixtures.withShards(1);
+    var entry = CatalogFixtures.entry(existing);
+    var outage = new Rejection.Unavailable("closed");
+    var mistake = new Rejection.BadInput("wrong");
+
+    assertThat(errorOf(new Catalog(existing, scheduler), entry, outage)).isEqualTo(outage);
+    assertThat(errorOf(catalog, entry, outage)).isEqualTo(Rejection.NotFound.collection("alias"));
+    assertThat(errorOf(catalog, entry, mistake)).isEqualTo(mistake);
+  }
+
+  private static Rejection errorOf(Catalog catalog, CollectionEntry entry, Rejection error) {
+    var response = catalog.unlessDeleted("alias", entry, () -> RejectedException.failed(error));
+    return ((RejectedException) response.toCompletableFuture().exceptionNow()).rejection();
+  }
 
   @Test
   void expiryFailsTheCurrentWaitsButNoLaterOnes() {

@@ -177,8 +177,8 @@ public final class ChangeStream implements ChangesApi {
       }
       if (failure != null && isOver) {
         throw new RejectedException(
-            failure instanceof Rejection.Internal(var what)
-                ? new Rejection.ShardUnavailable(what)
+            failure instanceof Rejection.Internal || failure instanceof Rejection.Unavailable
+                ? new Rejection.ShardUnavailable(failure.what())
                 : failure);
       }
       if (!hasAdvanced || !result.hasMore()) {

@@ -182,7 +182,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
     return cause instanceof RejectedException rejected
         ? new RejectedException(rejected.rejection())
         : new NoResponseException(
-            new Rejection.Internal("peer " + peer + " cannot answer: " + cause.getMessage()),
+            new Rejection.Unavailable("peer " + peer + " cannot answer: " + cause.getMessage()),
             !(cause instanceof ConnectException));
   }
 

@@ -69,6 +69,16 @@ class HedgedReadTest {
   }
 
   @Test
+  void failuresAreAnOutageUnlessAllAreInternal() {
+    var broken = bad(1, new Rejection.Internal("damaged"));
+
+    assertThatThrownBy(() -> join(1, List.of(broken, bad(2, new Rejection.Unavailable("down")))))
+        .hasMessageContaining("Service unavailable: 2 of 2");
+    assertThatThrownBy(() -> join(1, List.of(broken, broken)))
+        .hasMessageContaining("Service internal error: 2 of 2");
+  }
+
+  @Test
   void aReadNeedsAsManyAnswersAsItsConsistencySays() {
     assertThat(ReadQuorum.of(null, 3)).isEqualTo(ReadQuorum.ONE);
     assertThat(ReadQuorum.of(new Consistency.Factor(2), 3)).isEqualTo(new ReadQuorum(2, false));
