@@ -51,7 +51,7 @@ public final class GraphRedactor {
     var left = IntStream.range(0, standIns.length).filter(row -> standIns[row] == NONE).toArray();
     for (int before = -1; left.length != before; ) {
       before = left.length;
-      var found = Arrays.stream(left).map(row -> nearest(graph, row, standIns)).toArray();
+      var found = Arrays.stream(left).map(row -> central(graph, row, standIns)).toArray();
       for (int i = 0; i < found.length; i++) {
         standIns[left[i]] = found[i];
       }
@@ -59,21 +59,38 @@ public final class GraphRedactor {
     }
   }
 
-  /** Returns the most similar one of a row's live neighbors and of its dead ones' stand-ins. */
-  private static int nearest(Graph graph, int row, int[] standIns) {
-    int nearest = NONE;
-    float best = Float.NEGATIVE_INFINITY;
-    for (int place = 0; place < graph.links().capacity(); place++) {
-      int linked = graph.links().get(row, place);
+  /**
+   * Returns the most central one of a row's live neighbors and of its dead ones' stand-ins. That
+   * loses less recall than the nearest one, and tells nothing more about the row's own vector.
+   */
+  private static int central(Graph graph, int row, int[] standIns) {
+    var candidates = new int[graph.links().capacity()];
+    graph.links().read(row, candidates);
+    int count = 0;
+    for (int linked : candidates) {
       if (linked != AdjacencyLists.FREE && standIns[linked] != NONE) {
-        float similarity = graph.rows().between(row, standIns[linked]);
-        if (nearest == NONE || similarity > best) {
-          nearest = standIns[linked];
-          best = similarity;
-        }
+        candidates[count++] = standIns[linked];
       }
     }
-    return nearest;
+    if (count == 0) {
+      return NONE;
+    }
+    var mean = new float[graph.rows().dimension()];
+    var vector = new float[mean.length];
+    float weight = 1f / count;
+    for (int i = 0; i < count; i++) {
+      graph.rows().read(candidates[i], vector);
+      for (int j = 0; j < mean.length; j++) {
+        mean[j] += weight * vector[j];
+      }
+    }
+    var scores = new float[count];
+    graph.rows().scores(mean, candidates, count, scores);
+    int best = 0;
+    for (int i = 1; i < count; i++) {
+      best = scores[i] > scores[best] ? i : best;
+    }
+    return candidates[best];
   }
 
   /**
