@@ -13,7 +13,10 @@ import org.openqa.selenium.chrome.ChromeOptions;
 
 /** Starts the browser that is installed on this machine. Nothing is downloaded. */
 final class Chromium {
-  /** A name for loopback that the browser treats as any other host: it is not a secure context. */
+  /**
+   * A name for loopback, like its subdomains, that the browser treats as any other host: it is not
+   * a secure context.
+   */
   static final String REMOTE_HOST = "sampo.test";
 
   private Chromium() {}
@@ -41,7 +44,7 @@ final class Chromium {
                 "--disable-component-update",
                 "--disable-sync",
                 "--no-proxy-server",
-                "--host-resolver-rules=MAP "
+                "--host-resolver-rules=MAP *"
                     + REMOTE_HOST
                     + " 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost")
             .setExperimentalOption(
