@@ -1,6 +1,7 @@
 package io.sampo.storage.filter;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,11 +34,7 @@ record CompiledClause(
   /** Returns a filter clause that matches exactly the rows in this bitmap. */
   static CompiledClause exactly(RoaringBitmap rows) {
     return new CompiledClause(
-        row -> rows.contains(row.number()),
-        BITMAP_COST,
-        rows,
-        true,
-        Cardinality.exactly(rows.getCardinality()));
+        row -> row.isIn(rows), BITMAP_COST, rows, true, Cardinality.exactly(rows.getCardinality()));
   }
 
   static CompiledClause all(int rows) {
@@ -61,7 +58,7 @@ record CompiledClause(
   CompiledClause among(RoaringBitmap rows) {
     long most = rows.getCardinality();
     return new CompiledClause(
-        row -> rows.contains(row.number()) && test.test(row),
+        row -> row.isIn(rows) && test.test(row),
         cost,
         rows,
         false,
@@ -122,19 +119,11 @@ record CompiledClause(
     if (cheapestFirst.size() == 1) {
       return cheapestFirst.getFirst();
     }
-    var candidates = bitmaps(cheapestFirst, false);
-    var tests = tests(cheapestFirst);
+    var tree = ClauseTree.of(cheapestFirst);
     return new CompiledClause(
-        row -> {
-          for (var test : tests) {
-            if (test.test(row)) {
-              return true;
-            }
-          }
-          return false;
-        },
+        row -> tree.matchesAtLeast(row, 1),
         cost(cheapestFirst),
-        candidates.size() < cheapestFirst.size() ? null : FastAggregation.or(candidates.iterator()),
+        tree.candidates(),
         false,
         cardinalityOfOr(cheapestFirst, rows));
   }
@@ -149,7 +138,10 @@ record CompiledClause(
     if (!exact.isEmpty()) {
       clauses.add(or(exact, rows).not(rows));
     }
-    parts.stream().filter(part -> !part.exact).forEach(part -> clauses.add(part.not(rows)));
+    var inexact = parts.stream().filter(part -> !part.exact).toList();
+    if (!inexact.isEmpty()) {
+      clauses.add(or(inexact, rows).not(rows));
+    }
     return clauses;
   }
 
@@ -177,42 +169,43 @@ record CompiledClause(
     }
     var candidates = bitmaps(parts, false);
     var counted =
-        candidates.size() < parts.size() ? null : countedAtLeast(candidates, (int) wanted, rows);
+        candidates.size() < parts.size() ? null : countedAtLeast(candidates, (int) wanted);
     if (counted != null && parts.stream().allMatch(CompiledClause::exact)) {
       return exactly(counted);
     }
-    var cheapestFirst = new ArrayList<>(parts);
-    cheapestFirst.sort(Comparator.comparingInt(CompiledClause::cost));
-    var tests = tests(cheapestFirst);
+    var tree = ClauseTree.of(parts);
     var any = cardinalityOfOr(parts, rows);
     return new CompiledClause(
-        row -> {
-          long missing = wanted;
-          for (int i = 0; i < tests.length && missing > 0 && missing <= tests.length - i; i++) {
-            if (tests[i].test(row)) {
-              missing--;
-            }
-          }
-          return missing == 0;
-        },
+        row -> tree.matchesAtLeast(row, wanted),
         cost(parts),
         counted,
         false,
         new Cardinality(0, any.expected() / wanted, any.max()));
   }
 
-  private static RoaringBitmap countedAtLeast(List<RoaringBitmap> bitmaps, int wanted, int rows) {
-    int[] counts = new int[rows];
-    for (var bitmap : bitmaps) {
-      bitmap.forEach((int row) -> counts[row]++);
-    }
-    var result = new RoaringBitmap();
-    for (int row = 0; row < rows; row++) {
-      if (counts[row] >= wanted) {
-        result.add(row);
+  /**
+   * Counts in binary, with one bitmap per digit, so that the cost does not grow with the segment.
+   */
+  private static RoaringBitmap countedAtLeast(List<RoaringBitmap> bitmaps, int wanted) {
+    var digits = new RoaringBitmap[Integer.SIZE - Integer.numberOfLeadingZeros(bitmaps.size())];
+    Arrays.setAll(digits, _ -> new RoaringBitmap());
+    for (var carry : bitmaps) {
+      for (int i = 0; !carry.isEmpty(); i++) {
+        var next = RoaringBitmap.and(digits[i], carry);
+        digits[i].xor(carry);
+        carry = next;
       }
     }
-    return result;
+    // Each step extends the comparison with `wanted` by one more significant digit.
+    int lowest = Integer.numberOfTrailingZeros(wanted);
+    var reached = digits[lowest];
+    for (int i = lowest + 1; i < digits.length; i++) {
+      reached =
+          (wanted >> i & 1) == 1
+              ? RoaringBitmap.and(reached, digits[i])
+              : RoaringBitmap.or(reached, digits[i]);
+    }
+    return reached;
   }
 
   private static List<RoaringBitmap> bitmaps(List<CompiledClause> parts, boolean exactOnly) {

@@ -88,7 +88,10 @@ public final class FilterPlan {
    * @param payloads loads a row's payload on the calling thread
    */
   public RowPredicate newTest(IntFunction<Payload> payloads) {
-    var current = new FilterRowCursor(rows, payloads, deadline);
+    return newTest(new FilterRowCursor(rows, payloads, deadline));
+  }
+
+  RowPredicate newTest(FilterRowCursor current) {
     int cost = part.cost();
     var test = part.test();
     return row -> {

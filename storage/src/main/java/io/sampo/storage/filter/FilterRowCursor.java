@@ -5,6 +5,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.shard.Deadline;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.roaringbitmap.RoaringBitmap;
 
 /** The row under test by a filter. Its payload is loaded lazily, at most once. Not thread-safe. */
 final class FilterRowCursor {
@@ -14,6 +15,7 @@ final class FilterRowCursor {
   private final FilterableSegment rows;
   private final Deadline deadline;
   private long work;
+  private long tests;
   private final IntFunction<Payload> payloads;
   private int number = -1;
   private byte @Nullable [] payload;
@@ -48,6 +50,16 @@ final class FilterRowCursor {
     return number;
   }
 
+  boolean isIn(RoaringBitmap bitmap) {
+    tests++;
+    return bitmap.contains(number);
+  }
+
+  /** Returns how often a clause has looked for a row in a bitmap, or at its payload. */
+  long tests() {
+    return tests;
+  }
+
   PointId id() {
     return rows.id(number);
   }
@@ -57,6 +69,7 @@ final class FilterRowCursor {
   }
 
   byte[] payload() {
+    tests++;
     byte[] fetched = payload;
     if (fetched == null) {
       fetched = payloads.apply(number).cbor();

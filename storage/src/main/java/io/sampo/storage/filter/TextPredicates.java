@@ -1,9 +1,10 @@
 package io.sampo.storage.filter;
 
 import io.sampo.storage.payload.Cbor;
+import io.sampo.storage.payload.SequenceSearch;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.text.TextAnalyzer;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,7 +30,18 @@ final class TextPredicates {
 
   static ValuePredicate phrase(String text) {
     var wanted = ANALYSIS.query(text);
-    return test(wanted.isEmpty(), words -> Collections.indexOfSubList(words, wanted) >= 0);
+    var ids = new HashMap<String, Integer>();
+    wanted.forEach(word -> ids.putIfAbsent(word, ids.size()));
+    var search = new SequenceSearch(wanted.stream().mapToInt(ids::get).toArray());
+    return test(
+        wanted.isEmpty(),
+        words -> {
+          int matched = 0;
+          for (int i = 0; i < words.size() && matched < search.length(); i++) {
+            matched = search.advance(matched, ids.getOrDefault(words.get(i), -1));
+          }
+          return matched == search.length();
+        });
   }
 
   private static ValuePredicate test(boolean isVain, Predicate<List<String>> words) {

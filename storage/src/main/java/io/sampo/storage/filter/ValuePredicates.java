@@ -4,11 +4,11 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Condition.Range;
-import io.sampo.storage.payload.ByteSearch;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.CborReader;
 import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.payload.GeoPredicates;
+import io.sampo.storage.payload.SequenceSearch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,16 +65,7 @@ final class ValuePredicates {
       case Match.Text(var text) -> TextPredicates.all(text);
       case Match.TextAny(var text) -> TextPredicates.any(text);
       case Match.Phrase(var text) -> TextPredicates.phrase(text);
-      case Match.Substring(var part) -> {
-        byte[] wanted = utf8(part);
-        yield (bytes, at) -> {
-          if (!Cbor.isString(bytes, at)) {
-            return false;
-          }
-          int from = Cbor.content(bytes, at);
-          return ByteSearch.contain(bytes, from, from + Cbor.count(bytes, at), wanted);
-        };
-      }
+      case Match.Substring(var part) -> SequenceSearch.of(part)::occursInValue;
       case Match.Prefix(var prefix) -> {
         byte[] wanted = utf8(prefix);
         yield (bytes, at) ->

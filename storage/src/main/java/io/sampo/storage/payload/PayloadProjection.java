@@ -4,8 +4,6 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.JsonPath.Step;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,22 +20,23 @@ public final class PayloadProjection {
 
   /** A node of the trie of the paths. It does not change after the projection's construction. */
   private static final class Node {
-    /** The keys are in UTF-8, so that those of a payload need no decoding. */
-    private final Map<ByteBuffer, Node> members = new HashMap<>();
+    /** The end of every path. It is shared, so that a key takes only its entry in a map. */
+    static final Node END = new Node();
+
+    /** Strings are comparable, which keeps a lookup fast even if many keys have one hash. */
+    private final Map<String, Node> members = new HashMap<>();
 
     private @Nullable Node elements;
-    private boolean endsPath;
 
     void add(JsonPath path) {
       var node = this;
-      for (var step : path.steps()) {
-        switch (step) {
-          case Step.Key(var name) -> {
-            var key = ByteBuffer.wrap(name.getBytes(StandardCharsets.UTF_8));
-            node = node.members.computeIfAbsent(key, _ -> new Node());
-          }
+      for (int i = 0; i < path.steps().size() && node != END; i++) {
+        boolean isLast = i == path.steps().size() - 1;
+        switch (path.steps().get(i)) {
+          case Step.Key(var name) ->
+              node = node.members.compute(name, (_, known) -> next(known, isLast));
           case Step.Each _ -> {
-            node.elements = Objects.requireNonNullElseGet(node.elements, Node::new);
+            node.elements = next(node.elements, isLast);
             node = node.elements;
           }
           case Step.Index _ -> {
@@ -45,12 +44,10 @@ public final class PayloadProjection {
           }
         }
       }
-      node.endsPath = true;
     }
 
-    /** Returns the node for the member whose key is at offset {@code key}. */
-    @Nullable Node member(byte[] bytes, int key) {
-      return members.get(ByteBuffer.wrap(bytes, Cbor.content(bytes, key), Cbor.count(bytes, key)));
+    private static Node next(@Nullable Node known, boolean isLast) {
+      return isLast ? END : Objects.requireNonNullElseGet(known, Node::new);
     }
   }
 
@@ -96,15 +93,15 @@ public final class PayloadProjection {
   private static int project(
       byte[] bytes, int at, @Nullable Node paths, boolean include, CborWriter writer) {
     boolean isArray = Cbor.isArray(bytes, at);
-    if ((!isArray && !Cbor.isMap(bytes, at)) || paths == null || paths.endsPath) {
+    if ((!isArray && !Cbor.isMap(bytes, at)) || paths == null || paths == Node.END) {
       return copy(bytes, at, writer);
     }
     int count = begin(bytes, at, isArray, writer);
     int next = Cbor.content(bytes, at);
     for (int i = 0; i < count; i++) {
       int value = isArray ? next : Cbor.skip(bytes, next);
-      var inside = isArray ? paths.elements : paths.member(bytes, next);
-      boolean isDropped = include ? inside == null : inside != null && inside.endsPath;
+      var inside = isArray ? paths.elements : paths.members.get(Cbor.string(bytes, next));
+      boolean isDropped = include ? inside == null : inside == Node.END;
       if (isDropped) {
         next = Cbor.skip(bytes, value);
       } else {

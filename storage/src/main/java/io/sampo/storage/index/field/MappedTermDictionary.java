@@ -7,6 +7,7 @@ import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
 import io.sampo.storage.index.column.Longs;
+import io.sampo.storage.payload.SequenceSearch;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.charset.StandardCharsets;
@@ -34,6 +35,9 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
 
   /** Bytes of terms that a substring scan copies at a time. */
   private static final int SCAN_BYTES = 16 << 10;
+
+  /** The JVM's search may compare the whole part at every offset, so it gets only short ones. */
+  private static final int MAX_SIMD_PART = 64;
 
   /**
    * Maximum term length accepted in an untrusted file. The limit is needed because the memory
@@ -153,8 +157,13 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
 
   /** Searches blocks of terms as Latin-1 strings, for which the JVM has a SIMD search. */
   @Override
-  public void forEachContaining(byte[] part, IntConsumer visitor) {
-    var wanted = new String(part, StandardCharsets.ISO_8859_1);
+  public void forEachContaining(String part, IntConsumer visitor) {
+    var wanted = new String(part.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    if (wanted.length() > MAX_SIMD_PART) {
+      var search = SequenceSearch.of(part);
+      IntStream.range(0, size()).filter(term -> occursIn(search, get(term))).forEach(visitor);
+      return;
+    }
     var block = "";
     long blockStart = 0;
     int match = block.indexOf(wanted);
@@ -172,11 +181,15 @@ record MappedTermDictionary(MemorySegment bytes, Longs starts, Ints slots) imple
       } else if (match >= 0 && blockStart + match < start) {
         match = block.indexOf(wanted, (int) (start - blockStart));
       }
-      if (match >= 0 && blockStart + match + part.length <= end) {
+      if (match >= 0 && blockStart + match + wanted.length() <= end) {
         visitor.accept(term);
       }
       start = end;
     }
+  }
+
+  private static boolean occursIn(SequenceSearch search, byte[] term) {
+    return search.occursIn(term, 0, term.length);
   }
 
   @Override

@@ -5,6 +5,7 @@ import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 import io.sampo.storage.index.column.IndexFileSectionReader;
 import io.sampo.storage.index.column.IndexFileSectionWriter;
 import io.sampo.storage.index.column.Ints;
+import io.sampo.storage.payload.SequenceSearch;
 import java.util.List;
 import java.util.Objects;
 import org.roaringbitmap.RoaringBitmap;
@@ -58,7 +59,7 @@ record PhraseMatchForwardIndex(Ints tokens, Ints starts) {
   RoaringBitmap containing(int[] phrase, RoaringBitmap candidates) {
     int rows = starts.size() - 1;
     var found = RoaringBitmapWriter.writer().get();
-    var scanner = new Scanner(tokens, phrase);
+    var scanner = new Scanner(tokens, new SequenceSearch(phrase));
     candidates.forEach((int row) -> {
       if (row < rows && scanner.contains(starts.get(row), starts.get(row + 1))) {
         found.add(row);
@@ -81,33 +82,28 @@ record PhraseMatchForwardIndex(Ints tokens, Ints starts) {
     private static final int WINDOW_TOKENS = 128;
 
     private final Ints tokens;
-    private final int[] phrase;
-    private final int[] window;
+    private final SequenceSearch phrase;
+    private final int[] window = new int[WINDOW_TOKENS];
     private int windowStart;
     private int windowEnd;
 
-    Scanner(Ints tokens, int[] phrase) {
+    Scanner(Ints tokens, SequenceSearch phrase) {
       this.tokens = tokens;
       this.phrase = phrase;
-      window = new int[WINDOW_TOKENS + phrase.length];
     }
 
     boolean contains(int from, int to) {
       Objects.checkFromToIndex(from, to, tokens.size());
-      for (int at = from; at <= to - phrase.length; at++) {
-        if (at + phrase.length > windowEnd) {
+      int matched = 0;
+      for (int at = from; at < to && matched < phrase.length(); at++) {
+        if (at >= windowEnd) {
           windowStart = at;
           windowEnd = at + Math.min(window.length, tokens.size() - at);
           tokens.copy(at, window, windowEnd - at);
         }
-        int matched = 0;
-        while (window[at - windowStart + matched] == phrase[matched]) {
-          if (++matched == phrase.length) {
-            return true;
-          }
-        }
+        matched = phrase.advance(matched, window[at - windowStart]);
       }
-      return false;
+      return matched == phrase.length();
     }
   }
 

@@ -2,7 +2,7 @@ package io.sampo.storage.index.field;
 
 import static io.sampo.storage.index.column.IndexFileSectionReader.require;
 
-import io.sampo.storage.payload.ByteSearch;
+import io.sampo.storage.payload.SequenceSearch;
 import java.io.DataInput;
 import java.io.IOException;
 import java.lang.ref.SoftReference;
@@ -89,9 +89,10 @@ final class TermDictionary implements Terms {
   }
 
   @Override
-  public void forEachContaining(byte[] part, IntConsumer visitor) {
+  public void forEachContaining(String part, IntConsumer visitor) {
+    var search = SequenceSearch.of(part);
     for (int term = 0; term < size; term++) {
-      if (ByteSearch.contain(arena, starts[term], starts[term + 1], part)) {
+      if (search.occursIn(arena, starts[term], starts[term + 1])) {
         visitor.accept(term);
       }
     }

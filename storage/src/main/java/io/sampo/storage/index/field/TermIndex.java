@@ -11,6 +11,7 @@ import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.PayloadPathEvaluator;
+import io.sampo.storage.payload.SequenceSearch;
 import io.sampo.storage.schema.FieldSchema;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -133,7 +134,8 @@ record TermIndex(
       case Match.AnyKeyword(var values) -> listMatcher(values, true);
       case Match.ExceptKeyword(var values) -> listMatcher(values, false);
       case Match.Prefix(var prefix) -> keywordMatcher(value -> value.startsWith(prefix));
-      case Match.Substring(var part) -> keywordMatcher(value -> value.contains(part));
+      case Match.Substring(var part) ->
+          kind == Kind.KEYWORD ? SequenceSearch.of(part)::occursInValue : null;
       case Match.Keyword _,
           Match.Bool _,
           Match.Int _,
@@ -216,8 +218,7 @@ record TermIndex(
 
   private RoaringBitmap with(String part, int bound, @Nullable RoaringBitmap scope) {
     var set = new RowSet(bound);
-    terms.forEachContaining(
-        part.getBytes(StandardCharsets.UTF_8), term -> rows.addTo(set, term, scope));
+    terms.forEachContaining(part, term -> rows.addTo(set, term, scope));
     return set.toBitmap();
   }
 

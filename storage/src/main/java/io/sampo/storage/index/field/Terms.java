@@ -24,7 +24,7 @@ sealed interface Terms permits TermDictionary, MappedTermDictionary {
   }
 
   /** Visits the ids of the terms that contain {@code part}. */
-  void forEachContaining(byte[] part, IntConsumer visitor);
+  void forEachContaining(String part, IntConsumer visitor);
 
   /** Returns a function that maps a term's rank, in unsigned byte order, to its id. */
   IntUnaryOperator sortedIds();
