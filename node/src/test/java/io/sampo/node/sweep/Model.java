@@ -1,7 +1,7 @@
 package io.sampo.node.sweep;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +19,7 @@ final class Model {
   static final int SEALED_POINTS = 200;
   static final int POINTS = 220;
 
+  private static final int HITS = 5;
   private static final String WHOLE = "'with_payload': true, 'with_vector': true";
 
   private final String name;
@@ -200,16 +201,47 @@ final class Model {
     Violation.unless(counts.equals(expected), "a facet returns %s, not %s", counts, expected);
   }
 
-  /** Checks that each hit is a true point. Candidates and scores may be wrong until the scrub. */
+  /**
+   * Checks that each hit is a true point with its true score, and that an exact one misses none.
+   */
   void checkSearches(Client client) {
     var vectors = new Point(0, 0, 0).json().path("vector");
-    var search = "{'using': '%s', 'query': %s, 'limit': 5, 'params': {'hnsw_ef': 5}, %s}";
-    var searches = new ArrayList<String>();
-    vectors.forEachEntry((using, query) -> searches.add(search.formatted(using, query, WHOLE)));
-    searches.add(search.formatted("multi", vectors.path("multi"), WHOLE + ", " + tenant("small")));
-    client
-        .call("POST " + path() + "/points/query/batch", "{'searches': %s}".formatted(searches))
-        .forEach(result -> checkEach("a search", result.path("points")));
+    vectors.forEachEntry((using, query) -> checkSearch(client, using, query, WHOLE));
+    checkSearch(client, "multi", vectors.path("multi"), WHOLE + ", " + tenant("small"));
+    vectors.forEachEntry((using, query) -> {
+      var found = search(client, using, query, "'params': {'exact': true}");
+      var scores = found.valueStream().map(hit -> hit.path("score").floatValue()).toList();
+      var best =
+          points.values().stream()
+              .map(point -> point.score(using, query))
+              .sorted(Comparator.reverseOrder())
+              .filter(score -> score > 0)
+              .limit(HITS)
+              .toList();
+      Violation.unless(
+          scores.equals(best), "an exact search of %s returns %s, not %s", using, scores, best);
+    });
+  }
+
+  private void checkSearch(Client client, String using, JsonNode query, String options) {
+    var found = search(client, using, query, "'params': {'hnsw_ef': 5}, " + options);
+    checkEach("a search", found);
+    for (var hit : found) {
+      float score = Objects.requireNonNull(points.get(hit.path("id").asInt())).score(using, query);
+      Violation.unless(
+          hit.path("score").floatValue() == score,
+          "a search of %s gives point %s the score %s, not %s",
+          using,
+          hit.path("id"),
+          hit.path("score"),
+          score);
+    }
+  }
+
+  private JsonNode search(Client client, String using, JsonNode query, String options) {
+    var body =
+        "{'using': '%s', 'query': %s, 'limit': %d, %s}".formatted(using, query, HITS, options);
+    return client.call("POST " + path() + "/points/query", body).path("points");
   }
 
   private void checkFilter(Client client, String filter, Predicate<Point> matches) {

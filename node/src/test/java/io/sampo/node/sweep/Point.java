@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +34,34 @@ record Point(int id, int version, int rank) {
   boolean matches(JsonNode returned) {
     return Stream.of("id", "payload", "vector")
         .allMatch(part -> json().path(part).equals(returned.path(part)));
+  }
+
+  /** Returns its score, or 0 without that vector. The values are such that no sum is rounded. */
+  float score(String using, JsonNode query) {
+    var vector = json().path("vector").path(using);
+    if (query.has("indices")) {
+      return (float)
+          IntStream.range(0, 2)
+              .filter(i -> query.path("indices").path(i).equals(vector.path("indices").path(i)))
+              .mapToDouble(i ->
+                  query.path("values").path(i).asDouble()
+                      * vector.path("values").path(i).asDouble())
+              .sum();
+    }
+    return (float)
+        (query.path(0).isArray()
+            ? query
+                .valueStream()
+                .mapToDouble(
+                    part -> vector.valueStream().mapToDouble(own -> dot(part, own)).max().orElse(0))
+                .sum()
+            : dot(query, vector));
+  }
+
+  private static double dot(JsonNode one, JsonNode other) {
+    return IntStream.range(0, one.size())
+        .mapToDouble(i -> one.path(i).asDouble() * other.path(i).asDouble())
+        .sum();
   }
 
   private ObjectNode build() {

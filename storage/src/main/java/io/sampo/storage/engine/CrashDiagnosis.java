@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Looks for the damage behind an error that names no file. Searches use graphs and vectors
- * unverified, so damage can cause any exception, and an unreadable mapped page causes an {@link
+ * Looks for the damage behind an error that names no file. A file can be damaged after it was
+ * verified, which can cause any exception, and an unreadable mapped page causes an {@link
  * InternalError}. Thread-safe.
  */
 final class CrashDiagnosis {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,9 @@ public final class AppendFile implements AutoCloseable {
 
   /** {@link #verifyOnce} trusts the bytes from here on, which were just written or verified. */
   private volatile long settledBytes;
+
+  /** The end of what {@link #verifyNextBlock} has covered. A lost update only repeats work. */
+  private volatile long verifiedBytes;
 
   /** See {@link FileLengthAndChecksums#id}. */
   private volatile @Nullable UUID id;
@@ -224,9 +228,32 @@ public final class AppendFile implements AutoCloseable {
     }
   }
 
+  /**
+   * Verifies the next block of a file that is verified once from start to end. Thread-safe.
+   *
+   * @param isWanted decides by the block's mapping whether a sealed file is read now
+   * @return false if no block is left, or the next one is not wanted
+   */
+  public boolean verifyNextBlock(Predicate<MemorySegment> isWanted) {
+    long from = verifiedBytes;
+    long bytes = Math.min(FileLengthAndChecksums.BLOCK, settledBytes - from);
+    if (bytes <= 0 || (verifier != null && !isWanted.test(whole.asSlice(from, bytes)))) {
+      return false;
+    }
+    verify(from, bytes);
+    verifiedBytes = from + bytes;
+    return true;
+  }
+
+  /** Returns true if {@link #verifyNextBlock} has covered all that was not just written. */
+  public boolean isVerified() {
+    return verifiedBytes >= settledBytes;
+  }
+
   /** Makes each range's next use count as its first. Thread-safe. */
   public void forgetVerified() {
     mapping.forget();
+    verifiedBytes = 0;
     settledBytes = lengthBytes;
   }
 

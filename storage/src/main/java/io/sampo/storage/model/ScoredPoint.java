@@ -1,5 +1,6 @@
 package io.sampo.storage.model;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,19 @@ public record ScoredPoint(
       @Nullable ShardKey shardKey,
       @Nullable OrderValue orderValue) {
     this(id, version, score, payload, vectors, shardKey, orderValue, null);
+  }
+
+  /**
+   * Returns the order of all ranked results. Of equal scores, the id comes first that would be the
+   * better score. Adding zero makes -0.0 equal to 0.0.
+   */
+  public static Comparator<ScoredPoint> bestFirst(boolean largerIsBetter) {
+    Comparator<ScoredPoint> ascending =
+        (one, other) -> {
+          int order = Float.compare(one.score + 0f, other.score + 0f);
+          return order != 0 ? order : one.id.compareTo(other.id);
+        };
+    return largerIsBetter ? ascending.reversed() : ascending;
   }
 
   /** Returns a hit for a query without scoring, with score 1 and version 0. */

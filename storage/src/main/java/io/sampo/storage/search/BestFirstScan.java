@@ -100,7 +100,7 @@ final class BestFirstScan implements SegmentSearchStrategy {
       Arrays.sort(sample);
       long missing = seeds();
       float ceiling = Float.POSITIVE_INFINITY;
-      for (int rank = 1; missing > 0 && ceiling > hits.floor(); rank *= 2) {
+      for (int rank = 1; missing > 0 && ceiling > hits.boundFloor(); rank *= 2) {
         float threshold =
             rank < sample.length ? sample[sample.length - rank] : Float.NEGATIVE_INFINITY;
         missing -= testBestRows(threshold, ceiling);
@@ -112,12 +112,14 @@ final class BestFirstScan implements SegmentSearchStrategy {
     private int testBestRows(float above, float atMost) {
       int matches = 0;
       for (int block = 0; block < open.length; block++) {
-        if (highest[block] > above && highest[block] <= atMost && highest[block] > hits.floor()) {
+        if (highest[block] > above
+            && highest[block] <= atMost
+            && highest[block] > hits.boundFloor()) {
           var _ = bound(block);
           int place = bestPlace(block);
           open[block] &= ~(1 << place);
           if (scorer.isWanted(block * BLOCK + place)) {
-            scorer.offer(block * BLOCK + place);
+            scorer.offer(block * BLOCK + place, bounds[place]);
             matches++;
           }
         }
@@ -127,12 +129,12 @@ final class BestFirstScan implements SegmentSearchStrategy {
 
     void finish() {
       for (int block = 0; block < open.length; block++) {
-        if (highest[block] > hits.floor()) {
+        if (highest[block] > hits.boundFloor()) {
           var _ = bound(block);
           for (int left = open[block]; left != 0; left &= left - 1) {
             int place = Integer.numberOfTrailingZeros(left);
-            if (bounds[place] > hits.floor()) {
-              scorer.add(block * BLOCK + place);
+            if (bounds[place] > hits.boundFloor()) {
+              scorer.add(block * BLOCK + place, bounds[place]);
             }
           }
         }

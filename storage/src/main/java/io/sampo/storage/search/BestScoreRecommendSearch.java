@@ -37,7 +37,7 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
         target.ef() > HnswSearchBeamWidth.MAX_EF
             ? 0
             : Math.min(target.graph().linked() / GROWTH, HnswSearchBeamWidth.MAX_EF);
-    for (long most = Math.max(1, wanted); most <= widest; most *= GROWTH) {
+    for (long most = wanted + 1L; most <= widest; most *= GROWTH) {
       query.deadline().check();
       var round = new Round((int) most, tally);
       if (!round.isFull) {
@@ -103,9 +103,9 @@ final class BestScoreRecommendSearch implements SegmentSearchStrategy {
       tally.vectorsCompared((long) width * positives.size() * scorer.bytes());
     }
 
-    /** Returns true if no unseen row can enter the top hits. */
+    /** Returns true if no unseen row can enter the top hits, not even by a tie. */
     boolean isComplete(int wanted) {
-      return best.size() >= wanted && best.floor() >= RecommendScoreFunction.scaledSigmoid(bound);
+      return best.size() >= wanted && best.floor() > RecommendScoreFunction.scaledSigmoid(bound);
     }
   }
 

@@ -106,16 +106,18 @@ public final class BinaryQuantizedScan implements SegmentSearchStrategy {
     estimate(first, open, scorer, bounds, highest, promising);
     // Score the best estimates first, so that the threshold prunes most other rows.
     for (int code : promising.rows()) {
-      if (bounds[code - first] > hits.floor()) {
-        scorer.offer(row(code));
+      if (bounds[code - first] > hits.boundFloor()) {
+        scorer.offer(row(code), bounds[code - first]);
       }
       open[(code - first) / BinaryQuantizedBlockEncoder.BLOCK] &= ~(1 << code);
     }
     for (int block = 0; block < open.length; block++) {
-      for (int left = open[block]; left != 0 && highest[block] > hits.floor(); left &= left - 1) {
+      for (int left = open[block];
+          left != 0 && highest[block] > hits.boundFloor();
+          left &= left - 1) {
         int i = block * BinaryQuantizedBlockEncoder.BLOCK + Integer.numberOfTrailingZeros(left);
-        if (bounds[i] > hits.floor()) {
-          scorer.add(row(first + i));
+        if (bounds[i] > hits.boundFloor()) {
+          scorer.add(row(first + i), bounds[i]);
         }
       }
     }

@@ -6,6 +6,7 @@ import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.BaseOrDeltaPayloadIndex;
 import io.sampo.storage.segment.SegmentView;
@@ -65,7 +66,7 @@ final class Bm25Search {
       deadline.check();
       count(source.part(), source.postings());
     }
-    var hits = new TopHits(views, search.limit(), /* largerIdFirst= */ true, 0, deadline.memory());
+    var hits = new TopHits(views, search.limit(), Distance.DOT, 0, deadline.memory());
     for (var source : sources) {
       deadline.check();
       score(source, hits);

@@ -1,8 +1,8 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.index.graph.QuantizedQueryScorer;
+import io.sampo.storage.segment.RowScorer;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import io.sampo.storage.vector.DistanceKernels;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,9 +24,10 @@ final class CandidateScorer {
   private final TopHits hits;
   private final UsageCounter tally;
   private final boolean isComplete;
-  private final DistanceKernels kernels;
+  private final RowScorer scorer;
   private final @Nullable QuantizedQueryScorer fourBits;
   private final int[] pending = new int[PENDING_ROWS];
+  private final float[] bounds = new float[PENDING_ROWS];
   private final float[] estimates = new float[PENDING_ROWS];
   private int count;
 
@@ -38,7 +39,7 @@ final class CandidateScorer {
     this.tally = tally;
     var vectors = target.view().segment().vectors(target.slot());
     isComplete = vectors.allHave(target.view().bound());
-    kernels = target.store().encoding().kernels();
+    scorer = vectors.scorer(target.query().vector());
     var graph = vectors.graph();
     var prefilter = graph == null ? null : graph.scanPrefilter();
     fourBits = prefilter == null ? null : prefilter.newScorer(target.query().dense());
@@ -59,26 +60,24 @@ final class CandidateScorer {
   }
 
   /** Offers a wanted row with its exact score. */
-  void offer(int row) {
-    hits.offer(score(row), target.segment(), row);
+  void offer(int row, float bound) {
+    hits.offer(score(row), target.segment(), row, bound);
   }
 
   private float score(int row) {
-    var query = target.query();
-    var store = target.store();
-    tally.vectorsCompared(store.strideBytes());
-    return kernels.score(
-        query.distance(), query.dense(), store.chunkOf(row), store.offsetInChunk(row));
+    tally.vectorsCompared(target.store().strideBytes());
+    return scorer.score(row);
   }
 
   /** Adds a candidate of the filter. Rows must ascend, and end with a {@link #flush}. */
-  void add(int row) {
+  void add(int row, float bound) {
     if (hits.floor() == Float.NEGATIVE_INFINITY) {
       // Until the hits are full, no score rules a row out.
       if (isWanted(row)) {
-        offer(row);
+        offer(row, bound);
       }
     } else if (matching.isCostly() ? hasVector(row) : isWanted(row)) {
+      bounds[count] = bound;
       pending[count++] = row;
       if (count == pending.length || fourBits == null) {
         flush();
@@ -92,12 +91,12 @@ final class CandidateScorer {
     }
     for (int i = 0; i < count; i++) {
       if (fourBits != null
-          && estimates[i] + ERROR_MARGIN * fourBits.standardError(pending[i]) < hits.floor()) {
+          && estimates[i] + ERROR_MARGIN * fourBits.standardError(pending[i]) < hits.boundFloor()) {
         continue;
       }
       float score = score(pending[i]);
       if (!(score < hits.floor()) && matching.candidateMatches(pending[i])) {
-        hits.offer(score, target.segment(), pending[i]);
+        hits.offer(score, target.segment(), pending[i], bounds[i]);
       }
     }
     count = 0;

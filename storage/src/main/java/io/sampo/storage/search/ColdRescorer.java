@@ -235,7 +235,7 @@ final class ColdRescorer {
 
   /** Returns the row that stands for a candidate, or -1 if none matches. */
   private int firstMatch(Candidate candidate) {
-    var matches = rowsOf(candidate).matches(candidate, 1);
+    var matches = rowsOf(candidate).matches(candidate, best.another(1));
     return matches.length == 0 ? -1 : matches[0];
   }
 
@@ -257,7 +257,7 @@ final class ColdRescorer {
     for (var one : repeated) {
       if (!(one.score < best.floor())) {
         var reader = rowsOf(one.candidate);
-        var copies = reader.matches(one.candidate, query.search().limit());
+        var copies = reader.matches(one.candidate, best.another(query.search().limit()));
         Arrays.stream(copies).forEach(reader::prefetchVector);
         for (int row : copies) {
           if (reader.take(row)) {
@@ -290,14 +290,18 @@ final class ColdRescorer {
       var beam = segment.beam();
       int ef = beam.isTooNarrow(first.length, judged.size()) ? beam.unscaledEf() : beam.ef();
       int share = (int) ((long) budget * ef / Math.max(1, beam.unscaledEf()));
-      reader.searchAround(first, ef, share, (row, score) -> offer(segment, row, score));
+      var found = best.another(query.search().limit());
+      reader.searchAround(first, ef, share, found, (row, score) -> offer(segment, row, score));
     });
   }
 
-  /** Starts reading the ids of the hits. */
-  void prefetchIds() {
-    rows.forEach((segment, reader) ->
-        Arrays.stream(hitsOf(best, segment)).forEach(reader::prefetchMetadata));
+  /** Starts reading the ids of the hits, and verifies their vectors. */
+  void finishHits() {
+    rows.forEach((segment, reader) -> {
+      var hits = hitsOf(best, segment);
+      Arrays.stream(hits).forEach(reader::prefetchMetadata);
+      Arrays.stream(hits).forEach(segment.vectors().verifier()::verify);
+    });
   }
 
   private static int[] hitsOf(TopHits hits, ColdSegment segment) {

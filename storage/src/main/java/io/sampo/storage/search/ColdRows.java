@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Reads the vectors and payloads of one cold segment for one search. Not thread-safe. */
@@ -35,7 +36,7 @@ final class ColdRows implements QuerySimilarityFunction {
     this.segment = segment;
     this.tally = tally;
     matching = new FilterMatchingRows(segment.view(), segment.filter(), tally);
-    scorer = segment.vectors().scorer(query.vector());
+    scorer = segment.vectors().unverifiedScorer(query.vector());
   }
 
   /** Returns false if this search has taken the row before. */
@@ -57,26 +58,13 @@ final class ColdRows implements QuerySimilarityFunction {
   }
 
   /**
-   * Returns up to {@code most} matching rows of a candidate. Ids mostly ascend with the rows, so
-   * these are the copies that win the ties.
+   * Returns the matching rows of a candidate that win their tie for the places of {@code copies}.
    */
-  int[] matches(Candidate candidate, int most) {
-    var rows = candidate.rows();
-    if (rows == null) {
-      return passes(candidate.row()) ? new int[] {candidate.row()} : new int[0];
-    }
-    var found = new int[Math.min(most, rows.getCardinality())];
-    var left =
-        query.distance().largerIsBetter() ? rows.getReverseIntIterator() : rows.getIntIterator();
-    int count = 0;
-    while (count < found.length && left.hasNext()) {
-      query.deadline().check();
-      int row = left.next();
-      if (passes(row)) {
-        found[count++] = row;
-      }
-    }
-    return Arrays.copyOf(found, count);
+  int[] matches(Candidate candidate, TopHits copies) {
+    query.deadline().check();
+    var rows = candidate.rows() == null ? new int[] {candidate.row()} : candidate.rows().toArray();
+    copies.offerEqual(0, segment.index(), rows.length, i -> rows[i], this::passes);
+    return IntStream.range(0, copies.size()).map(copies::row).toArray();
   }
 
   private boolean passes(int row) {
@@ -126,7 +114,8 @@ final class ColdRows implements QuerySimilarityFunction {
    * Searches the graph by the vectors themselves, from its entry points and the given rows, with at
    * most {@code budget} reads. Passes on the hits that have not been taken before.
    */
-  void searchAround(int[] first, int ef, int budget, BiConsumer<Integer, Float> hits) {
+  void searchAround(
+      int[] first, int ef, int budget, TopHits found, BiConsumer<Integer, Float> hits) {
     maxReads = reads() + budget;
     var view = segment.view();
     boolean isWhole = segment.filter().matchesAll() && view.live() == view.bound();
@@ -142,10 +131,11 @@ final class ColdRows implements QuerySimilarityFunction {
                 ef,
                 scope,
                 query.search().limit(),
-                (row, score) -> {
-                  if (take(row)) {
-                    hits.accept(row, score);
-                  }
-                });
+                new GraphHits(found, segment.index()));
+    for (int i = 0; i < found.size(); i++) {
+      if (take(found.row(i))) {
+        hits.accept(found.row(i), found.score(i));
+      }
+    }
   }
 }

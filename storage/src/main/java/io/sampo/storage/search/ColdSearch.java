@@ -137,7 +137,7 @@ final class ColdSearch implements SegmentSearchStrategy {
       reader.searchAroundHits((MAX_FACTOR - CANDIDATE_FACTOR) * effort.usual());
       searchBeyondCluster(reader, tally);
     }
-    reader.prefetchIds();
+    reader.finishHits();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.GraphSearchFilter;
 import io.sampo.storage.index.graph.QuerySimilarityFunction;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
@@ -7,13 +8,14 @@ import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import java.lang.foreign.MemorySegment;
 import java.util.function.IntPredicate;
+import java.util.stream.DoubleStream;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
  * Runs a discovery or context query on the graph of one segment, on one thread. Usually enough
  * points satisfy all pairs. A discovery query is then a search for its target that is filtered by
- * the pairs, and a context query ends with the first such points. Otherwise, the query's own score
- * guides a wider search.
+ * the pairs, and a context query scans for those with the highest ids. Otherwise, the query's own
+ * score guides a wider search.
  */
 final class ContextGraphSearch implements SegmentSearchStrategy {
   /** Widens a guided search, because the best rows lie at the edge of what the pairs allow. */
@@ -58,9 +60,8 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
     var walk = new Walk(new FilterMatchingRows(target.view(), target.plan(), tally));
     boolean isDone =
         query.score().hasTarget()
-            ? walk.searchTarget()
-            : walk.guide(query.limit()) && walk.hasPerfectHits();
-    isDone = isDone || walk.guide(wideEf());
+            ? walk.searchTarget() || walk.guide()
+            : !walk.findsPerfectHits() && walk.guide();
     tally.vectorsCompared(walk.comparedBytes());
     if (isDone) {
       target.offer(walk.best, hits);
@@ -100,14 +101,35 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
               row -> matching.matches(row) && score(row) > allPairs,
               target.ef(),
               MAX_WIDENING / target.accepted());
-      return target
-              .graph()
-              .search(start, target.ef(), scope, query.limit(), (row, _) -> add(row, score(row)))
-          && isFull();
+      // The score is coarser than the similarity, so only one more row can rule out a tie.
+      var scores = DoubleStream.builder();
+      GraphIndex.Hits hits =
+          (row, _) -> {
+            float score = score(row);
+            scores.add(score);
+            add(row, score);
+          };
+      return target.graph().search(start, target.ef(), scope, query.limit() + 1, hits)
+          && isFull()
+          && scores.build().anyMatch(score -> score < best.floor());
+    }
+
+    /** Returns true if a narrow search finds enough rows that satisfy all pairs. */
+    boolean findsPerfectHits() {
+      return searchByScore(query.limit(), this::add) && best.floor() >= query.score().maxScore();
     }
 
     /** Searches by the query's score. Returns true if it has reached enough matching rows. */
-    boolean guide(int width) {
+    boolean guide() {
+      var found = query.newHits(target.view());
+      boolean isComplete = searchByScore(wideEf(), new GraphHits(found, 0));
+      for (int i = 0; i < found.size(); i++) {
+        add(found.row(i), found.score(i));
+      }
+      return isComplete && isFull();
+    }
+
+    private boolean searchByScore(int width, GraphIndex.Hits hits) {
       boolean isWhole = target.plan().matchesAll() && target.view().live() == target.view().bound();
       double scanCost = (double) target.fallback().costNanos() / costNanos(width);
       var scope =
@@ -117,8 +139,7 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
                   matching::matches,
                   width,
                   HnswSearchBeamWidth.maxWidening(width, target.accepted(), scanCost));
-      return target.graph().searchBy(start, this, width, scope, query.limit(), this::add)
-          && isFull();
+      return target.graph().searchBy(start, this, width, scope, query.limit(), hits);
     }
 
     private static GraphSearchFilter scope(IntPredicate accepts, int width, double widening) {
@@ -134,10 +155,6 @@ final class ContextGraphSearch implements SegmentSearchStrategy {
 
     private boolean isFull() {
       return best.size() >= Math.min(query.limit(), target.view().live());
-    }
-
-    boolean hasPerfectHits() {
-      return best.floor() >= query.score().maxScore();
     }
 
     @Override

@@ -35,11 +35,7 @@ final class CrossSegmentRescoringSearch implements SegmentSearchStrategy {
             .reduce(QuantizationPolicy.oversampled(search.limit(), search.params()), Math::max);
     candidates =
         new TopHits(
-            views,
-            wanted,
-            query.distance().largerIsBetter(),
-            Float.NEGATIVE_INFINITY,
-            query.deadline().memory());
+            views, wanted, query.distance(), Float.NEGATIVE_INFINITY, query.deadline().memory());
   }
 
   /**
@@ -87,10 +83,20 @@ final class CrossSegmentRescoringSearch implements SegmentSearchStrategy {
   @Override
   public synchronized void finish(TopHits best, UsageCounter tally) {
     segments.forEach(segment -> segment.estimating().finish(candidates, tally));
+    float worst = Float.POSITIVE_INFINITY;
     for (var segment : segments) {
       query.deadline().check();
-      segment.rescore(candidates, best, tally);
+      worst = Math.min(worst, segment.rescore(candidates, best, tally));
     }
+    // Equal vectors have another estimate in each segment, so those of one can fill the pool.
+    boolean isTied = segments.size() > 1 && candidates.size() == wanted && worst >= best.floor();
+    for (var segment : segments) {
+      if (isTied) {
+        best.drop(segment.segment());
+        segment.search(0, segment.size(), best, tally);
+      }
+    }
+    segments.forEach(segment -> segment.closeTie(best, tally));
   }
 
   @Override

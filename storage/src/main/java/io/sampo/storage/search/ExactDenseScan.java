@@ -1,6 +1,7 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.filter.FilterPlan;
+import io.sampo.storage.segment.SearchVerifier;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.scoring.SearchCostModel;
@@ -39,6 +40,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
   private volatile int @Nullable [] candidates;
 
   private final DistanceKernels kernels;
+  private final SearchVerifier verifier;
 
   ExactDenseScan(
       NearestQuery query,
@@ -54,6 +56,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
     this.plan = plan;
     this.store = store;
     kernels = store.encoding().kernels();
+    verifier = view.segment().vectors(slot).verifier();
     var rows = plan.matchesAll() ? null : plan.candidates();
     selected = rows != null && rows.getLongCardinality() <= SELECTIVE * view.bound() ? rows : null;
   }
@@ -105,6 +108,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
       view.segment().readVectorsAhead(slot, row, count);
       var filterFirst = isFilterFirst(matching, hits);
       if (complete && !filterFirst) {
+        verify(row, count);
         kernels.scan(
             query.distance(),
             query.dense(),
@@ -124,6 +128,7 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
         for (int i = 0; i < count; i++) {
           if (view.segment().rows().hasVector(row + i, slot)
               && (!filterFirst || matching.matches(row + i))) {
+            verify(row + i, 1);
             chosen[found++] = row + i - first;
           }
         }
@@ -136,6 +141,12 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
         }
       }
       row = matching.nextCandidate(row + count);
+    }
+  }
+
+  private void verify(int row, int count) {
+    if (!verifier.coversVectors()) {
+      store.file().verify(row * store.strideBytes(), count * store.strideBytes());
     }
   }
 
@@ -155,6 +166,9 @@ public final class ExactDenseScan implements SegmentSearchStrategy {
     while (next < to && rows[next] < view.bound()) {
       query.deadline().check();
       var count = sameChunk(store, rows, next, to, view.bound(), inChunk);
+      for (int i = 0; i < count && !verifier.coversVectors(); i++) {
+        verify(rows[next + i], 1);
+      }
       kernels.gather(
           query.distance(), query.dense(), store.chunkOf(rows[next]), inChunk, count, scores);
       tally.vectorsCompared(count * store.strideBytes());

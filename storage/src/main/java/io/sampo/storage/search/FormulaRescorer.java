@@ -15,7 +15,6 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ResultHeapSizeEstimator;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -55,9 +54,7 @@ final class FormulaRescorer {
         }
       }
     }
-    points.sort(
-        Comparator.comparingDouble((ScoredPoint hit) -> -hit.score())
-            .thenComparing(ScoredPoint::id, Comparator.reverseOrder()));
+    points.sort(ScoredPoint.bestFirst(true));
     return points.size() <= request.limit()
         ? points
         : List.copyOf(points.subList(0, request.limit()));

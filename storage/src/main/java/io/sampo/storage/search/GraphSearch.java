@@ -80,7 +80,8 @@ public final class GraphSearch implements SegmentSearchStrategy {
   }
 
   /**
-   * Creates a segment's search, which uses {@code fallback} if too few rows near the query match.
+   * Creates a segment's search, which uses {@code fallback} if too few rows near the query match,
+   * or too many tie.
    */
   GraphSearch(
       NearestQuery query,
@@ -141,18 +142,23 @@ public final class GraphSearch implements SegmentSearchStrategy {
     query.deadline().check();
     int wanted = params.wanted();
     var scope = scope(new FilterMatchingRows(view, plan, tally));
-    var found = new Found(Math.min(wanted, graph.linked()));
+    var found = hits.another(wanted);
+    var collector = new GraphHits(found, segment);
     var form = fastestForm();
-    boolean isReliable = params.scoringMode().walk(query, form, ef(), scope, wanted, found);
+    boolean isReliable = params.scoringMode().walk(query, form, ef(), scope, wanted, collector);
     tally.vectorsCompared(params.scoringMode().comparedBytes(query, graph, expectedWidth()));
-    if (!isReliable || found.count < Math.min(wanted, view.live())) {
+    if (!isReliable || found.size() < Math.min(wanted, view.live())) {
       isScanned = true;
       fallback.search(0, fallback.size(), hits, tally);
       return;
     }
-    for (int i = 0; i < found.count; i++) {
-      hits.offer(found.scores[i], segment, found.rows[i]);
+    if (params.scoringMode() instanceof GraphScoringMode.Vectors || collector.hasExactScores()) {
+      var verifier = view.segment().vectors(view.slot(query.field())).verifier();
+      for (int i = 0; i < found.size(); i++) {
+        verifier.verify(found.row(i));
+      }
     }
+    hits.addAll(found);
   }
 
   /** Returns the graph's inline copy, if that finds as much in less time. */
@@ -239,23 +245,6 @@ public final class GraphSearch implements SegmentSearchStrategy {
       rows[i] = group.select((int) ((long) i * group.getCardinality() / count));
     }
     return rows;
-  }
-
-  private static final class Found implements GraphIndex.Hits {
-    private final int[] rows;
-    private final float[] scores;
-    private int count;
-
-    Found(int most) {
-      rows = new int[most];
-      scores = new float[most];
-    }
-
-    @Override
-    public void take(int row, float score) {
-      rows[count] = row;
-      scores[count++] = score;
-    }
   }
 
   @Override

@@ -78,6 +78,7 @@ final class IdfWeighting {
           .forEach(
               deadline,
               row -> {
+                sparse.verifier().verify(row);
                 if (view.segment().rows().hasVector(row, slot)
                     && SparseVectorRows.size(sparse.memory(row)) > 0) {
                   rows.add(row);

@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
@@ -29,8 +30,8 @@ record NearestTopKQuery(NearestQuery query) implements TopKQuery {
   }
 
   @Override
-  public boolean largerIdFirst() {
-    return query.distance().largerIsBetter();
+  public Distance scale() {
+    return query.distance();
   }
 
   @Override

@@ -5,16 +5,19 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorFieldStorage;
 import io.sampo.storage.segment.scoring.SearchCostModel;
+import java.util.HashSet;
 
 /**
  * Oversamples candidates by quantized score and rescores them with the original vectors.
  *
+ * @param exact the fallback for a tie of more vectors than there are candidates
  * @param wanted number of candidates to rescore
  * @param query the preprocessed query vector
  * @param segment index of the segment in the searched list, recorded in hits
  */
 record OversampleAndRescoreSearch(
     SegmentSearchStrategy estimating,
+    SegmentSearchStrategy exact,
     int wanted,
     VectorFieldStorage vectors,
     VectorValue query,
@@ -25,6 +28,9 @@ record OversampleAndRescoreSearch(
    * rescores its own candidates, so smaller tasks would together read most original vectors.
    */
   private static final long MIN_ROWS_PER_CANDIDATE = 32;
+
+  /** Fewer vectors tie by chance, and a tie beyond the spare candidates has at least this many. */
+  private static final int MIN_TIED_VECTORS = 3;
 
   @Override
   public int size() {
@@ -46,8 +52,16 @@ record OversampleAndRescoreSearch(
   public void finish(TopHits best, UsageCounter tally) {
     if (estimating instanceof GraphSearch walk && walk.isTooNarrow(best)) {
       best.drop(segment);
-      new OversampleAndRescoreSearch(walk.widest(), wanted, vectors, query, segment)
+      new OversampleAndRescoreSearch(walk.widest(), exact, wanted, vectors, query, segment)
           .search(0, 1, best, tally);
+    }
+    closeTie(best, tally);
+  }
+
+  void closeTie(TopHits best, UsageCounter tally) {
+    if (best.endsInOpenTie()) {
+      best.drop(segment);
+      exact.search(0, exact.size(), best, tally);
     }
   }
 
@@ -55,18 +69,32 @@ record OversampleAndRescoreSearch(
   public void search(int from, int to, TopHits hits, UsageCounter tally) {
     var estimated = hits.another(wanted);
     estimating.search(from, to, estimated, tally);
-    rescore(estimated, hits, tally);
+    var _ = rescore(estimated, hits, tally);
   }
 
-  /** Scores those candidates that are in this segment, and offers them to {@code hits}. */
-  void rescore(TopHits candidates, TopHits hits, UsageCounter tally) {
+  /** Offers this segment's candidates with their exact scores, and returns the lowest of those. */
+  float rescore(TopHits candidates, TopHits hits, UsageCounter tally) {
     var scorer = vectors.scorer(query);
+    float worst = Float.POSITIVE_INFINITY;
+    var estimatesOfWorst = new HashSet<Float>(); // copies of one vector have the same
     for (int i = 0; i < candidates.size(); i++) {
       if (candidates.segment(i) == segment) {
-        hits.offer(scorer.score(candidates.row(i)), segment, candidates.row(i));
+        float score = scorer.score(candidates.row(i));
+        hits.offer(score, segment, candidates.row(i));
         tally.vectorsCompared(vectors.averageBytes());
+        if (score < worst) {
+          worst = score;
+          estimatesOfWorst.clear();
+        }
+        if (score == worst) {
+          estimatesOfWorst.add(candidates.score(i));
+        }
       }
     }
+    if (candidates.size() >= wanted && estimatesOfWorst.size() >= MIN_TIED_VECTORS) {
+      hits.markOpenTie(worst);
+    }
+    return worst;
   }
 
   @Override

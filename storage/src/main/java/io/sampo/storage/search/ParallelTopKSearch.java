@@ -160,7 +160,7 @@ final class ParallelTopKSearch {
             new TopHits(
                 views,
                 query.limit(),
-                query.largerIdFirst(),
+                query.scale(),
                 Math.max(query.minScore(), position.floor()),
                 query.deadline().memory());
         found.add(hits);

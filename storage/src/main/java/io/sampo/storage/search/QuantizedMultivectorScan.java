@@ -94,16 +94,16 @@ record QuantizedMultivectorScan(
     var scorer = vectors.scorer(query.vector());
     long compared = 0;
     for (int row : promising.rows()) {
-      if (highest[row - from] > hits.floor()) {
-        hits.offer(scorer.score(row), segment, row);
+      if (highest[row - from] > hits.boundFloor()) {
+        hits.offer(scorer.score(row), segment, row, highest[row - from]);
         compared++;
       }
       highest[row - from] = Float.NEGATIVE_INFINITY;
     }
     for (int row = from; row < to; row++) {
-      if (highest[row - from] > hits.floor() && matching.candidateMatches(row)) {
+      if (highest[row - from] > hits.boundFloor() && matching.candidateMatches(row)) {
         query.deadline().check();
-        hits.offer(scorer.score(row), segment, row);
+        hits.offer(scorer.score(row), segment, row, highest[row - from]);
         compared++;
       }
     }

@@ -40,7 +40,11 @@ record QuantizedScanWithFallback(
     var found = hits.another(count);
     estimating.search(from, to, found, tally);
     found.sort();
-    if (found.size() == count && !canRank(found)) {
+    // If copies leave the first page to the original vectors, later pages need the same scores.
+    int first = QuantizedQuery.MIN_RANKED;
+    if (found.size() == count
+        && (!canRank(found, count)
+            || (found.score(first - 2) == found.score(first - 1) && !canRank(found, first)))) {
       exact.search(from, to, hits, tally);
       return;
     }
@@ -49,9 +53,9 @@ record QuantizedScanWithFallback(
     }
   }
 
-  private boolean canRank(TopHits sorted) {
-    int last = sorted.size() - 1;
-    float high = sorted.score(sorted.size() / 4 - 1);
+  private boolean canRank(TopHits sorted, int count) {
+    int last = count - 1;
+    float high = sorted.score(count / 4 - 1);
     return codes.get().canRank(sorted.score(0), high, sorted.score(last), sorted.row(last));
   }
 

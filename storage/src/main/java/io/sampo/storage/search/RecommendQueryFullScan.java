@@ -72,10 +72,14 @@ final class RecommendQueryFullScan implements SegmentSearchStrategy {
       // Newer rows mostly have larger ids, which win ties, so they come first.
       int place = size() - 1 - i;
       int row = candidates == null ? place : candidates[place];
-      if (row < view.bound()
-          && (hits.floor() < maxScore || hits.admits(maxScore, segment, row))
-          && view.segment().rows().hasVector(row, slot)
-          && matching.matches(row)) {
+      if (row >= view.bound()) {
+        continue;
+      }
+      if (hits.floor() >= maxScore && !hits.admits(maxScore, segment, row)) {
+        if (view.segment().order().isSorted()) {
+          break;
+        }
+      } else if (view.segment().rows().hasVector(row, slot) && matching.matches(row)) {
         compared++;
         hits.offer(scorer.score(row), segment, row);
       }

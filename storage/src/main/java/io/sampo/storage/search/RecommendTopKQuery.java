@@ -44,8 +44,8 @@ record RecommendTopKQuery(
   }
 
   @Override
-  public boolean largerIdFirst() {
-    return true;
+  public Distance scale() {
+    return Distance.DOT;
   }
 
   @Override
@@ -92,7 +92,10 @@ record RecommendTopKQuery(
   private SegmentSearchStrategy searcher(SegmentView view, int segment, int slot) {
     var filter = FilterPlan.of(search.filter(), view, deadline);
     var scan = new RecommendQueryFullScan(this, view, segment, slot, filter);
-    var graph = view.segment().vectors(slot).graph();
+    var vectors = view.segment().vectors(slot);
+    var graph = vectors.graph();
+    long scannedRows = graph == null || search.params().exact() ? scan.size() : 0;
+    vectors.verifier().verifyCached(view.segment(), scannedRows, deadline);
     if ((score.positives() == 0 && score.start() < 0)
         || !field.isPlain()
         || graph == null
@@ -116,7 +119,7 @@ record RecommendTopKQuery(
 
   /** Creates a top-k collector for the hits of this one segment. */
   TopHits newHits(SegmentView view) {
-    return new TopHits(List.of(view), limit(), largerIdFirst(), minScore());
+    return new TopHits(List.of(view), limit(), scale(), minScore());
   }
 
   /** Applies IDF weights to the examples if the field has the IDF modifier. */

@@ -13,6 +13,7 @@ import io.sampo.storage.segment.DenseFieldStorage;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.MultivectorFieldStorage;
 import io.sampo.storage.segment.RowsByPayloadValueGrouper;
+import io.sampo.storage.segment.SearchVerifier;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.SparseFieldStorage;
 import io.sampo.storage.segment.VectorIndexPolicy;
@@ -67,6 +68,8 @@ import org.roaringbitmap.RoaringBitmap;
 ///   shard's share. Their errors can put a hit far behind the shard's limit, and the coordinator
 ///   cannot notice a hit that was never rescored. Only the response is cut to that limit.
 /// - An exact search has no cold segment, and uses no graph.
+/// - The score of a hit comes from verified bytes, and an exact search reads no others ({@link
+///   SearchVerifier}).
 public final class SearchPlan {
   /** Error margin for quantized scans, in standard errors; see {@link BinaryQuantizedScan}. */
   static final float STRICT_ERROR_MARGIN = 5;
@@ -107,6 +110,7 @@ public final class SearchPlan {
   private final int segment;
   private final int slot;
   private final FilterPlan filter;
+  private final SearchVerifier verifier;
   private final PlanOption.Policy policy;
 
   /** What the page cache holds, if an ordinary search would wait for the disk. */
@@ -149,8 +153,10 @@ public final class SearchPlan {
             view,
             isIndexOnly ? FilterAccess.INDEX_ONLY : FilterAccess.BEST_ROWS,
             query.deadline());
-    filter =
-        isApproximate && !search.params().exact() ? FilterMatchingRows.sample(view, plan) : plan;
+    boolean isExact = !isApproximate || search.params().exact();
+    filter = isExact ? plan : FilterMatchingRows.sample(view, plan);
+    verifier = view.segment().vectors(slot).verifier();
+    verifier.verifyCached(view.segment(), isExact ? filter.estimate().max() : 0, query.deadline());
   }
 
   private ColdGraph.@Nullable Cached findColdGraph() {
@@ -287,7 +293,7 @@ public final class SearchPlan {
     }
     var quantized = multi.quantized();
     if (quantized != null && !QuantizationPolicy.areIgnored(query.search().params())) {
-      return choose(multi, quantized);
+      return choose(multi, quantized, rows);
     }
     var scoring = new GraphScoringMode.Multivectors(MaxSimScoring.exact(query, multi));
     int limit = query.search().limit();
@@ -301,7 +307,8 @@ public final class SearchPlan {
     return hasCodes ? chosen : cheapest(multi, limit, scoring, rows);
   }
 
-  private SegmentSearchStrategy choose(MultivectorFieldStorage multi, QuantizedRows quantized) {
+  private SegmentSearchStrategy choose(
+      MultivectorFieldStorage multi, QuantizedRows quantized, RowByRowScoringScan rows) {
     var params = query.search().params();
     int limit = query.search().limit();
     boolean isRescored = QuantizationPolicy.areRescored(quantized.bits(), params);
@@ -322,8 +329,8 @@ public final class SearchPlan {
             scoring.scorers());
     var estimating = cheapest(multi, wanted, new GraphScoringMode.Multivectors(scoring), scan);
     return isRescored
-        ? new OversampleAndRescoreSearch(estimating, wanted, multi, query.vector(), segment)
-        : estimating;
+        ? new OversampleAndRescoreSearch(estimating, rows, wanted, multi, query.vector(), segment)
+        : withVerifiedIndex(estimating);
   }
 
   /** Chooses between the inverted index and a scan of filter candidates. */
@@ -365,8 +372,13 @@ public final class SearchPlan {
     var estimating =
         cheapest(dense, wanted, new GraphScoringMode.Quantized(), scan(dense, quantized, wanted));
     return isRescored
-        ? new OversampleAndRescoreSearch(estimating, wanted, dense, query.vector(), segment)
-        : estimating;
+        ? new OversampleAndRescoreSearch(estimating, rows, wanted, dense, query.vector(), segment)
+        : withVerifiedIndex(estimating);
+  }
+
+  private SegmentSearchStrategy withVerifiedIndex(SegmentSearchStrategy strategy) {
+    verifier.verifyIndex(query.deadline());
+    return strategy;
   }
 
   private @Nullable ColdSegment planColdSearch() {
@@ -395,11 +407,14 @@ public final class SearchPlan {
   private SegmentSearchStrategy exact(ExactDenseScan rows, DenseFieldStorage dense) {
     var graph = dense.graph();
     var scanPrefilter = graph == null ? null : graph.scanPrefilter();
-    if (scanPrefilter == null) {
+    // A few candidates do not justify verifying an index that is on disk.
+    if (scanPrefilter == null || (!verifier.coversIndex() && !filter.matchesAll())) {
       return rows;
     }
     var scan = new PrunedExactScan(query, view, segment, slot, filter, dense, scanPrefilter);
-    return policy.uses(PlanOption.PRUNED_SCAN, scan.costNanos() < rows.costNanos()) ? scan : rows;
+    return policy.uses(PlanOption.PRUNED_SCAN, scan.costNanos() < rows.costNanos())
+        ? withVerifiedIndex(scan)
+        : rows;
   }
 
   /** Returns a scan of the quantized vectors of all matching rows. */
@@ -613,7 +628,7 @@ public final class SearchPlan {
           PlanOption.CANDIDATE_SCAN,
           estimates.costNanos() < Math.min(rows.costNanos(), least + lookupNanos))) {
         return new OversampleAndRescoreSearch(
-            estimates, countRescored(ranking), dense, query.vector(), segment);
+            estimates, rows, countRescored(ranking), dense, query.vector(), segment);
       }
     }
     if (!policy.uses(PlanOption.BINARY_SCAN, least < rows.costNanos())) {

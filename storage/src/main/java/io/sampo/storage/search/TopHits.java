@@ -1,21 +1,30 @@
 package io.sampo.storage.search;
 
 import io.sampo.storage.model.Reservation;
+import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
+import io.sampo.storage.vector.SimilarityToScoreConverter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 
 /**
- * Collects the top {@code limit} rows in a min-heap. Ties go to the larger id if {@code
- * largerIdFirst}, otherwise to the smaller. Not thread-safe.
+ * Collects the top {@code limit} rows in a min-heap. Scores tie if clients see them as equal, and
+ * then have the order of {@link ScoredPoint#bestFirst}. Not thread-safe.
  */
 final class TopHits {
   private static final int INITIAL = 64;
+
+  /** The relative error by which rounding alone can put a bound below its score. */
+  private static final float ROUNDING = 1e-5f;
+
   private static final long ENTRY_BYTES = Float.BYTES + 2 * Integer.BYTES;
 
   private final List<SegmentView> views;
   private final int limit;
-  private final boolean largerIdFirst;
+  private final Distance scale;
   private final float atLeast;
   private final Reservation memory;
   private float[] scores;
@@ -23,30 +32,35 @@ final class TopHits {
   private int[] rows;
   private int size;
   private float floor;
+  private float boundFloor;
+
+  /** The lowest bound and the highest score of the hits that have exceeded their bounds. */
+  private float exceededBound = Float.POSITIVE_INFINITY;
+
+  private float exceedingScore = Float.NEGATIVE_INFINITY;
+
+  /** The highest score that rows may have which an approximate search has left out of a tie. */
+  private float openTie = Float.NEGATIVE_INFINITY;
 
   /** Creates a collector without memory accounting, for small limits. */
-  TopHits(List<SegmentView> views, int limit, boolean largerIdFirst, float atLeast) {
-    this(views, limit, largerIdFirst, atLeast, Reservation.UNLIMITED);
+  TopHits(List<SegmentView> views, int limit, Distance scale, float atLeast) {
+    this(views, limit, scale, atLeast, Reservation.UNLIMITED);
   }
 
   /**
    * Creates a collector.
    *
+   * @param scale the metric as whose similarities the scores are shown
    * @param atLeast the minimum score of a hit
    * @param memory charged for the hits actually collected, not for the limit
    */
-  TopHits(
-      List<SegmentView> views,
-      int limit,
-      boolean largerIdFirst,
-      float atLeast,
-      Reservation memory) {
+  TopHits(List<SegmentView> views, int limit, Distance scale, float atLeast, Reservation memory) {
     this.memory = memory;
     this.views = views;
     this.limit = limit;
-    this.largerIdFirst = largerIdFirst;
+    this.scale = scale;
     this.atLeast = atLeast;
-    floor = atLeast;
+    setFloor(atLeast);
     var capacity = Math.min(limit, INITIAL);
     scores = new float[capacity];
     segments = new int[capacity];
@@ -58,12 +72,23 @@ final class TopHits {
    * minimum score.
    */
   TopHits another(int most) {
-    return new TopHits(views, most, largerIdFirst, Float.NEGATIVE_INFINITY, memory);
+    return new TopHits(views, most, scale, Float.NEGATIVE_INFINITY, memory);
   }
 
   /** Returns the minimum competitive score. */
   float floor() {
     return floor;
+  }
+
+  /** Returns the value that the estimated upper bound of a row must exceed to be worth scoring. */
+  float boundFloor() {
+    return boundFloor;
+  }
+
+  private void setFloor(float score) {
+    floor = score;
+    float least = exceedingScore < floor ? floor : Math.min(floor, exceededBound);
+    boundFloor = Math.nextDown(least - ROUNDING * Math.abs(least));
   }
 
   int size() {
@@ -87,10 +112,11 @@ final class TopHits {
   }
 
   /** Adds a row if it is among the best so far. A score that is not finite is no hit. */
-  void offer(float score, int segment, int row) {
-    if (score < floor || !Float.isFinite(score)) {
+  void offer(float exact, int segment, int row) {
+    if (exact < floor || !Float.isFinite(exact)) {
       return;
     }
+    float score = SimilarityToScoreConverter.lowestEqual(scale, exact);
     if (size < limit) {
       if (size == scores.length) {
         var larger = (int) Math.min(limit, 2L * size);
@@ -106,13 +132,52 @@ final class TopHits {
       down();
     }
     if (size == limit) {
-      floor = Math.max(atLeast, scores[0]);
+      setFloor(Math.max(atLeast, scores[0]));
     }
+  }
+
+  /**
+   * Adds a row that a scan has scored because of this bound. If that was too low, the copies of the
+   * row's vector have it too, and the {@link #boundFloor} lets them in.
+   */
+  void offer(float score, int segment, int row, float bound) {
+    if (score > bound && score >= floor) {
+      exceededBound = exceedingScore < floor ? bound : Math.min(exceededBound, bound);
+      exceedingScore = Math.max(exceedingScore, score);
+    }
+    offer(score, segment, row);
+  }
+
+  /** Adds the best accepted ones of {@code count} ascending rows that have the same score. */
+  void offerEqual(
+      float score, int segment, int count, IntUnaryOperator rowAt, IntPredicate accepted) {
+    boolean isInIdOrder = views.get(segment).segment().order().isSorted();
+    for (int i = 0; i < count; i++) {
+      int row = rowAt.applyAsInt(scale.largerIsBetter() ? count - 1 - i : i);
+      if (!admits(score, segment, row)) {
+        if (isInIdOrder) {
+          return;
+        }
+      } else if (accepted.test(row)) {
+        offer(score, segment, row);
+      }
+    }
+  }
+
+  /** Records that a search has had to choose among rows with this score by their estimates. */
+  void markOpenTie(float score) {
+    openTie = Math.max(openTie, score);
+  }
+
+  /** Returns true if only an exact search can tell which rows tie with the last hit. */
+  boolean endsInOpenTie() {
+    return openTie > Float.NEGATIVE_INFINITY && openTie >= floor;
   }
 
   /** Returns true if a row with this score would be among the best so far. */
   boolean admits(float score, int segment, int row) {
-    return size < limit || isBetter(score, segment, row, 0);
+    return size < limit
+        || isBetter(SimilarityToScoreConverter.lowestEqual(scale, score), segment, row, 0);
   }
 
   private void set(int index, float score, int segment, int row) {
@@ -131,7 +196,7 @@ final class TopHits {
             .segment()
             .rows()
             .compareIds(row, view(other).segment().rows(), rows[other]);
-    return largerIdFirst ? ids > 0 : ids < 0;
+    return scale.largerIsBetter() ? ids > 0 : ids < 0;
   }
 
   private boolean isBetter(int index, int other) {
@@ -184,7 +249,7 @@ final class TopHits {
   void drop(int segment) {
     int all = size;
     size = 0;
-    floor = atLeast;
+    setFloor(atLeast);
     for (int i = 0; i < all; i++) {
       if (segments[i] != segment) {
         offer(scores[i], segments[i], rows[i]);
@@ -194,6 +259,7 @@ final class TopHits {
 
   /** Merges in the hits of another task of the same search. */
   void addAll(TopHits other) {
+    markOpenTie(other.openTie);
     for (int i = 0; i < other.size; i++) {
       offer(other.scores[i], other.segments[i], other.rows[i]);
     }

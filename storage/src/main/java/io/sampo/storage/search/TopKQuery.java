@@ -1,5 +1,6 @@
 package io.sampo.storage.search;
 
+import io.sampo.storage.schema.Distance;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.shard.Deadline;
@@ -16,8 +17,8 @@ interface TopKQuery {
   /** Returns the minimum score of a hit on the internal, higher-is-better scale. */
   float minScore();
 
-  /** Returns true if the larger id wins a tie in score. */
-  boolean largerIdFirst();
+  /** Returns the metric as whose similarities the scores are shown and ordered. */
+  Distance scale();
 
   /** Returns a search strategy for each segment that may contain hits. */
   List<SegmentSearchStrategy> searchers(List<SegmentView> views);

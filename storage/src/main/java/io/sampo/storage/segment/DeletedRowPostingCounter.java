@@ -26,14 +26,14 @@ public final class DeletedRowPostingCounter {
   /** How many of the first {@code deletions} rows in the log have a dimension. */
   private record Count(int dimension, int deletions, int rows) {}
 
-  private final SparseVectorRows rows;
+  private final SparseFieldStorage rows;
 
   /** Threads race on both fields, because a lost count is only computed again. */
   private volatile @Nullable Count @Nullable [] cache;
 
   private volatile Count nonEmpty = new Count(0, 0, 0);
 
-  DeletedRowPostingCounter(SparseVectorRows rows) {
+  DeletedRowPostingCounter(SparseFieldStorage rows) {
     this.rows = rows;
   }
 
@@ -90,8 +90,7 @@ public final class DeletedRowPostingCounter {
   }
 
   /** Moves a count along the log to the view's place, which may be before its own. */
-  private static Count follow(
-      Count known, SegmentView view, IntPredicate isCounted, Deadline deadline) {
+  private Count follow(Count known, SegmentView view, IntPredicate isCounted, Deadline deadline) {
     var log = view.segment().deleted();
     int deletions = log.countUpTo(view.operation());
     int step = Integer.signum(deletions - known.deletions);
@@ -99,6 +98,7 @@ public final class DeletedRowPostingCounter {
     int end = Math.max(deletions, known.deletions);
     for (int at = Math.min(deletions, known.deletions); at < end; at++) {
       deadline.check();
+      rows.verifier().verify(log.deletedRow(at));
       count += isCounted.test(log.deletedRow(at)) ? step : 0;
     }
     return new Count(known.dimension, deletions, count);

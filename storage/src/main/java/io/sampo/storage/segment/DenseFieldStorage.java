@@ -24,9 +24,12 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   private DenseFieldStorage(VectorField field, DenseVectors rows) {
     super(field);
     this.rows = rows;
-    codes =
-        new LazyBinaryQuantizedVectors(
-            field.size(), field.distance(), row -> rows.get(row, field.distance()));
+    codes = new LazyBinaryQuantizedVectors(field.size(), field.distance(), this::verifiedVector);
+  }
+
+  private float[] verifiedVector(int row) {
+    verifier().verify(row);
+    return rows.get(row, field().distance());
   }
 
   static DenseFieldStorage create(SegmentIo place, VectorField field) {
@@ -99,7 +102,7 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  public RowScorer scorer(VectorValue query) {
+  public RowScorer unverifiedScorer(VectorValue query) {
     var values = VectorField.dense(query);
     var distance = field().distance();
     var kernels = rows.encoding().kernels();
@@ -109,7 +112,12 @@ public final class DenseFieldStorage extends GraphIndexedFieldStorage {
   /** Returns a scorer that scores several rows at a time. The segment must be sealed. */
   public VectorBatchScorer blockScorer(float[] query) {
     var vectors = sealed();
-    return (chosen, count, scores) -> vectors.scores(query, chosen, count, scores);
+    return (chosen, count, scores) -> {
+      for (int i = 0; i < count; i++) {
+        verifier().verify(chosen[i]);
+      }
+      vectors.scores(query, chosen, count, scores);
+    };
   }
 
   @Override

@@ -21,7 +21,9 @@ import io.sampo.storage.vector.VariableLengthRows;
 import io.sampo.storage.vector.VectorLimits;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +53,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     this.store = store;
     encoding = field.encoding();
     strideBytes = encoding.bytes(field.size());
-    codes = new LazyBinaryQuantizedVectors(field.size(), field.distance(), this::vector);
+    codes = new LazyBinaryQuantizedVectors(field.size(), field.distance(), this::verifiedVector);
   }
 
   static MultivectorFieldStorage create(SegmentIo place, VectorField field) {
@@ -71,6 +73,13 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   /** Returns the 1-bit codes of the vectors of all rows, numbered as by {@link #first}. */
   public LazyBinaryQuantizedVectors codes() {
     return codes;
+  }
+
+  private float[] verifiedVector(int number) {
+    if (!verifier().coversVectors()) {
+      store.content().verify(number * strideBytes, strideBytes);
+    }
+    return vector(number);
   }
 
   private float[] vector(int number) {
@@ -123,7 +132,7 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   }
 
   @Override
-  public RowScorer scorer(VectorValue query) {
+  public RowScorer unverifiedScorer(VectorValue query) {
     var maxSim = new MaxSim(field().distance(), encoding, VectorField.multi(query));
     return row -> maxSim.score(store.get(row));
   }
@@ -151,6 +160,14 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
     if (compact != null) {
       files.put(SegmentFiles.quantized(field()), compact.file());
     }
+    return files;
+  }
+
+  /** Adds the rows' offsets, which also locate their quantized vectors. */
+  @Override
+  Collection<AppendFile> searchedFiles() {
+    var files = new ArrayList<>(super.searchedFiles());
+    files.add(store.ends());
     return files;
   }
 

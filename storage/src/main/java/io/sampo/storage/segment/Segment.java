@@ -444,6 +444,7 @@ public final class Segment {
    */
   public void forgetVerified() {
     files().values().forEach(AppendFile::forgetVerified);
+    vectors.forEach(slot -> slot.verifier().forget());
     indexes.forgetVerified();
   }
 
@@ -481,6 +482,7 @@ public final class Segment {
   /** Seals the segment against further appends. */
   public void seal() {
     growingFiles().forEach(AppendFile::seal);
+    vectors.forEach(slot -> slot.verifier().forget());
     sealed = true;
   }
 

@@ -58,7 +58,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
     this.memory = memory;
     this.store = store;
     rows = new SparseVectorRows(store);
-    ended = new DeletedRowPostingCounter(rows);
+    ended = new DeletedRowPostingCounter(this);
   }
 
   static SparseFieldStorage create(SegmentIo place, VectorField field) {
@@ -83,6 +83,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   public InvertedIndex upTo(int bound, int[] wanted, Deadline deadline) {
     var written = file != null ? file : spilled;
     if (written != null) {
+      verifier().verifyIndex(deadline);
       return written;
     }
     if (indexed < bound) {
@@ -95,6 +96,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   private synchronized void extend(int bound) {
     var index = growing;
     for (int row = indexed; index != null && row < bound; row++) {
+      verifier().verify(row);
       var vector = rows.get(row);
       long lackingBytes = index.heapBytes(vector.indices().length) - reservedBytes.get();
       if (lackingBytes > 0) {
@@ -115,6 +117,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
     long heldBytes = 0;
     for (int row = 0; row < bound; row++) {
       deadline.check();
+      verifier().verify(row);
       var vector = rows.get(row);
       long lackingBytes =
           index.heapBytes(Math.min(sorted.length, vector.indices().length)) - heldBytes;
@@ -148,6 +151,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
       return;
     }
     releaseMemory(); // first, because the writer may need a part of it
+    rowFiles().values().forEach(AppendFile::verify);
     var path = place.file(IndexFileWriter.SPILL);
     try {
       var written =
@@ -192,7 +196,7 @@ public final class SparseFieldStorage extends VectorFieldStorage {
   }
 
   @Override
-  public RowScorer scorer(VectorValue query) {
+  public RowScorer unverifiedScorer(VectorValue query) {
     var weights = VectorField.sparse(query);
     return row -> rows.dot(row, weights);
   }

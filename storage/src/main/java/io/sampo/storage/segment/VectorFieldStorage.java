@@ -14,6 +14,7 @@ import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.row.RowMetadataFile;
 import java.lang.foreign.MemorySegment;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,6 +32,8 @@ public abstract sealed class VectorFieldStorage
   private final AtomicInteger count = new AtomicInteger();
 
   private volatile int firstMissing = Integer.MAX_VALUE;
+
+  private final SearchVerifier verifier = new SearchVerifier(this);
 
   VectorFieldStorage(VectorField field) {
     this.field = field;
@@ -101,6 +104,10 @@ public abstract sealed class VectorFieldStorage
   /** Verifies the checksums of a row's vector. */
   abstract void verify(int row);
 
+  public final SearchVerifier verifier() {
+    return verifier;
+  }
+
   /** Returns true if all rows below {@code bound} have the vector. */
   public final boolean allHave(int bound) {
     return bound <= firstMissing;
@@ -126,7 +133,18 @@ public abstract sealed class VectorFieldStorage
   }
 
   /** Returns a scorer for a {@linkplain VectorField#toQuery preprocessed} query vector. */
-  public abstract RowScorer scorer(VectorValue query);
+  public final RowScorer scorer(VectorValue query) {
+    var scorer = unverifiedScorer(query);
+    return verifier.coversVectors()
+        ? scorer
+        : row -> {
+          verify(row);
+          return scorer.score(row);
+        };
+  }
+
+  /** Returns a scorer whose caller verifies the rows that become hits. */
+  public abstract RowScorer unverifiedScorer(VectorValue query);
 
   /** Returns the main graph, or {@code null} if there is none. */
   public @Nullable GraphIndex graph() {
@@ -149,6 +167,11 @@ public abstract sealed class VectorFieldStorage
 
   /** Returns the index files by name, or none before the index is built. */
   public abstract Map<String, AppendFile> indexFiles();
+
+  /** Returns the files that a search of the index reads, apart from the vectors. */
+  Collection<AppendFile> searchedFiles() {
+    return indexFiles().values();
+  }
 
   /**
    * Opens the index with read-ahead disabled on the vector files. A graph written by an earlier

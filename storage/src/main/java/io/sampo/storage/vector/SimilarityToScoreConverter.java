@@ -15,6 +15,22 @@ public final class SimilarityToScoreConverter {
     };
   }
 
+  /**
+   * Returns the lowest similarity that clients see as the same score. A square root maps up to
+   * three adjacent floats to one.
+   */
+  public static float lowestEqual(Distance distance, float similarity) {
+    if (distance != Distance.EUCLID || !(similarity < 0) || Float.isInfinite(similarity)) {
+      return similarity;
+    }
+    float shown = displayed(distance, similarity);
+    float lowest = similarity;
+    while (displayed(distance, Math.nextDown(lowest)) == shown) {
+      lowest = Math.nextDown(lowest);
+    }
+    return lowest;
+  }
+
   /** Converts a client-facing score back to the internal similarity. */
   public static float inner(Distance distance, float displayed) {
     return switch (distance) {

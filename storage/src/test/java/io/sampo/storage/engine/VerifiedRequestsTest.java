@@ -7,6 +7,7 @@ import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.FileDamage;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.memory.CacheLevel;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
@@ -17,6 +18,7 @@ import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
@@ -31,6 +33,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.shard.ShardReadRequest;
+import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -38,6 +41,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,6 +77,9 @@ class VerifiedRequestsTest {
   private static List<Object> read;
   private static List<Object> written;
 
+  /** The hits of all points in the intact shard, by each of {@link #searches}. */
+  private static List<List<ScoredPoint>> found;
+
   private static EngineHarness open(String name) {
     var hnsw = new HnswConfig(4L, 8L, 1L, null, null, 4L, null, null);
     var scalar = new QuantizationConfig.Scalar(null, null, null);
@@ -105,6 +112,7 @@ class VerifiedRequestsTest {
       rig.flush();
     }
     try (var rig = openCopy()) {
+      found = searches(POINTS).stream().map(one -> rig.searching(one).join()).toList();
       read = readAll(rig);
       written = writeAll(rig);
     }
@@ -164,6 +172,37 @@ class VerifiedRequestsTest {
 
   private static List<Object> readAll(EngineHarness rig) {
     return reads().stream().<Object>map(one -> run(rig, one)).toList();
+  }
+
+  /** Returns an exact, a rescored and a quantized search of each vector, in this order. */
+  private static List<ShardVectorSearchRequest> searches(int limit) {
+    var params =
+        List.of(
+            new SearchParams(null, true, false, null, null, null),
+            new SearchParams(
+                null, false, false, new SearchParams.Quantization(false, true, null), null, null),
+            SearchParams.DEFAULT);
+    return VECTORS.stream()
+        .flatMap(name -> {
+          var query = Objects.requireNonNull(point(1).vectors().get(name));
+          return params.stream()
+              .map(one -> new ShardVectorSearchRequest(name, query, Filter.ALL, one, null, limit));
+        })
+        .toList();
+  }
+
+  /** A search that has lost its index returns exact scores instead of quantized ones. */
+  private static void assertSearch(EngineHarness rig, int number) {
+    var search = searches(POINTS - 100).get(number);
+    var hits = rig.searching(search).join();
+    var exact = found.get(number - number % 3);
+    if (search.params().exact()) {
+      assertThat(hits).isEqualTo(exact.subList(0, Math.min(exact.size(), search.limit())));
+    } else {
+      var right = new HashSet<>(exact);
+      right.addAll(found.get(number));
+      assertThat(hits).as("search %d", number).isNotEmpty().allMatch(right::contains);
+    }
   }
 
   /** Runs a read, and wraps its payloads so that they compare by content. */
@@ -262,14 +301,50 @@ class VerifiedRequestsTest {
     checkAll(
         file,
         rig -> {
-          for (var name : VECTORS) {
-            var query = Objects.requireNonNull(point(1).vectors().get(name));
-            assertThat(rig.search(name, query, Filter.ALL, 5))
-                .map(ScoredPoint::id)
-                .isSubsetOf(ids(0, POINTS));
-          }
+          IntStream.range(0, found.size()).forEach(number -> assertSearch(rig, number));
           assertReads(rig, 0);
         });
+  }
+
+  static List<Path> searchedFiles() throws IOException {
+    return files().stream()
+        .filter(file ->
+            DamagedIndexFiles.name(file).matches("(vector|graph|quantized|postings|means|ends).*"))
+        .filter(file -> !file.startsWith("segment-1")) // which a review of the page cache merges
+        .toList();
+  }
+
+  @ParameterizedTest
+  @MethodSource("searchedFiles")
+  @Tag("long")
+  void scoresAreRightBeyondMemory(Path file) throws IOException {
+    for (int i = 0; i < found.size(); i++) {
+      int number = i;
+      check(
+          file,
+          FileDamage.GARBLED_SECTOR,
+          0.6,
+          rig -> rig.limitPageCache(CacheLevel.NONE),
+          rig -> assertSearch(rig, number));
+    }
+  }
+
+  @Test
+  void theFirstSearchDiscardsADamagedGraph() throws IOException {
+    var graphs =
+        files().stream().filter(file -> DamagedIndexFiles.name(file).startsWith("graph")).toList();
+    assertThat(graphs).hasSize(2);
+    for (var graph : graphs) {
+      check(
+          graph,
+          FileDamage.FLIPPED_BIT,
+          0.5,
+          _ -> {},
+          rig -> {
+            searches(1).forEach(search -> rig.searching(search).join());
+            assertThat(rig.folder().resolve(graph)).doesNotExist();
+          });
+    }
   }
 
   @ParameterizedTest

@@ -214,6 +214,8 @@ class ColdSearchTest {
   @Test
   void noticesThatTheKernelHasEvictedTheGraph() {
     try (var rig = indexed()) {
+      // Otherwise the first search would load so small a graph, in order to verify it.
+      rig.segment().segment().vectors(0).verifier().verifyIndex(EngineHarness.LATE);
       Eviction.evict(graph(rig).file().whole());
 
       assertThat(planned(rig)).isInstanceOf(ColdSearch.class);

@@ -173,7 +173,7 @@ class GraphSearchTest {
       var search =
           new ShardVectorSearchRequest("", wanted, Filter.ALL, SearchParams.DEFAULT, null, 10);
       var query = NearestQuery.of(view.schema().require(""), search, EngineHarness.LATE);
-      best = new TopHits(view.segments(), 10, true, Float.NEGATIVE_INFINITY);
+      best = new TopHits(view.segments(), 10, Distance.DOT, Float.NEGATIVE_INFINITY);
       int number = 0;
       while (view.segments().get(number).bound() == 0) {
         number++;

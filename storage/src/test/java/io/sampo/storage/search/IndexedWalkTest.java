@@ -350,7 +350,7 @@ class IndexedWalkTest {
     /** Searches every graph, even though a scan would be cheaper at this size. */
     private static TopHits byGraphs(ShardSearcher view, ShardVectorSearchRequest search) {
       var query = NearestQuery.of(view.schema().require(""), search, EngineHarness.LATE);
-      var hits = new TopHits(view.segments(), LIMIT, true, Float.NEGATIVE_INFINITY);
+      var hits = new TopHits(view.segments(), LIMIT, Distance.DOT, Float.NEGATIVE_INFINITY);
       for (int i = 0; i < view.segments().size(); i++) {
         var segment = view.segments().get(i);
         var plan = FilterPlan.of(search.filter(), segment, EngineHarness.LATE);

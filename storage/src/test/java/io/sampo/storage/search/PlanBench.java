@@ -295,7 +295,7 @@ final class PlanBench {
       SegmentView view) {
     var query = query(snapshot, vector, filter);
     var searcher = strategy.of(query, view);
-    var hits = new TopHits(List.of(view), LIMIT, true, Float.NEGATIVE_INFINITY);
+    var hits = new TopHits(List.of(view), LIMIT, Distance.DOT, Float.NEGATIVE_INFINITY);
     try (var tally = new ShardIoUsageMeter().tally()) {
       searcher.search(0, searcher.size(), hits, tally);
     }

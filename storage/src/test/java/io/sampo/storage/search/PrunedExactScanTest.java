@@ -87,11 +87,7 @@ class PrunedExactScanTest {
   private static List<Map.Entry<Integer, Float>> found(
       SegmentSearchStrategy searcher, SegmentView view, NearestQuery query) {
     var hits =
-        new TopHits(
-            List.of(view),
-            query.search().limit(),
-            query.distance().largerIsBetter(),
-            query.minScore());
+        new TopHits(List.of(view), query.search().limit(), query.distance(), query.minScore());
     try (var tally = new ShardIoUsageMeter().tally()) {
       for (int from = 0; from < searcher.size(); from += searcher.unitsPerTask()) {
         searcher.search(

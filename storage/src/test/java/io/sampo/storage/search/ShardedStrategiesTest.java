@@ -81,8 +81,8 @@ class ShardedStrategiesTest {
     }
 
     @Override
-    public boolean largerIdFirst() {
-      return query.largerIdFirst();
+    public Distance scale() {
+      return query.scale();
     }
 
     @Override

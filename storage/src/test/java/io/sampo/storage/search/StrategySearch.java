@@ -41,7 +41,7 @@ record StrategySearch(
     var views = shard.view().seen();
     var query = new NearestTopKQuery(query(probe, threshold));
     var strategies = SearchPlan.of(views, query.query(), policy);
-    var hits = new TopHits(views, probe.limit(), query.largerIdFirst(), query.minScore());
+    var hits = new TopHits(views, probe.limit(), query.scale(), query.minScore());
     try (var tally = new ShardIoUsageMeter().tally()) {
       SegmentSearchTask.of(strategies)
           .forEach(task -> task.searcher().search(task.from(), task.to(), hits, tally));

@@ -65,6 +65,8 @@ final class StrategyShard implements AutoCloseable {
     PAYLOAD_M,
     BY_SHARD,
     BY_SEGMENT,
+    /** Has only the values 1 and -1, so that many different vectors tie. */
+    SIGNS,
     /** Has three indexed segments, a few later points, and deleted points. */
     UPDATED
   }
@@ -260,6 +262,9 @@ final class StrategyShard implements AutoCloseable {
     }
     for (int i = 0; has(Trait.UINT8) && i < flat.length; i++) {
       flat[i] = Math.clamp(Math.round(128 + 4 * flat[i]), 0, 255);
+    }
+    for (int i = 0; has(Trait.SIGNS) && i < flat.length; i++) {
+      flat[i] = Math.copySign(1, flat[i]);
     }
     if (has(Trait.SPARSE)) {
       var indices = IntStream.range(0, dimension).filter(i -> flat[i] > 0).toArray();

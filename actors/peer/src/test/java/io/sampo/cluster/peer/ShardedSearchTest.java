@@ -19,7 +19,9 @@ import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.cluster.control.ring.HashRing;
+import io.sampo.storage.model.Expression;
 import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.OrderBy;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.Point;
@@ -37,6 +39,7 @@ import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.payload.Payloads;
+import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.shard.InMemoryHardwareUsageCounter;
 import io.sampo.storage.shard.ProfileRecorder;
@@ -47,6 +50,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -128,9 +132,18 @@ class ShardedSearchTest {
 
   private static QueryRequest query(
       List<QueryRequest.Prefetch> prefetch, int at, int limit, int offset) {
+    return query(prefetch, new Query.Nearest(input(at), null), limit, offset);
+  }
+
+  private static VectorInput input(int at) {
+    return new VectorInput.Raw(vector(at));
+  }
+
+  private static QueryRequest query(
+      List<QueryRequest.Prefetch> prefetch, Query query, int limit, int offset) {
     return new QueryRequest(
         prefetch,
-        new Query.Nearest(new VectorInput.Raw(vector(at)), null),
+        query,
         "",
         null,
         SearchParams.DEFAULT,
@@ -219,6 +232,66 @@ class ShardedSearchTest {
         .map(group -> group.hits().stream().map(ScoredPoint::score).toList())
         .isEqualTo(
             Stream.of(0f, 2f, 4f, 6f, 8f).map(score -> List.of(score, score, score)).toList());
+  }
+
+  @Test
+  void everyKindOfQueryOrdersItsTiesByIdOnEveryPage() {
+    create(1);
+    var group = JsonPath.of("group");
+    var schema = FieldSchema.of(FieldSchema.FieldType.INTEGER);
+    get(collections().createFieldIndex("c", group, schema, UpdateFixtures.WAIT.write()));
+    var random = new Random(Long.getLong("seed", 1));
+    var pair = List.of(new Query.ContextPair(input(90), input(10)));
+    var prefetches = Stream.of(EVEN, 70).map(at -> query(List.of(), at, 60, 0).root()).toList();
+    // Is 0.0 in some groups, and -0.0 in the others.
+    var zero =
+        new Expression.Mult(
+            List.of(
+                new Expression.Sum(
+                    List.of(new Expression.Variable("group"), new Expression.Constant(-2.5f))),
+                new Expression.Constant(0)));
+    for (var query :
+        List.of(
+            new Query.Recommend(
+                List.of(input(20), input(40)), List.of(), Query.Strategy.BEST_SCORE),
+            new Query.Recommend(List.of(input(20)), List.of(), Query.Strategy.SUM_SCORES),
+            new Query.Discover(input(60), pair),
+            new Query.Context(pair),
+            new Query.Ordered(new OrderBy(group, OrderBy.Direction.DESC, null)),
+            new Query.Fuse(Query.Fusion.RRF),
+            new Query.Fuse(Query.Fusion.DBSF),
+            new Query.Formula(zero, Map.of()))) {
+      var inner =
+          query instanceof Query.Fuse || query instanceof Query.Formula
+              ? prefetches
+              : List.<QueryRequest.Prefetch>of();
+      var paged = new ArrayList<ScoredPoint>();
+      while (paged.size() < 80) {
+        paged.addAll(
+            read(query(inner, query, 1 + random.nextInt(20), paged.size()), ReadOptions.DEFAULT));
+      }
+      var whole = read(query(inner, query, paged.size(), 0), ReadOptions.DEFAULT);
+      assertThat(paged)
+          .as("%s", query)
+          .map(ScoredPoint::id)
+          .isEqualTo(whole.stream().map(ScoredPoint::id).toList());
+      assertTiesDescend(query, paged);
+      if (!(query instanceof Query.Ordered)) {
+        var groups = new GroupRequest(query(inner, query, 4, 0), group, 10, null);
+        var found = read(groups, ReadOptions.DEFAULT).items();
+        assertTiesDescend(
+            query, found.stream().flatMap(one -> one.hits().stream().limit(1)).toList());
+        found.forEach(one -> assertTiesDescend(query, one.hits()));
+      }
+    }
+  }
+
+  private static void assertTiesDescend(Query query, List<ScoredPoint> hits) {
+    for (int i = 1; i < hits.size(); i++) {
+      if (hits.get(i - 1).score() == hits.get(i).score()) {
+        assertThat(hits.get(i - 1).id()).as("%s", query).isGreaterThan(hits.get(i).id());
+      }
+    }
   }
 
   @Test

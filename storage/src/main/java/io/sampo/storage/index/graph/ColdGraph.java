@@ -129,8 +129,7 @@ public final class ColdGraph {
    * Passes the best rows by their codes to {@code estimates}, and reads no vector.
    *
    * @param ef number of accepted rows in the candidate list
-   * @param limit the number of hits that the caller selects from them, and the most rows that it
-   *     gets for one vector
+   * @param limit the number of hits that the caller selects from them
    * @return false, without any rows, if the filter rejected too many rows near the query
    */
   public boolean search(
@@ -140,7 +139,6 @@ public final class ColdGraph {
         scope.accepted() == null && !isCoarse(guide)
             ? GraphSearchStopCriteria.of(content.settings(), ef, Math.min(limit, ef), distance)
             : GraphSearchStopCriteria.of(ef);
-    return Objects.requireNonNull(searchers.get(guide))
-        .estimate(query, reach, scope, limit, estimates);
+    return Objects.requireNonNull(searchers.get(guide)).estimate(query, reach, scope, estimates);
   }
 }

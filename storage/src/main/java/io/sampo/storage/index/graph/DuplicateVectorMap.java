@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -139,53 +140,45 @@ final class DuplicateVectorMap {
   }
 
   /**
-   * Adds the rows that a graph search found, and all rows with identical vectors, to {@code best}.
-   * Rows that the filter rejects are skipped.
+   * Passes on the rows that a graph search found, and those with identical vectors. Rows that the
+   * filter rejects are skipped.
    *
    * @param similarity scores each duplicate, or {@code null} to reuse the found row's score
-   * @param offered an empty set, used to avoid adding a row twice
    */
-  void expand(
+  void collect(
       BeamCandidateList found,
       GraphSearchFilter scope,
       @Nullable QuerySimilarityFunction similarity,
-      VisitedRows offered,
-      BeamCandidateList best) {
+      GraphIndex.Collector hits) {
     for (int i = 0; i < found.size(); i++) {
       int original = BeamCandidateList.row(found.get(i));
       float score = BeamCandidateList.score(found.get(i));
-      var _ =
-          any(
-              original,
-              row -> {
-                if (similarity != null
-                    && row != original
-                    && similarity.prefetch(new int[] {row}, 1) == 0) {
-                  return true;
-                }
-                if (scope.has(row) && offered.add(row)) {
-                  best.offer(
-                      BeamCandidateList.entry(
-                          similarity == null || row == original ? score : similarity.score(row),
-                          row));
-                }
-                return similarity == null && score <= best.floor();
-              });
+      if (similarity == null && score < hits.floor()) {
+        return;
+      }
+      if (!mayHaveDuplicates(original)) {
+        hits.take(original, score);
+      } else if (similarity == null) {
+        int first = firstIndex(original);
+        IntUnaryOperator rowAt = at -> (int) memory.getAtIndex(LONG, first + at);
+        hits.takeEqual(score, firstIndex(original + 1) - first, rowAt, scope::has);
+        hits.takeEqual(score, 1, _ -> original, scope::has);
+      } else {
+        forEach(original, scope, row -> hits.take(row, similarity.score(row)));
+      }
     }
   }
 
-  /** Visits up to {@code most} accepted rows that have the vector of this original. */
-  void forEach(int original, GraphSearchFilter scope, int most, IntConsumer action) {
-    var count = new int[1];
+  /** Visits the accepted rows that have the vector of this original. */
+  void forEach(int original, GraphSearchFilter scope, IntConsumer action) {
     var _ =
         any(
             original,
             row -> {
               if (scope.has(row)) {
                 action.accept(row);
-                count[0]++;
               }
-              return count[0] >= most;
+              return false;
             });
   }
 

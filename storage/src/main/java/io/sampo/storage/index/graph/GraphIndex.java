@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The memory-mapped approximate nearest-neighbor index of a segment's vectors. Thread-safe. */
@@ -72,6 +74,21 @@ public final class GraphIndex {
 
   public interface Hits {
     void take(int row, float score);
+
+    /** Called if the codes rank too badly, so that the scores come from the original vectors. */
+    default void onExactScores() {}
+  }
+
+  /**
+   * Hits that order equal scores themselves. They also get the rows that tie with the last one, and
+   * copies in any order. A search fails if more vectors tie than its candidate list holds.
+   */
+  public interface Collector extends Hits {
+    /** Returns the score below which no row is wanted. */
+    float floor();
+
+    /** Takes the accepted ones of {@code count} ascending rows, as far as it wants them. */
+    void takeEqual(float score, int count, IntUnaryOperator rowAt, IntPredicate accepted);
   }
 
   /**
@@ -284,6 +301,7 @@ public final class GraphIndex {
     var outcome = searches.search(query, reach, scope, most, hits);
     if (outcome == SearchOutcome.TOO_COARSE) {
       // The codes of the entry points may favor a wrong cluster too, which would fill the beam.
+      hits.onExactScores();
       var entered = scope.enteringAt(EntryPoints.rows(graph().entries()));
       outcome = withoutCodes.search(query, GraphSearchStopCriteria.of(wanted), entered, most, hits);
     }

@@ -1,8 +1,11 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.index.graph.ColdGraph.Estimates;
+import io.sampo.storage.index.graph.GraphIndex.Collector;
 import io.sampo.storage.index.graph.GraphIndex.Hits;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,9 @@ final class PooledGraphSearcher {
   private static final int MAX_DOUBLED = 100;
 
   private static final int RETRY_WIDENING = 3;
+
+  /** Scores that are this many floats apart may be shown as equal. */
+  private static final int TIE_ULPS = 4;
 
   private final Graph graph;
   private final Supplier<GraphTraversal> newWalk;
@@ -87,20 +93,37 @@ final class PooledGraphSearcher {
   /**
    * Passes on the rows that remain in the beam, however imprecise their scores are.
    *
-   * @param copies the most rows to pass on for one vector
    * @return false, without any rows, if the search is incomplete
    */
   boolean estimate(
-      float[] query,
-      GraphSearchStopCriteria reach,
-      GraphSearchFilter scope,
-      int copies,
-      Estimates estimates) {
+      float[] query, GraphSearchStopCriteria reach, GraphSearchFilter scope, Estimates estimates) {
     var polled = idle.poll();
     var search = polled == null ? new Search() : polled;
-    boolean isComplete = search.estimate(query, reach, scope, copies, estimates);
+    boolean isComplete = search.estimate(query, reach, scope, estimates);
     idle.add(search);
     return isComplete;
+  }
+
+  /** Keeps whichever rows of a tie come first. */
+  private record AnyCopies(BeamCandidateList best) implements Collector {
+    @Override
+    public float floor() {
+      return best.floor();
+    }
+
+    @Override
+    public void take(int row, float score) {
+      best.offer(BeamCandidateList.entry(score, row));
+    }
+
+    @Override
+    public void takeEqual(float score, int count, IntUnaryOperator rowAt, IntPredicate accepted) {
+      for (int i = 0; i < count && score > floor(); i++) {
+        if (accepted.test(rowAt.applyAsInt(i))) {
+          take(rowAt.applyAsInt(i), score);
+        }
+      }
+    }
   }
 
   /** The reusable state of one search. */
@@ -108,7 +131,7 @@ final class PooledGraphSearcher {
     private final GraphTraversal walk = newWalk.get();
     private final BeamCandidateList found = new BeamCandidateList();
     private final BeamCandidateList withCopies = new BeamCandidateList();
-    private final VisitedRows offered = new VisitedRows();
+
     private int[] rows = new int[0];
     private float[] scores = new float[0];
 
@@ -118,13 +141,33 @@ final class PooledGraphSearcher {
         GraphSearchFilter scope,
         int most,
         Hits hits) {
-      int count = Math.max(isRescored ? widened(most) : most, GraphSearchStopCriteria.MIN_RESULTS);
+      int least = hits instanceof Collector ? most + 1 : most; // one more row reveals a tie
+      int count = Math.max(isRescored ? widened(most) : least, GraphSearchStopCriteria.MIN_RESULTS);
+      return run(query, reach, scope, most, count, hits);
+    }
+
+    private SearchOutcome run(
+        float[] query,
+        GraphSearchStopCriteria reach,
+        GraphSearchFilter scope,
+        int most,
+        int count,
+        Hits hits) {
       var outcome = traverse(query, reach, ofOriginals(scope), count);
       if (outcome == SearchOutcome.COMPLETE && !walk.scorer().canRank(found, count)) {
         return SearchOutcome.TOO_COARSE;
       }
       if (isRescored) {
         rescore(query, most);
+      }
+      if (hits instanceof Collector collector) {
+        if (isCutInTie(most, count)) {
+          return count < wide(most)
+              ? run(query, reach, scope, most, wide(most), hits)
+              : SearchOutcome.INCOMPLETE;
+        }
+        graph.copies().collect(found, scope, similarity, collector);
+        return outcome;
       }
       var best = addCopies(scope, most);
       for (int i = 0; i < Math.min(most, best.size()); i++) {
@@ -133,11 +176,16 @@ final class PooledGraphSearcher {
       return outcome;
     }
 
+    /** Returns true if rows that tie with the last hit take half of the spare candidates. */
+    private boolean isCutInTie(int most, int count) {
+      float last = found.scoreAt(Math.max(1, most));
+      return found.scoreAt(most + Math.ceilDiv(count - most, 2)) > last - TIE_ULPS * Math.ulp(last);
+    }
+
     boolean estimate(
         float[] query,
         GraphSearchStopCriteria reach,
         GraphSearchFilter scope,
-        int copies,
         Estimates estimates) {
       if (traverse(query, reach, ofOriginals(scope), reach.rows()) != SearchOutcome.COMPLETE) {
         return false;
@@ -146,7 +194,7 @@ final class PooledGraphSearcher {
         int original = BeamCandidateList.row(found.get(i));
         float score = BeamCandidateList.score(found.get(i));
         float error = walk.scorer().standardError(original);
-        graph.copies().forEach(original, scope, copies, row -> estimates.take(row, score, error));
+        graph.copies().forEach(original, scope, row -> estimates.take(row, score, error));
       }
       return true;
     }
@@ -161,8 +209,7 @@ final class PooledGraphSearcher {
         return found;
       }
       withCopies.reset(most);
-      offered.reset(graph.rows().count());
-      graph.copies().expand(found, scope, similarity, offered, withCopies);
+      graph.copies().collect(found, scope, similarity, new AnyCopies(withCopies));
       return withCopies;
     }
 
@@ -190,9 +237,11 @@ final class PooledGraphSearcher {
      * Returns how many candidates to collect for {@code most} hits, given the quantization error.
      */
     private int widened(int most) {
-      return graph.links().areCoded()
-          ? most + Math.max(2, most / 8)
-          : most + Math.max(Math.min(most, MAX_DOUBLED), most / 4) + EXTRA_CANDIDATES;
+      return graph.links().areCoded() ? most + Math.max(2, most / 8) : wide(most);
+    }
+
+    private static int wide(int most) {
+      return most + Math.max(Math.min(most, MAX_DOUBLED), most / 4) + EXTRA_CANDIDATES;
     }
 
     private void rescore(float[] query, int most) {
@@ -210,7 +259,7 @@ final class PooledGraphSearcher {
         }
       }
       graph.rows().scores(query, rows, count, scores);
-      found.reset(most);
+      found.reset(Math.max(1, count));
       for (int i = 0; i < count; i++) {
         found.offer(BeamCandidateList.entry(scores[i], rows[i]));
       }

@@ -3,7 +3,6 @@ package io.sampo.cluster.data.query;
 import io.sampo.cluster.api.points.PointAddress;
 import io.sampo.storage.model.ScoredPoint;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 
@@ -86,7 +85,7 @@ public sealed interface Fusion {
       }
     }
     var merged = new ArrayList<>(sums.values());
-    merged.sort(Comparator.comparingDouble(hit -> -hit.score()));
+    merged.sort(ScoredPoint.bestFirst(true));
     return merged;
   }
 }

@@ -70,7 +70,7 @@ public sealed interface QueryStage {
     return switch (this) {
       case Find(var request, _, _) -> ShardResultMerger.order(request);
       case Rescore(_, var call, _) -> ShardResultMerger.order(call);
-      case Fuse _, Compute _, Rerank _ -> ShardResultMerger.byScore(true);
+      case Fuse _, Compute _, Rerank _ -> ScoredPoint.bestFirst(true);
       case Diversify _, Shuffle _ -> (_, _) -> 0;
       case WithPrefetchScores(var stage) -> stage.order();
     };

@@ -24,24 +24,18 @@ public final class ShardResultMerger {
   private ShardResultMerger() {}
 
   /**
-   * Merges the shards' hits and returns the best {@code limit}, best first. On equal scores, the
-   * larger id wins if {@code largerIsBetter} is true, and the smaller id otherwise. The hits of a
-   * shard whose replicas differed may be in any order.
+   * Merges the shards' hits and returns the best {@code limit}, best first. The hits of a shard
+   * whose replicas differed may be in any order.
    */
   public static List<ScoredPoint> best(
       List<List<ScoredPoint>> shards, boolean largerIsBetter, int limit) {
-    if (shards.size() == 1 && isBestFirst(shards.getFirst(), largerIsBetter)) {
-      return first(shards.getFirst(), limit);
-    }
-    Comparator<ScoredPoint> order =
-        largerIsBetter
-            ? byScore(true).thenComparing(ScoredPoint::id, Comparator.reverseOrder())
-            : byScore(false).thenComparing(ScoredPoint::id);
-    return distinct(shards, order, PointAddress::of, limit);
+    var order = ScoredPoint.bestFirst(largerIsBetter);
+    return shards.size() == 1 && isSorted(shards.getFirst(), order)
+        ? first(shards.getFirst(), limit)
+        : distinct(shards, order, PointAddress::of, limit);
   }
 
-  private static boolean isBestFirst(List<ScoredPoint> hits, boolean largerIsBetter) {
-    var order = byScore(largerIsBetter);
+  private static boolean isSorted(List<ScoredPoint> hits, Comparator<ScoredPoint> order) {
     for (int i = 1; i < hits.size(); i++) {
       if (order.compare(hits.get(i - 1), hits.get(i)) > 0) {
         return false;
@@ -53,20 +47,12 @@ public final class ShardResultMerger {
   /** Returns the best-first comparator. In an unordered query, all hits compare equal. */
   static Comparator<ScoredPoint> order(ShardQuery request) {
     return switch (request) {
-      case ShardQuery.Nearest nearest -> byScore(nearest.largerIsBetter());
-      case ShardQuery.Scored _ -> byScore(true);
-      case ShardQuery.Ordered(var order, _) -> {
-        Comparator<ScoredPoint> ascending =
-            Comparator.comparing(
-                hit -> Objects.requireNonNull(hit.orderValue()), ShardResultMerger::compare);
-        yield order.direction() == OrderBy.Direction.ASC ? ascending : ascending.reversed();
-      }
+      case ShardQuery.Nearest nearest -> ScoredPoint.bestFirst(nearest.largerIsBetter());
+      case ShardQuery.Scored _ -> ScoredPoint.bestFirst(true);
+      case ShardQuery.Ordered(var order, _) ->
+          Comparator.comparing(ScoredPoint::toRecord, byValue(order.direction()));
       case ShardQuery.ById _, ShardQuery.Sampled _ -> (_, _) -> 0;
     };
-  }
-
-  static Comparator<ScoredPoint> byScore(boolean largerIsBetter) {
-    return Comparator.comparingDouble(hit -> largerIsBetter ? -hit.score() : hit.score());
   }
 
   /** Merges the shards' points in id order, and returns the first {@code limit}. */

@@ -53,7 +53,7 @@ public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float sc
                     !Float.isNaN(scores[i])
                         && (scoreThreshold == null || scores[i] >= scoreThreshold))
                 .mapToObj(i -> scored(candidates.get(i), scores[i]))
-                .sorted(ShardResultMerger.byScore(true))
+                .sorted(ScoredPoint.bestFirst(true))
                 .limit(limit)
                 .toList());
   }

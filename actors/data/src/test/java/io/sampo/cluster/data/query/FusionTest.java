@@ -49,7 +49,7 @@ class FusionTest {
   void whatSeveralListsHaveComesFirst() {
     var merged = Fusion.ReciprocalRank.DEFAULT.merge(List.of(Hits.ids(1, 2, 3), Hits.ids(4, 3)));
 
-    assertThat(Hits.ids(merged)).containsExactly(3L, 1L, 4L, 2L);
+    assertThat(Hits.ids(merged)).containsExactly(3L, 4L, 1L, 2L);
     assertThat(merged.getFirst().score()).isEqualTo(1 / 4f + 1 / 3f);
   }
 

@@ -69,7 +69,7 @@ class GroupCollectorTest {
             hit(7, 1.5)));
 
     assertThat(grouping.isDone()).isTrue();
-    assertThat(shown(grouping.groups(ShardResultMerger.byScore(true))))
+    assertThat(shown(grouping.groups(ScoredPoint.bestFirst(true))))
         .isEqualTo(Map.of("a", List.of(1L, 2L), 5L, List.of(1L, 6L)));
   }
 
@@ -96,7 +96,7 @@ class GroupCollectorTest {
         .containsExactly(Condition.Field.match("k", new Match.AnyKeyword(Set.of("b"))));
     round(grouping, List.of(hit(5, "b")));
     assertThat(grouping.isDone()).isTrue();
-    assertThat(shown(grouping.groups(ShardResultMerger.byScore(true))).toString())
+    assertThat(shown(grouping.groups(ScoredPoint.bestFirst(true))).toString())
         .isEqualTo("{a=[1, 2], b=[5]}");
   }
 
@@ -113,7 +113,7 @@ class GroupCollectorTest {
         .containsExactlyInAnyOrder(PointId.num(2), PointId.num(3), PointId.num(4));
     round(grouping, List.of(hit(1, "b")));
     assertThat(grouping.isDone()).isTrue();
-    assertThat(shown(grouping.groups(ShardResultMerger.byScore(true))).toString())
+    assertThat(shown(grouping.groups(ScoredPoint.bestFirst(true))).toString())
         .isEqualTo("{b=[1, 4], a=[2, 3]}");
   }
 
@@ -161,8 +161,8 @@ class GroupCollectorTest {
               .toList());
     }
 
-    assertThat(shown(grouping.groups(ShardResultMerger.byScore(true))).toString())
-        .isEqualTo(shown(expected.groups(ShardResultMerger.byScore(true))).toString());
+    assertThat(shown(grouping.groups(ScoredPoint.bestFirst(true))).toString())
+        .isEqualTo(shown(expected.groups(ScoredPoint.bestFirst(true))).toString());
   }
 
   private static long id(ScoredPoint hit) {
