@@ -167,7 +167,9 @@ public final class JournalExtension implements Extension {
 
   /** Starts removing the history from before a time, unless readers of changes need it. */
   public void expireHistory(long beforeMillis) {
-    journal().expireHistory(beforeMillis);
+    if (isStarted()) {
+      journal().expireHistory(beforeMillis);
+    }
   }
 
   /** Verifies the WAL on the device, and acts on any damage. Blocks. */

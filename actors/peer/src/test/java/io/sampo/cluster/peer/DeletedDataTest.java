@@ -11,6 +11,7 @@ import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.wire.FreePortAllocator;
+import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.residency.ResidencySettings;
 import io.sampo.storage.model.CollectionInfo;
@@ -133,7 +134,10 @@ class DeletedDataTest {
   @Test
   void closedReplicasAndTheWalLoseThemWithinAWeekOfRestarts() {
     UnaryOperator<TestSettings> idle =
-        settings -> settings.residency(new ResidencySettings(Duration.ofMillis(200), 100));
+        settings ->
+            settings
+                .with(StorageKeys.ERASURE_LIMIT, NodeConfig.DEFAULTS.get(StorageKeys.ERASURE_LIMIT))
+                .residency(new ResidencySettings(Duration.ofMillis(200), 100));
     var node = start(idle);
     fill(node, 2);
     node.node().dataPlane().eraser().runRound();

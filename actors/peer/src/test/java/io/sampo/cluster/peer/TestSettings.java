@@ -46,6 +46,8 @@ final class TestSettings {
             .with(StorageKeys.SNAPSHOTS_PATH, storage.resolve("snapshots").toString())
             .with(StorageKeys.SEARCH_TIMEOUT, Duration.ofSeconds(10))
             .with(StorageKeys.SEARCH_THREADS, 1)
+            // Otherwise a test that moves the clock would meet a vacuum by chance.
+            .with(StorageKeys.ERASURE_LIMIT, Duration.ofSeconds(Integer.MAX_VALUE))
             .with(StorageKeys.OPTIMIZER_CPU_BUDGET, 1)
             .with(ClusterKeys.RECOVERY_RETENTION, Duration.ofSeconds(2))
             .with(ClusterKeys.SILENCE_LIMIT, Duration.ofSeconds(2));

@@ -66,27 +66,23 @@ public final class DeletedDataEraser {
 
   /** Does what is due, and then throws the last error, if any. Blocks. */
   public synchronized void runRound() {
-    var replicas = dependencies.replicas().all().keySet();
-    if (replicas.isEmpty()) {
-      return;
-    }
     long now = dependencies.clock().millis();
+    boolean isFirst = lastMillis == null;
     long last = lastMillis == null ? load(now) : lastMillis;
-    lastMillis = now;
+    var before = Set.copyOf(unfinished);
+    dependencies.replicas().all().keySet().stream()
+        .filter(id -> endsPeriod(last, now, limitMillis / 4 * 3, id.collection().hashCode()))
+        .forEach(unfinished::add);
+    boolean hasNewWork = unfinished.size() > before.size();
     boolean isHistoryDue = endsPeriod(last, now, limitMillis / 8, 0);
     if (isHistoryDue) {
       dependencies.expireHistory().accept(now - limitMillis / 2);
     }
-    var due =
-        replicas.stream()
-            .filter(id -> endsPeriod(last, now, limitMillis / 4 * 3, id.collection().hashCode()))
-            .toList();
-    unfinished.addAll(due);
-    int before = unfinished.size();
+    lastMillis = now;
     try {
       vacuumUnfinished();
     } finally {
-      if (isHistoryDue || !due.isEmpty() || unfinished.size() < before || last == now) {
+      if (isFirst || isHistoryDue || hasNewWork || !unfinished.equals(before)) {
         save(now);
       }
     }
