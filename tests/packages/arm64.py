@@ -150,7 +150,7 @@ class Arm64Test(ContainerTest):
         container.spec["process"] |= {
             "args": ["sh", "-ec", script],
             "capabilities": dict.fromkeys(("bounding", "effective", "permitted"), granted),
-            "env": ["PATH=/usr/sbin:/usr/bin", *EMULATION],
+            "env": ["PATH=/usr/sbin:/usr/bin", "QDRANT__SERVICE__HOST=0.0.0.0", *EMULATION],
             "user": {"uid": 0, "gid": 0},
         }
         container.bind(ARM64, "/packages")

@@ -28,6 +28,7 @@ class PackageTest(ContainerTest):
             exec 'my copy/bin/sampo'"""
         server = self.debian("sh", "-ec", script)
         server.spec["process"]["user"] = {"uid": 1000, "gid": 1000}
+        server.spec["process"]["env"].append(f"QDRANT__SERVICE__API_KEY={API_KEY}")
         server.start()
         fill(server)
         assert_searches(server)
