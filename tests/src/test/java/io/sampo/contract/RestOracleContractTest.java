@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RestOracleContractTest {
   /** Number of REST steps whose responses match the recording. */
-  private static final int EQUAL = 3807;
+  private static final int EQUAL = 3805;
 
   /**
    * Names of the steps whose responses differ from the recording. Version 1.20 matches whole words
@@ -54,6 +54,8 @@ class RestOracleContractTest {
               steps("payload set", 11, 14, 17),
               steps("points delete", 11, 13, 16),
               steps("points update_vectors", 24, 25),
+              // A node without a key refuses a foreign origin.
+              steps("service headers", 0, 2),
               // The limit cuts through texts with equal scores.
               Stream.of("local-1.20 bm25_prefetch_then_nearest"))
           .flatMap(Function.identity())
