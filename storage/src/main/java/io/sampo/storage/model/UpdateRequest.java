@@ -52,8 +52,8 @@ public sealed interface UpdateRequest {
       implements UpdateRequest {}
 
   /**
-   * Removes named vectors from points. If both a filter and ids are given, the removal applies
-   * first to the matching points and then to the listed ones.
+   * Removes named vectors from points. Only 0.6.0 and earlier give both a filter and ids; the
+   * removal then applies first to the matching points and then to the listed ones.
    */
   record DeleteVectors(
       @Nullable List<PointId> ids,

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Splits an update over a hash ring: points and ids go to their owner, filters to all shards. */
@@ -72,31 +71,11 @@ final class UpdateSplitter {
           filter,
           own -> new UpdateRequest.DeleteVectors(null, own, delete.names(), delete.shardKey()));
     }
-    var parts =
-        parts(
-            ring,
-            ids,
-            id -> id,
-            some -> new UpdateRequest.DeleteVectors(some, null, delete.names(), delete.shardKey()));
-    if (filter == null) {
-      return parts;
-    }
-    return everywhere(
+    return parts(
         ring,
-        filter,
-        (shard, own) ->
-            new UpdateRequest.DeleteVectors(
-                parts.get(shard) instanceof UpdateRequest.DeleteVectors some
-                    ? some.ids()
-                    : List.of(),
-                own,
-                delete.names(),
-                delete.shardKey()));
-  }
-
-  private static Map<ShardId, UpdateRequest> everywhere(
-      ShardKeyHashRing ring, Filter filter, Function<Filter, UpdateRequest> part) {
-    return everywhere(ring, filter, (_, own) -> part.apply(own));
+        ids,
+        id -> id,
+        some -> new UpdateRequest.DeleteVectors(some, null, delete.names(), delete.shardKey()));
   }
 
   /**
@@ -104,9 +83,9 @@ final class UpdateSplitter {
    * points that the shard owns.
    */
   private static Map<ShardId, UpdateRequest> everywhere(
-      ShardKeyHashRing ring, Filter filter, BiFunction<ShardId, Filter, UpdateRequest> part) {
+      ShardKeyHashRing ring, Filter filter, Function<Filter, UpdateRequest> part) {
     var all = new LinkedHashMap<ShardId, UpdateRequest>();
-    ring.shards().forEach(shard -> all.put(shard, part.apply(shard, ring.among(shard, filter))));
+    ring.shards().forEach(shard -> all.put(shard, part.apply(ring.among(shard, filter))));
     return all;
   }
 
