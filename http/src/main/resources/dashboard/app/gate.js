@@ -13,6 +13,7 @@ const ACCESS_POLL_MS = 15_000;
 /** The server rejects tokens in Qdrant's words, which are meant for programs. */
 const REJECTIONS = new Map([
   ["ExpiredSignature", "The token has expired."],
+  ["ImmatureSignature", "The token is not valid yet."],
   ["InvalidSignature", "The token was signed with another key, or has been altered."],
 ]);
 

@@ -23,6 +23,7 @@ public enum UnreadMembers {
   private static final List<String> FILTER = List.of("filter", "update_filter");
   private static final List<String> SHARD_KEY = List.of("shard_key");
   private static final List<String> IDS = List.of("points", "ids");
+  private static final List<String> MODE = List.of("update_mode");
   private static final List<String> THRESHOLD = List.of("score_threshold");
 
   /** The restrictions whose names are long enough to tell a typo from another word. */
@@ -86,15 +87,23 @@ public enum UnreadMembers {
 
   /** Returns the API's names for the restriction that a member looks like, or empty if none. */
   private Optional<List<String>> meaning(String name, Json value) {
-    var word = name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
+    var word = normalize(name);
     if (isFilter(word, value)) {
       return Optional.of(FILTER);
+    }
+    if (word.equals("updatemode")
+        || isMode(word)
+        || (value instanceof Json.Text(var text)
+            && word.equals("mode")
+            && isMode(normalize(text)))) {
+      return Optional.of(MODE);
     }
     if (this == IN_POINT) {
       return Optional.empty();
     }
     return switch (word) {
       case "ids", "pointids", "hasid", "points", "pointsselector" -> Optional.of(IDS);
+      case "id", "point", "pointid" -> this == IN_EDIT ? Optional.of(IDS) : Optional.empty();
       case "threshold", "minscore" -> Optional.of(THRESHOLD);
       case "limit", "key", "keys", "vector", "vectors" ->
           this == IN_EDIT ? Optional.of(List.of()) : Optional.empty();
@@ -103,6 +112,14 @@ public enum UnreadMembers {
               ? Optional.of(SHARD_KEY)
               : KeySuggester.nearest(word, LONG_NAMES).map(List::of);
     };
+  }
+
+  private static String normalize(String name) {
+    return name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
+  }
+
+  private static boolean isMode(String word) {
+    return word.equals("insertonly") || word.equals("updateonly");
   }
 
   /** A number or a boolean is no filter, but may be a newer option about filters. */

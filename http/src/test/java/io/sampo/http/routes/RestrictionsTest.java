@@ -76,6 +76,11 @@ class RestrictionsTest {
           PUT /points | {'points': [], 'updateMode': 'insert_only'} | did you mean `update_mode`?
           PUT /points | {'points': [], 'shard_key': 1, 'shard_key': 2} | duplicate field
           PUT /points | {'points': [{'id': 1, 'vector': {}, 'update_filter': FILTER}]} | at `points[0]`
+          PUT /points | {'points': [], 'mode': 'insert_only'} | did you mean `update_mode`?
+          PUT /points | {'points': [], 'insert_only': true} | did you mean `update_mode`?
+          PUT /points | {'points': [{'id': 1, 'vector': {}, 'update_mode': 'insert_only'}]} | at `points[0]`
+          POST /points/delete | {'filter': {}, 'point': [1]} | did you mean `points`?
+          POST /points/delete | {'filter': {}, 'id': 1} | did you mean `points`?
           PUT /points/vectors | {'points': [], 'update_mode': 'insert_only'} | `update_mode`
           PUT /points/payload | {'points': [1], 'payload': {}, 'key': 'a'} | `key`; it looks like
           POST /points/payload | {'filter': {}, 'payload': {}, 'ids': [1]} | did you mean `points`?

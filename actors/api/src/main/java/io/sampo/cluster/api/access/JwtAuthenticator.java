@@ -3,6 +3,7 @@ package io.sampo.cluster.api.access;
 import com.auth0.jwt.JWT;
 import com.auth0.jwt.JWTVerifier;
 import com.auth0.jwt.algorithms.Algorithm;
+import com.auth0.jwt.exceptions.IncorrectClaimException;
 import com.auth0.jwt.exceptions.JWTDecodeException;
 import com.auth0.jwt.exceptions.JWTVerificationException;
 import com.auth0.jwt.exceptions.SignatureVerificationException;
@@ -22,7 +23,7 @@ import java.util.concurrent.CompletionStage;
  */
 final class JwtAuthenticator {
   private static final int LEEWAY_SECONDS = 30;
-  private static final long UNLIMITED_LEEWAY_SECONDS = 1L << 40;
+
   private static final String VALUE_EXISTS_FAILED = "Invalid JWT, stateful validation failed";
 
   private final List<JWTVerifier> verifiers;
@@ -32,11 +33,10 @@ final class JwtAuthenticator {
     verifiers = keys.stream().map(JwtAuthenticator::verifier).toList();
   }
 
-  /** Builds a verifier that ignores the {@code nbf} and {@code iat} claims, as Qdrant does. */
+  /** Builds a verifier that ignores the {@code iat} claim, which restricts nothing. */
   private static JWTVerifier verifier(String key) {
     return JWT.require(Algorithm.HMAC256(key))
         .acceptLeeway(LEEWAY_SECONDS)
-        .acceptNotBefore(UNLIMITED_LEEWAY_SECONDS)
         .ignoreIssuedAt()
         .build();
   }
@@ -49,6 +49,8 @@ final class JwtAuthenticator {
       return done(new AuthResult.Rejected("InvalidSignature"));
     } catch (TokenExpiredException _) {
       return done(new AuthResult.Rejected("ExpiredSignature"));
+    } catch (IncorrectClaimException _) {
+      return done(new AuthResult.Rejected("ImmatureSignature")); // only `nbf` is checked this way
     } catch (RuntimeException _) {
       // The library also throws unrelated runtime exceptions, for example for a huge `exp`.
       return done(AuthResult.WRONG_KEY);

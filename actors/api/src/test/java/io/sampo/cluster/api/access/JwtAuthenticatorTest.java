@@ -58,7 +58,7 @@ class JwtAuthenticatorTest {
     assertThat(judge(token("full", "{}"))).isEqualTo(new AuthResult.Authenticated(Rights.ALL));
     assertThat(judge(token("next", "{\"access\": \"m\", \"sub\": \"ann\"}")))
         .isEqualTo(new AuthResult.Authenticated(Rights.ALL, "ann"));
-    assertThat(judge(token("full", "{\"access\": \"r\", \"nbf\": 99999999999}")))
+    assertThat(judge(token("full", "{\"access\": \"r\", \"iat\": 99999999999}")))
         .isEqualTo(new AuthResult.Authenticated(Rights.READ));
     assertThat(
             judge(
@@ -153,6 +153,15 @@ class JwtAuthenticatorTest {
                 .toCompletableFuture()
                 .join())
         .isEqualTo(AuthResult.WRONG_KEY);
+  }
+
+  @Test
+  void tokenBeginsHalfAMinuteBeforeItsTime() {
+    long now = Instant.now().getEpochSecond();
+    assertThat(judge(token("full", "{\"nbf\": " + (now + 20) + "}")))
+        .isEqualTo(new AuthResult.Authenticated(Rights.ALL));
+    assertThat(judge(token("full", "{\"nbf\": " + (now + 86_400) + "}")))
+        .isEqualTo(new AuthResult.Rejected("ImmatureSignature"));
   }
 
   @Test

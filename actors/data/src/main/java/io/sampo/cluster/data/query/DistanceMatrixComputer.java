@@ -18,7 +18,8 @@ import java.util.Objects;
 /**
  * Computes the distance matrix API's result: each sampled point's nearest neighbors among the
  * sample. Cells are numbered row by row and computed in blocks of rows, with only the latest block
- * in memory. Not thread-safe.
+ * in memory. A cell whose score is not finite comes last in its row, and is left out of the pages.
+ * Not thread-safe.
  */
 public final class DistanceMatrixComputer {
   /** Estimated heap for one {@link Cell} and its list slots. */
@@ -76,13 +77,23 @@ public final class DistanceMatrixComputer {
       if (start != blockStart) {
         compute(start, deadline);
       }
-      long end = Math.min(size(), Math.min(from + PAGE_CELLS, start + columns.length));
+      long end = endOfPage(from);
       for (long cell = from; cell < end; cell++) {
         int at = (int) (cell - start);
-        cells.add(new Cell((int) (cell / cellsPerRow), columns[at], scores[at]));
+        if (Float.isFinite(scores[at])) {
+          cells.add(new Cell((int) (cell / cellsPerRow), columns[at], scores[at]));
+        }
       }
     }
     return new DistanceMatrix(ids, cells);
+  }
+
+  /** Returns the row-major index at which the next page starts. */
+  public long endOfPage(long from) {
+    return from == size()
+        ? from
+        : Math.min(
+            size(), Math.min(from + PAGE_CELLS, from - from % columns.length + columns.length));
   }
 
   private void compute(long start, Deadline deadline) {
@@ -111,7 +122,8 @@ public final class DistanceMatrixComputer {
    * similarity, then by column. The column is in the low 32 bits.
    */
   private static long sortKey(float similarity, int column) {
-    int bits = Float.floatToIntBits(-similarity);
+    int bits =
+        Float.floatToIntBits(Float.isFinite(similarity) ? -similarity : Float.POSITIVE_INFINITY);
     bits ^= (bits >> 31) & Integer.MAX_VALUE;
     return ((long) bits << Integer.SIZE) | column;
   }

@@ -125,7 +125,7 @@ final class FacetAndDistanceMatrixExecutor {
   private ResultPage<DistanceMatrix> page(
       DistanceMatrixComputer distances, long from, StreamingReadResourceTracker read) {
     var matrix = distances.page(from, read.deadline());
-    long next = from + matrix.cells().size();
+    long next = distances.endOfPage(from);
     return new ResultPage<>(
         matrix,
         next == distances.size()

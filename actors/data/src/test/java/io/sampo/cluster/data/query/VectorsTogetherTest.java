@@ -133,4 +133,24 @@ class VectorsTogetherTest {
     assertThat(new Similarity(Distance.COSINE).between(dense(0.6f, 0.8f), dense(1, 0)))
         .isEqualTo(0.6f, within(1e-6f));
   }
+
+  @Test
+  void pairWhoseScoreIsNotFiniteIsLeftOut() {
+    var points =
+        List.of(
+            point(0, 1, 1, 1),
+            point(1, 1, 2, 2),
+            point(2, 1, 3e38f, 3e38f),
+            point(3, 1, Float.NaN, 0));
+    for (var distance : List.of(Distance.DOT, Distance.EUCLID)) {
+      for (int limit : List.of(1, 3)) {
+        var distances =
+            new DistanceMatrixComputer(points, "v", distance, limit, Reservation.UNLIMITED);
+
+        assertThat(distances.page(0, LATE).cells())
+            .extracting(cell -> List.of(cell.row(), cell.column()))
+            .containsExactly(List.of(0, 1), List.of(1, 0));
+      }
+    }
+  }
 }
