@@ -206,7 +206,7 @@ class QueryOptionsClusterTest {
               "{'should':{'key':'user','match':{'value':'u1'}}}",
               "{'must':{'key':'other','match':{'value':'u1'}}}",
               "{'must':{'key':'user','match':{'except':['u1']}}}",
-              "{'must':{'key':'user','match':{'value':'u1'},'is_empty':false}}")) {
+              "{'must':{'key':'user','match':{'value':'u1'},'range':{'gte':0}}}")) {
         assertThat(send(0, "POST", COLLECTION + read, request.formatted(filter)).text())
             .as("%s %s", read, filter)
             .contains("Tenant filter required");

@@ -255,14 +255,17 @@ class SafeUpdatesContractTest {
   }
 
   @Test
-  void deletionThatListsPointsIgnoresItsFilter() throws IOException {
-    var collection = Collection.create("ignored");
+  void deletionThatListsPointsChangesOnlyThoseThatMatchItsFilter() throws IOException {
+    var collection = Collection.create("both");
     collection.upsert(200, point(1, "upsert"));
-    var both = "{'points': [1], 'filter': {'must': [{'has_id': [2]}]}}";
+    var both = "{'points': [1], 'filter': {'must': [{'has_id': [%d]}]}}";
 
-    var response = collection.call(200, "POST /points/delete?wait=true", both, REQUIRE, "true");
+    collection.call(409, "POST /points/delete?wait=true", both.formatted(2), REQUIRE, "true");
+    assertThat(collection.count()).isEqualTo(1);
 
-    assertThat(response.path("result").has("changed")).isFalse();
+    var response =
+        collection.call(200, "POST /points/delete?wait=true", both.formatted(1), REQUIRE, "true");
+    assertThat(response.at("/result/changed")).hasToString("1");
     assertThat(collection.count()).isZero();
   }
 
