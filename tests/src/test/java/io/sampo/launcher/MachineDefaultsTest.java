@@ -107,7 +107,7 @@ class MachineDefaultsTest {
         assertThat(accepts("127.0.0.1", port.getValue())).as("%s over IPv4", port).isTrue();
         assertThat(accepts("::1", port.getValue())).as("%s over IPv6", port).isEqualTo(servesIpv6);
       }
-      assertThat(server.output().contains("including IPv6")).isEqualTo(host.isEmpty());
+      assertThat(server.output()).contains("Who may connect: any address, with an API key");
     }
   }
 
