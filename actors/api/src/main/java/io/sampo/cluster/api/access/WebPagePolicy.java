@@ -24,7 +24,7 @@ public final class WebPagePolicy {
   private static final Pattern DEFAULT_PORT =
       Pattern.compile("^(http://.*):80$|^(https://.*):443$");
 
-  /** The domains in which nobody can register a name. */
+  /** The domains that are not open to public registration. */
   private static final List<String> LOCAL_DOMAINS =
       List.of(".localhost", ".local", ".localdomain", ".internal", ".lan", ".home.arpa", ".svc");
 
@@ -59,7 +59,7 @@ public final class WebPagePolicy {
         || IpNetwork.parseAddress(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
-  /** Returns the refusal of a request that a foreign page has sent across origins. */
+  /** Returns an error message if a foreign page has sent the request across origins. */
   Optional<String> checkOrigin(Function<String, Optional<String>> headers) {
     var site = headers.apply("sec-fetch-site").orElse("");
     var origin = headers.apply("origin");
@@ -86,7 +86,7 @@ public final class WebPagePolicy {
             || origin.equals(normalize("https://" + headers.apply("x-forwarded-host").orElse(""))));
   }
 
-  /** Returns the refusal of a request whose {@code Host} may be a foreign page's name. */
+  /** Returns an error message if the {@code Host} header may be the name of a foreign page. */
   Optional<String> checkHost(InetAddress client, Function<String, Optional<String>> headers) {
     return headers
         .apply("host")
