@@ -4,6 +4,7 @@ import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.request.BackupRequestReader;
+import io.sampo.http.json.request.BackupRequestReader.RestoreRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
@@ -44,12 +45,17 @@ public final class BackupRoutes {
   }
 
   private CompletionStage<RestResponse> restore(RestCall call) {
-    var wanted = collections(call);
+    var wanted =
+        call.body().length == 0
+            ? new RestoreRequest(List.of(), null)
+            : RequestBodyParser.read(call, (json, _) -> BackupRequestReader.restore(json));
     return SnapshotRoutes.awaited(
         call,
         () ->
-            RestResponseFactory.withWarnings(
-                warnings -> snapshots.backups().restore(name(call), wanted, warnings)));
+            RestResponseFactory.withWarnings(warnings ->
+                snapshots
+                    .backups()
+                    .restore(name(call), wanted.collections(), wanted.copy(), warnings)));
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {

@@ -203,7 +203,7 @@ public final class BackupAssembly {
   private RestoreSource reopen(RestoreEntry.Job job) {
     return switch (job.source()) {
       case RestoreEntry.Source.Backup backup ->
-          local.open(job.id(), backup, null, archives::inspectBases);
+          local.open(job.id(), backup, archives::inspectBases);
       case RestoreEntry.Source.Archive archive -> archives.open(job.id(), archive);
       case RestoreEntry.Source.Fork fork ->
           throw new IllegalArgumentException(fork + " is not read");

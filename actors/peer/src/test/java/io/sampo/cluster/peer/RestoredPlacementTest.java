@@ -42,7 +42,7 @@ class RestoredPlacementTest extends ArchiveFixture {
 
     recover(first, snapshot);
     get(archives(first).restore("c", "latest", "moment", warnings::add));
-    get(second.node().snapshots().backups().restore(backup, List.of(), warnings::add));
+    get(second.node().snapshots().backups().restore(backup, List.of(), null, warnings::add));
 
     var state = second.node().catalog();
     assertThat(state.collections().values())
@@ -60,7 +60,7 @@ class RestoredPlacementTest extends ArchiveFixture {
     ImmutableFileOperations.rename(
         folder.resolve("peer-1/snapshots/backups"), folder.resolve("peer-3/snapshots/backups"));
     recover(other, snapshot);
-    get(other.node().snapshots().backups().restore(backup, List.of(), warnings::add));
+    get(other.node().snapshots().backups().restore(backup, List.of(), null, warnings::add));
     assertThat(warnings)
         .hasSize(2)
         .allMatch(text -> text.contains("cannot keep its placement [2]"));

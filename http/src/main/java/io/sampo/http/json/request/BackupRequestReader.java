@@ -12,9 +12,17 @@ import org.jspecify.annotations.Nullable;
 public final class BackupRequestReader {
   private BackupRequestReader() {}
 
-  /** Reads the collection names of a backup or restore. An empty list means all collections. */
+  /** Reads the collection names of a backup. An empty list means all collections. */
   public static List<String> collections(Json json) {
     return names(JsonObjectAccessor.of(json, "BackupRequest").only("collections"));
+  }
+
+  /** A request to restore a backup's collections, or the only one as a {@code copy}. */
+  public record RestoreRequest(List<String> collections, @Nullable String copy) {}
+
+  public static RestoreRequest restore(Json json) {
+    var fields = JsonObjectAccessor.of(json, "BackupRestore").only("collections", "as");
+    return new RestoreRequest(names(fields), fields.optional("as", JsonValueConverters::text));
   }
 
   /** A request to restore {@code collection} as it was {@code at} a time, under a new name. */

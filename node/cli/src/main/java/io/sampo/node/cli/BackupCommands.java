@@ -134,7 +134,7 @@ final class BackupCommands {
     @Parameters(
         paramLabel = "BACKUP",
         converter = NonEmptyNameConverter.class,
-        description = "A name from 'sampo backup list'.")
+        description = "A name from 'sampo backup list', or 'latest'.")
     private String name = "";
 
     @Mixin private LongOperationRunner operation = new LongOperationRunner();
@@ -164,7 +164,7 @@ final class BackupCommands {
     @Parameters(
         paramLabel = "BACKUP",
         converter = NonEmptyNameConverter.class,
-        description = "A name from 'sampo backup list'.")
+        description = "A name from 'sampo backup list', or 'latest'.")
     private String name = "";
 
     @Mixin private Confirmation confirmation = new Confirmation();
@@ -175,9 +175,10 @@ final class BackupCommands {
         throws CommandFailure, AdminException, InterruptedException {
       var backups = new BackupClient(session.client());
       // A damaged backup is not listed, but can be deleted.
+      var found = backups.find(name, List.of());
+      name = found.map(BackupsApi.Backup::name).orElse(name);
       var content =
-          backups
-              .find(name)
+          found
               .map(backup -> TerminalTextFormatter.count(backup.collections().size(), "collection"))
               .orElse("missing or damaged");
       confirmation.require(

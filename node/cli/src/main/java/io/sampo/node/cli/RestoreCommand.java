@@ -26,9 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code sampo restore} command, which restores a backup, or a collection to a moment. */
-@Command(
-    name = "restore",
-    description = "Restore a backup over its collections, or a past moment as a new collection.")
+@Command(name = "restore", description = "Restore a backup or a past moment.")
 final class RestoreCommand extends AdminCommand {
   private static final String HELP = "Run 'sampo restore --help'.";
   private static final String IF_UNFINISHED =
@@ -40,7 +38,7 @@ final class RestoreCommand extends AdminCommand {
       paramLabel = "BACKUP",
       converter = NonEmptyNameConverter.class,
       description =
-          "A name from 'sampo backup list'. With --at or --ranges, a collection instead; it is optional if only one has an archive.")
+          "A name from 'sampo backup list', or 'latest'. With --at or --ranges, a collection instead; it is optional if only one has an archive.")
   private String name = "";
 
   @Parameters(
@@ -61,7 +59,7 @@ final class RestoreCommand extends AdminCommand {
       names = "--as",
       paramLabel = "NAME",
       converter = NonEmptyNameConverter.class,
-      description = "The new collection for --at.")
+      description = "Restore one collection as a copy with this new name.")
   private @Nullable String target;
 
   @Option(names = "--ranges", description = "List the times that --at can restore instead.")
@@ -82,19 +80,17 @@ final class RestoreCommand extends AdminCommand {
 
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
-    boolean usesArchive = at != null || target != null || ranges;
-    if (Stream.of(
-                !name.isEmpty() && !usesArchive,
-                at != null || target != null,
-                ranges,
-                status,
-                aborted != null)
+    boolean usesArchive = at != null || ranges;
+    if (Stream.of(!name.isEmpty() && !usesArchive, at != null, ranges, status, aborted != null)
             .filter(given -> given)
             .count()
         != 1) {
       throw CommandFailure.usage("Pass one of BACKUP, --at, --ranges, --status and --abort", HELP);
     }
     if (ranges || status || aborted != null) {
+      if (target != null) {
+        throw CommandFailure.usage("--as goes only with a restore", HELP);
+      }
       warnUnused(session, "here, because the command does not wait", "--timeout");
     }
     if (usesArchive) {
@@ -164,17 +160,26 @@ final class RestoreCommand extends AdminCommand {
     var backups = new BackupClient(session.client().withWarnings(session::warn));
     var backup =
         backups
-            .find(name)
+            .find(name, collections)
             .orElseThrow(() ->
                 CommandFailure.failed(
                     "Backup " + name + " not found",
                     "Run 'sampo backup list'. " + BackupCommands.WHERE_STORED));
+    name = backup.name();
     var selected = select(backup);
-    confirmation.require(session, consequences(backup, selected, backups.restoreTargets()));
-    var count = TerminalTextFormatter.count(selected.size(), "collection");
+    if (target == null) {
+      confirmation.require(session, consequences(backup, selected, backups.restoreTargets()));
+    } else if (selected.size() != 1) {
+      throw CommandFailure.usage(
+          "--as takes one collection", "Name one of: " + TerminalTextFormatter.list(selected));
+    }
+    var count =
+        target == null
+            ? TerminalTextFormatter.count(selected.size(), "collection")
+            : "'%s' as '%s'".formatted(selected.getFirst(), target);
     operation.follow(session, "Restoring " + count, IF_UNFINISHED, poller -> send(backups, poller));
     return session.succeed(
-        Map.of("backup", name, "collections", selected),
+        Map.of("backup", name, "collections", target == null ? selected : List.of(target)),
         "Restored %s from backup %s.".formatted(count, name));
   }
 
@@ -185,11 +190,11 @@ final class RestoreCommand extends AdminCommand {
           .follow(
               () ->
                   backups.restore(
-                      name, collections.stream().distinct().toList(), operation.timeout()),
+                      name, collections.stream().distinct().toList(), target, operation.timeout()),
               restore -> name.equals(restore.name()),
               poller);
     } catch (AdminException e) {
-      if (e.kind() == Kind.REJECTED) {
+      if (e.kind() == Kind.REJECTED && target == null) {
         throw CommandFailure.failed(
             e.getMessage(),
             "If a collection's shards or vectors differ from the backup, reshard or delete it first, or name only the other collections.");

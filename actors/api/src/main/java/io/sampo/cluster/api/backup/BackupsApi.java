@@ -3,6 +3,7 @@ package io.sampo.cluster.api.backup;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -14,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  * peers. Futures fail with {@link io.sampo.storage.model.RejectedException}. Thread-safe.
  */
 public interface BackupsApi {
+
+  /** Stands for a backup's name in a restore or verification, as {@link #latest} selects. */
+  String LATEST = "latest";
+
   /**
    * A stored backup. It holds each shard as of one moment between {@code startedAt} and {@code
    * capturedAt}, which are {@code null} for a backup of an earlier release.
@@ -34,6 +39,16 @@ public interface BackupsApi {
       @Nullable UUID archive,
       @Nullable Instant startedAt,
       @Nullable Instant capturedAt) {}
+
+  /**
+   * Selects the last of the backups that has all the collections. The bases of archives do not
+   * count, since each has one collection and would hide the backups of all others.
+   */
+  static Optional<Backup> latest(List<Backup> oldestFirst, List<String> collections) {
+    return oldestFirst.reversed().stream()
+        .filter(backup -> backup.archive() == null && backup.collections().containsAll(collections))
+        .findFirst();
+  }
 
   /** What a successful verification has read. */
   record Verification(int shards, int files, @JsonProperty("size") long sizeBytes) {}
@@ -62,12 +77,16 @@ public interface BackupsApi {
    * @param collections the collections to restore; empty means all
    */
   default CompletionStage<Boolean> restore(String backup, List<String> collections) {
-    return restore(backup, collections, _ -> {});
+    return restore(backup, collections, null, _ -> {});
   }
 
-  /** Does the same, and warns of each placement of a shard key that cannot be kept. */
+  /**
+   * Does the same, and warns of each placement of a shard key that cannot be kept.
+   *
+   * @param copy if set, the only collection is restored under this new name, without its aliases
+   */
   CompletionStage<Boolean> restore(
-      String backup, List<String> collections, Consumer<String> warnings);
+      String backup, List<String> collections, @Nullable String copy, Consumer<String> warnings);
 
   /** Deletes a backup and the files that no other backup references. */
   CompletionStage<Boolean> delete(String backup);

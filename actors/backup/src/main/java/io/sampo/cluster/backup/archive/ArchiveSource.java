@@ -98,11 +98,10 @@ final class ArchiveSource implements RestoreSource {
     this.context = context;
     this.origin = origin;
     var chain = requireChain(context, origin.collection(), origin.chain());
-    var backup = new RestoreEntry.Source.Backup(origin.backup(), List.of());
+    var backup = new RestoreEntry.Source.Backup(origin.backup(), List.of(), origin.target());
     base =
         readReportingDamage(
-            onDamage,
-            () -> context.backups().open(job, backup, origin.target(), verifier::inspectBases));
+            onDamage, () -> context.backups().open(job, backup, verifier::inspectBases));
     basePlan = base.plans().getFirst();
     inBase = base.versionVectors();
     var ofBase = basePlan.content();

@@ -1,7 +1,6 @@
 package io.sampo.cluster.backup.archive;
 
 import io.sampo.cluster.api.backup.ArchivesApi.Restored;
-import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.moment.Moment;
 import io.sampo.cluster.api.moment.MomentParser;
 import io.sampo.cluster.backup.archive.ArchiveCalls.StoredRange;
@@ -28,7 +27,7 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
   CompletionStage<Restored> restore(
       @Nullable String source, String at, String name, Consumer<String> warnings) {
     var moment = parseMoment(at);
-    requireNew(name);
+    RestorePlan.requireNew(name, context.catalog().state());
     return context
         .async(() -> select(source, moment, name))
         .thenCompose(selected ->
@@ -61,17 +60,6 @@ record MomentRestorer(ArchiveContext context, ArchiveLister lister, ArchiverClie
                               .map(Moment.Choice::label)
                               .collect(Collectors.joining(" or ")))));
     };
-  }
-
-  private void requireNew(String name) {
-    var state = context.catalog().state();
-    if (state.resolve(name).isPresent()) {
-      throw new RejectedException(
-          new Rejection.AlreadyExists(
-              "Collection `%s` already exists. A restore to a moment needs a new name"
-                  .formatted(name)));
-    }
-    RestorePlan.checkTarget(new SnapshotScope.OfCollection(name), state);
   }
 
   private record Selection(StoredRange range, ArchiveCalls.RestoreMoment request) {}

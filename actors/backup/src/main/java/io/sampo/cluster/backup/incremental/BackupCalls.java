@@ -1,5 +1,6 @@
 package io.sampo.cluster.backup.incremental;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.wire.PeerCall;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The calls for a peer's part in a backup. The component names are wire format. */
 final class BackupCalls {
@@ -64,7 +66,10 @@ final class BackupCalls {
   static final PeerCall<Has, Boolean> HAS = PeerTasks.call("has", Has.class, Boolean.class);
 
   /** Restores a backup from the peer's store. */
-  record Restore(String backup, List<String> collections) {}
+  record Restore(
+      String backup,
+      List<String> collections,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String target) {}
 
   static final PeerCall<Restore, Warnings> RESTORE =
       PeerTasks.call("restore_with_warnings", Restore.class, Warnings.class);

@@ -2,6 +2,7 @@ package io.sampo.cluster.backup.incremental;
 
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
+import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreService;
 import io.sampo.cluster.backup.schedule.BackupSchedules;
 import io.sampo.cluster.backup.schedule.ScheduleSessions;
@@ -11,6 +12,7 @@ import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
@@ -26,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Routes each operation on a whole backup to a peer whose store has it, and runs it there. */
 public final class BackupService implements BackupsApi {
@@ -157,14 +160,33 @@ public final class BackupService implements BackupsApi {
 
   @Override
   public CompletionStage<Boolean> restore(
-      String backup, List<String> collections, Consumer<String> warnings) {
+      String backup, List<String> collections, @Nullable String copy, Consumer<String> warnings) {
+    if (copy != null
+        && !dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_7)) {
+      return RejectedException.failed(
+          new Rejection.BadRequest(
+              "A backup can be restored under a new name once all peers run 0.7.0"));
+    }
     return FailureLog.watch(
         "restore backup " + backup,
-        route(backup, BackupCalls.RESTORE, new BackupCalls.Restore(backup, collections))
+        resolve(backup, collections, warnings)
+            .thenCompose(name ->
+                route(name, BackupCalls.RESTORE, new BackupCalls.Restore(name, collections, copy)))
             .thenApply(response -> {
               response.texts().forEach(warnings);
               return true;
             }));
+  }
+
+  private CompletionStage<String> resolve(
+      String backup, List<String> collections, Consumer<String> warnings) {
+    return backup.equals(LATEST)
+        ? list(warnings)
+            .thenApply(all ->
+                BackupsApi.latest(all, collections)
+                    .orElseThrow(() -> BackupRepository.notFound(backup))
+                    .name())
+        : CompletableFuture.completedStage(backup);
   }
 
   @Override
@@ -175,8 +197,17 @@ public final class BackupService implements BackupsApi {
   }
 
   private Warnings restoreHere(BackupCalls.Restore request) {
-    var backup = new RestoreEntry.Source.Backup(request.backup(), request.collections());
-    var source = local.open(dependencies.ids().get(), backup, null, archives::inspectBases);
+    var copy = request.target();
+    var backup = new RestoreEntry.Source.Backup(request.backup(), request.collections(), copy);
+    var source = local.open(dependencies.ids().get(), backup, archives::inspectBases);
+    if (copy != null) {
+      if (source.plans().size() != 1) {
+        throw new RejectedException(
+            new Rejection.BadInput(
+                "Name one of the backup's collections to restore as `" + copy + "`"));
+      }
+      RestorePlan.requireNew(copy, dependencies.catalog().state());
+    }
     source.check();
     return Warnings.of(warnings -> restores.restore(source, warnings));
   }
@@ -243,7 +274,8 @@ public final class BackupService implements BackupsApi {
   public CompletionStage<Verification> verify(String backup) {
     return FailureLog.watch(
             "verify backup " + backup,
-            route(backup, BackupCalls.VERIFY, new BackupCalls.Verify(backup)))
+            resolve(backup, List.of(), _ -> {})
+                .thenCompose(name -> route(name, BackupCalls.VERIFY, new BackupCalls.Verify(name))))
         .thenApply(read -> new Verification(read.shards(), read.files(), read.sizeBytes()));
   }
 

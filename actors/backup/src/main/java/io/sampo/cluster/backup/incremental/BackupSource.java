@@ -33,7 +33,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A backup in this peer's store, for one restore or verification. The peers download and validate
@@ -49,7 +48,6 @@ public final class BackupSource implements RestoreSource {
   private final PeerTasks peers;
   private final Optional<Catalog> catalog;
   private final Executor waits;
-  private final @Nullable String target;
   private final Runnable onDamage;
   private final AtomicBoolean hasReported = new AtomicBoolean();
   private final BackupDescriptor descriptor;
@@ -62,7 +60,6 @@ public final class BackupSource implements RestoreSource {
    *
    * @param catalog empty for a verification, whose shards are deleted once they are validated
    * @param waits runs tasks that wait for other peers
-   * @param target the new collection that takes the only one of the backup
    * @param onDamage runs before the first error that is due to the backup's files
    */
   BackupSource(
@@ -71,10 +68,8 @@ public final class BackupSource implements RestoreSource {
       BackupStaging staging,
       Optional<Catalog> catalog,
       Executor waits,
-      @Nullable String target,
       Runnable onDamage) {
     this.onDamage = onDamage;
-    this.target = target;
     this.id = id;
     this.backup = backup;
     this.staging = staging;
@@ -91,7 +86,7 @@ public final class BackupSource implements RestoreSource {
       var content = collection.content();
       var plan =
           new RestorePlan(
-              Objects.requireNonNullElse(target, content.name()),
+              Objects.requireNonNullElse(backup.target(), content.name()),
               content,
               plans.size(),
               content.shards());
@@ -137,7 +132,10 @@ public final class BackupSource implements RestoreSource {
   public VerifiedContent check() {
     try {
       var state =
-          catalog.filter(_ -> target == null).map(Catalog::state).orElse(CatalogState.EMPTY);
+          catalog
+              .filter(_ -> backup.target() == null)
+              .map(Catalog::state)
+              .orElse(CatalogState.EMPTY);
       RestorePlan.check(new SnapshotScope.OfNode(), descriptor.header(), state, true);
     } catch (BadSnapshotException e) {
       throw BackupRepository.broken(backup.name(), e);
@@ -193,7 +191,7 @@ public final class BackupSource implements RestoreSource {
 
   @Override
   public Map<String, String> aliases() {
-    return descriptor.aliases();
+    return backup.target() == null ? descriptor.aliases() : Map.of();
   }
 
   @Override

@@ -34,7 +34,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -193,31 +192,27 @@ public final class LocalBackups {
   /**
    * Opens the source of a restore. Blocks.
    *
-   * @param target the new collection that takes the only one of a base
    * @param onDamage runs before the first error that is due to the backup's files
    */
-  public BackupSource open(
-      UUID job, RestoreEntry.Source.Backup backup, @Nullable String target, Runnable onDamage) {
+  public BackupSource open(UUID job, RestoreEntry.Source.Backup backup, Runnable onDamage) {
     return new BackupSource(
         job,
         backup,
         staging,
         Optional.of(dependencies.catalog()),
         dependencies.shortTasks(),
-        target,
         onDamage);
   }
 
   /** Opens a whole backup, whose shards are deleted again once they are validated. Blocks. */
   BackupSource openToVerify(String backup, Runnable onDamage) {
-    var all = new RestoreEntry.Source.Backup(backup, List.of());
+    var all = new RestoreEntry.Source.Backup(backup, List.of(), null);
     return new BackupSource(
         dependencies.ids().get(),
         all,
         staging,
         Optional.empty(),
         dependencies.shortTasks(),
-        null,
         onDamage);
   }
 

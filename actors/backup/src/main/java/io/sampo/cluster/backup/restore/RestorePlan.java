@@ -113,6 +113,17 @@ public record RestorePlan(String collection, Content content, int place, List<In
     }
   }
 
+  /** Rejects the name of a copy if it is invalid or taken. */
+  public static void requireNew(String name, CatalogState state) {
+    if (state.resolve(name).isPresent()) {
+      throw new RejectedException(
+          new Rejection.AlreadyExists(
+              "Collection `%s` already exists. The restored copy needs a new name"
+                  .formatted(name)));
+    }
+    checkTarget(new SnapshotScope.OfCollection(name), state);
+  }
+
   private static void requireCreatable(String name, Content content) {
     var violations = new ValidationErrors();
     violations.newCollectionName("collection_name", name);

@@ -260,8 +260,7 @@ public final class RestoreService {
             : new RestoreEntry.Step(
                 dependencies.self(), RestoreStage.PREPARING, 0, plan.shards().size());
     var existing = dependencies.catalog().state().resolve(plan.collection());
-    // A restore to a moment never takes over a collection: its creation then fails.
-    if (existing.isPresent() && !(job.source() instanceof RestoreEntry.Source.Archive)) {
+    if (existing.isPresent() && !job.makesCopy()) {
       return new CatalogCommand.StartRestore(existing.get().uuid(), null, job, step, previous);
     }
     var creation = dependencies.points().creation(plan.collection(), plan.content().config());

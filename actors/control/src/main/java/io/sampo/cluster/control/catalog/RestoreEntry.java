@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -66,6 +67,13 @@ public record RestoreEntry(
           ? Optional.of(new Job(id, source, position + 1, collections))
           : Optional.empty();
     }
+
+    /** Returns true if it never takes over a collection, and leaves none behind if it fails. */
+    public boolean makesCopy() {
+      return source instanceof Source.Backup backup
+          ? backup.target() != null
+          : !(source instanceof Source.Snapshot);
+    }
   }
 
   /** Where the shards come from. */
@@ -74,8 +82,13 @@ public record RestoreEntry(
      * A backup, which every peer with the same store can read.
      *
      * @param collections those to restore; empty for all
+     * @param target the name of the new collection that takes the only one of them
      */
-    record Backup(String name, List<String> collections) implements Source {}
+    record Backup(
+        String name,
+        List<String> collections,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String target)
+        implements Source {}
 
     /** A snapshot that one peer has received, and retains until the restore ends. */
     record Snapshot() implements Source {}

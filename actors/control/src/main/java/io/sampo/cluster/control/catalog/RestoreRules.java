@@ -153,10 +153,7 @@ public final class RestoreRules {
           true, new CatalogEvent.CollectionDeleted(state.index() + 1, entry.name()));
     }
     var next = advance.next();
-    boolean isUseless =
-        restore.fork().isPresent()
-            || restore.replays()
-            || (restore.created() && !restore.incomplete());
+    boolean isUseless = restore.job().makesCopy() || (restore.created() && !restore.incomplete());
     if (next.stage() == RestoreStage.FAILED && isUseless) {
       next = next.at(RestoreStage.DISCARDING, next.done());
     }

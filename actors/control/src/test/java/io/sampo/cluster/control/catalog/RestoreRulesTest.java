@@ -28,7 +28,8 @@ class RestoreRulesTest {
   private static final UUID OTHER_ID = new UUID(8, 8);
   private static final Rejection ERROR = new Rejection.BadInput("damaged");
   private static final RestoreEntry.Job JOB =
-      new RestoreEntry.Job(new UUID(7, 7), new RestoreEntry.Source.Backup("b", List.of()), 0, 2);
+      new RestoreEntry.Job(
+          new UUID(7, 7), new RestoreEntry.Source.Backup("b", List.of(), null), 0, 2);
   private static final RestoreEntry.Step COPYING =
       new RestoreEntry.Step(ONE, RestoreStage.COPYING, 0, 2);
   private static final RestoreEntry.Step VALIDATING = COPYING.at(RestoreStage.VALIDATING, 0);

@@ -1,6 +1,7 @@
 package io.sampo.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.api.backup.BackupsApi.Verification;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client for the backup endpoints. It never retries, because a repeated restore would undo the
@@ -20,8 +22,12 @@ public record BackupClient(RestClient client) {
     return List.of(client.get("/backups", Backup[].class));
   }
 
-  public Optional<Backup> find(String name) throws AdminException, InterruptedException {
-    return list().stream().filter(backup -> backup.name().equals(name)).findFirst();
+  /** Finds a backup by its name, or the latest one that has the collections. */
+  public Optional<Backup> find(String name, List<String> collections)
+      throws AdminException, InterruptedException {
+    return name.equals(BackupsApi.LATEST)
+        ? BackupsApi.latest(list(), collections)
+        : list().stream().filter(backup -> backup.name().equals(name)).findFirst();
   }
 
   /** Backs up the collections, or all if the list is empty. */
@@ -33,10 +39,17 @@ public record BackupClient(RestClient client) {
   /**
    * Restores the given collections from a backup. An empty list restores every collection in the
    * backup.
+   *
+   * @param copy if set, the new name of the only collection
    */
-  public void restore(String name, List<String> collections, Duration timeout)
+  public void restore(
+      String name, List<String> collections, @Nullable String copy, Duration timeout)
       throws AdminException, InterruptedException {
-    client.post(path(name) + "/restore", Map.of("collections", collections), timeout);
+    var body =
+        copy == null
+            ? Map.of("collections", collections)
+            : Map.of("collections", collections, "as", copy);
+    client.post(path(name) + "/restore", body, timeout);
   }
 
   public void delete(String name, Duration timeout) throws AdminException, InterruptedException {
