@@ -23,7 +23,7 @@ public interface BackupsApi {
    * A stored backup. It holds each shard as of one moment between {@code startedAt} and {@code
    * capturedAt}, which are {@code null} for a backup of an earlier release.
    *
-   * @param creationTime when it was stored, in the server's time zone
+   * @param creationTime when it was taken, in UTC but without a zone, like that of a snapshot
    * @param sizeBytes total size of the files that it references
    * @param addedBytes size of the files that no earlier backup contained
    * @param schedule {@code null} unless a schedule took it

@@ -13,7 +13,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.snapshot.BadSnapshotException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.List;
@@ -114,7 +114,7 @@ public record BackupRepository(SnapshotStore store, TemporaryFiles temporary, Me
    *     ids and schedules, so time and creator alone could let one replace the other's backup.
    */
   StoredBackup publish(BackupDescriptor descriptor, PeerId creator, Instant now, UUID id) {
-    var time = TIME.format(now.atZone(ZoneId.systemDefault()));
+    var time = TIME.format(now.atZone(ZoneOffset.UTC));
     var name = "%s/%s-%08x-%s%s".formatted(ROOT, time, id.hashCode(), creator, SUFFIX);
     store.write(name, descriptor.toBytes());
     return describe(store.find(name).orElseThrow(), descriptor);

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.backup.schedule.ScheduleSessions;
 import java.time.Instant;
-import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,7 @@ public record StoredBackup(
     long addedBytes,
     @Nullable Origin origin) {
   private static final DateTimeFormatter SECOND =
-      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT);
+      DateTimeFormatter.ofPattern("yyyy-MM-dd'T'HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /**
    * When and why a backup was taken. It holds each shard as of one moment between the two times.
@@ -60,7 +60,7 @@ public record StoredBackup(
   BackupsApi.Backup describe() {
     return new BackupsApi.Backup(
         name,
-        SECOND.format(Instant.ofEpochMilli(createdMillis).atZone(ZoneId.systemDefault())),
+        SECOND.format(Instant.ofEpochMilli(BackupService.takenMillis(this))),
         collections,
         sizeBytes,
         addedBytes,
