@@ -333,7 +333,11 @@ public final class ControlPlane<T> implements AutoCloseable {
         heartbeats);
   }
 
-  private void begin(Supplier<Hosted<T>> systems) {
+  /** Excludes {@link #close}, whose interrupt would leave the actor system half started. */
+  private synchronized void begin(Supplier<Hosted<T>> systems) {
+    if (closed) {
+      return;
+    }
     long beganNanos = dependencies.scheduler().nanoTime();
     var hosted = systems.get();
     long nanos = dependencies.scheduler().nanoTime();
@@ -524,7 +528,9 @@ public final class ControlPlane<T> implements AutoCloseable {
    */
   @Override
   public void close() {
-    closed = true;
+    synchronized (this) {
+      closed = true;
+    }
     var started = thread;
     if (started == null) {
       return;
