@@ -344,6 +344,10 @@ class TenantTokenTest {
     assertThat(ok(tenant, "POST /collections/latest/points/count", "{}").path("count").asInt())
         .isEqualTo(3);
     assertThat(ok(tenant, "GET /collections/latest", "").path("points_count").asInt()).isEqualTo(3);
+    var listed = ok(tenant, "GET /cluster/overview", "").path("collections");
+    assertThat(listed.findValuesAsText("name")).containsExactly("latest");
+    assertThat(listed.findValuesAsText("points_count")).containsExactly("3");
+    assertThat(listed.toString()).doesNotContain("docs", "shard_id");
     assertThat(error(ACME, "POST /collections/latest/points/count", "{}")).startsWith("403");
   }
 

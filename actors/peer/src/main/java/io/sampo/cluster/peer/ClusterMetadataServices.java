@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.monitoring.ClusterOverview.Removal;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.backup.BackupFoundation;
@@ -467,6 +468,16 @@ final class ClusterMetadataServices implements MetadataServices {
   @Override
   public List<Member> members(PeerId self) {
     return reporter.report();
+  }
+
+  @Override
+  public Optional<Removal> removal() {
+    var remaining =
+        metadata.state().peers().known().values().stream()
+            .filter(peer -> !peer.memberId().peer().equals(parts.self()));
+    return removed
+        ? Optional.of(new Removal(remaining.map(PeerRegistry.Peer::uri).toList()))
+        : Optional.empty();
   }
 
   @Override

@@ -325,6 +325,7 @@ public final class LocalNode {
             new FindingMonitor.Dependencies(
                 calls,
                 () -> services.members(self),
+                services::removal,
                 services.health()::diskError,
                 services.peers()::clockSkews,
                 settings.get(ClusterKeys.SILENCE_LIMIT),
@@ -730,7 +731,8 @@ public final class LocalNode {
       RequestHistory requests, Supplier<PeerResources> resources) {
     var events = new ClusterEventLog(catalog.state(), services.peers().known(), settings.clock());
     catalog.listen(state -> events.observe(state, services.peers().known()));
-    services.observePeers(events::observe);
+    services.observePeers(peers ->
+        events.observe(services.peers().isRemoved() ? events.lastPeersWithout(self) : peers));
     return new ClusterOverviewService(
         new ClusterOverviewService.Dependencies(
             self,
@@ -739,6 +741,7 @@ public final class LocalNode {
             cluster,
             services.peers(),
             services::coordinatorHost,
+            services::removal,
             calls,
             events,
             requests,

@@ -1,6 +1,7 @@
 package io.sampo.cluster.peer;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.monitoring.ClusterOverview.Removal;
 import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.control.coordinator.CollectionSupervisor;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
@@ -134,6 +135,11 @@ interface MetadataServices {
 
   /** Returns this node's own health, which a peer reports in its heartbeats. */
   LocalHealth health();
+
+  /** Returns what is left of the cluster, if this peer was removed from it. */
+  default Optional<Removal> removal() {
+    return Optional.empty();
+  }
 
   /** Returns all members, including this node, with what it knows of their faults. */
   default List<Member> members(PeerId self) {

@@ -7,6 +7,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One peer's view of all peers and collections. A standalone node lists itself as the only peer.
  * Only a client with global rights sees the peers, the leader and the coordinator.
+ *
+ * @param removed set if this peer has left the cluster, whose peers and collections it then omits
  */
 @JsonInclude(JsonInclude.Include.ALWAYS)
 public record ClusterOverview(
@@ -15,7 +17,11 @@ public record ClusterOverview(
     @Nullable Long leader,
     @Nullable Long coordinator,
     List<Peer> peers,
-    List<CollectionOverview> collections) {
+    List<CollectionOverview> collections,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Removal removed) {
+
+  /** The URIs of the peers that the cluster had when this peer left it. */
+  public record Removal(List<String> remainingPeers) {}
 
   /**
    * A member of the cluster.

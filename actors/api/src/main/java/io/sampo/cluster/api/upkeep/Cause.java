@@ -3,6 +3,8 @@ package io.sampo.cluster.api.upkeep;
 /** What is wrong with a peer. The names are the codes that the API and the metrics show. */
 public enum Cause {
   PEER_DOWN,
+  /** It is no member any more, but still runs. Only the peer itself reports this. */
+  PEER_REMOVED,
   /** No peer hears it, and its host does not answer: it is switched off or cut off. */
   PEER_UNREACHABLE,
   /** It runs, but some connections to or from it fail. */

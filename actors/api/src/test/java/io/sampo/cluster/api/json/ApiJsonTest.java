@@ -159,7 +159,17 @@ class ApiJsonTest {
             List.of(new UnusedData(UnusedData.DROPPED, "/s/0", "c", 0)),
             List.of(new ClusterOverview.Damage("torn", "c", 0)));
     assertBinds(
-        new ClusterOverview(7, false, null, null, List.of(peer), List.of()),
+        new ClusterOverview(
+            7,
+            true,
+            null,
+            null,
+            List.of(),
+            List.of(),
+            new ClusterOverview.Removal(List.of("http://b"))),
+        "{'peer_id':7,'distributed':true,'leader':null,'coordinator':null,'peers':[],'collections':[],'removed':{'remaining_peers':['http://b']}}");
+    assertBinds(
+        new ClusterOverview(7, false, null, null, List.of(peer), List.of(), null),
         "{'peer_id':7,'distributed':false,'leader':null,'coordinator':null,'peers':[{'peer_id':7,'uri':null,'version':null,'zone':null,'up':true,'ready':false,'voter':true,'draining':false,'listener':true,'lag_operations':3,'read_latency_sec':null,'slow':false,'resources':{'cpus':2,'cpu_load':0.5,'disk_used_bytes':1,'disk_total_bytes':2,'memory_used_bytes':3,'memory_total_bytes':4,'heap_used_bytes':5,'heap_max_bytes':6,'requests_per_sec':7.0,'uptime_sec':8},'unused_data':[{'kind':'dropped','path':'/s/0','collection':'c','shard_id':0}],'damage':[{'reason':'torn','collection':'c','shard_id':0}]}],'collections':[]}");
   }
 

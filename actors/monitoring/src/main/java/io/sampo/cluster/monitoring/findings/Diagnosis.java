@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.findings;
 
+import io.sampo.cluster.api.monitoring.ClusterOverview.Removal;
 import io.sampo.cluster.api.upkeep.Cause;
 import io.sampo.cluster.api.upkeep.Finding;
 import io.sampo.storage.model.PeerId;
@@ -46,6 +47,17 @@ final class Diagnosis {
     findings.sort(
         Comparator.comparing(Finding::cause).thenComparingLong(one -> one.peer().value()));
     return findings;
+  }
+
+  /** Returns the only finding of a removed peer, which knows nothing of the others any more. */
+  static Finding ofRemoved(PeerId self, Removal removal) {
+    return new Finding(
+        Cause.PEER_REMOVED,
+        self,
+        List.of(),
+        "Peer %s was removed from its cluster, and serves no points".formatted(self),
+        "Use the remaining peers: %s. Stop this one, or restart it with --bootstrap to rejoin"
+            .formatted(String.join(", ", removal.remainingPeers())));
   }
 
   private static boolean explains(Finding finding, PeerId peer) {

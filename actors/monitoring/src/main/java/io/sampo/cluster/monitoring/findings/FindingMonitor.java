@@ -1,5 +1,6 @@
 package io.sampo.cluster.monitoring.findings;
 
+import io.sampo.cluster.api.monitoring.ClusterOverview.Removal;
 import io.sampo.cluster.api.upkeep.Finding;
 import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.wire.PeerClient;
@@ -41,6 +42,7 @@ public final class FindingMonitor {
   public record Dependencies(
       PeerClient client,
       Supplier<List<Member>> members,
+      Supplier<Optional<Removal>> removal,
       Supplier<Optional<String>> diskError,
       Supplier<Map<PeerId, Duration>> clockSkews,
       Duration silenceLimit,
@@ -85,6 +87,10 @@ public final class FindingMonitor {
   }
 
   private List<Finding> diagnose(List<Member> members, Observation own) {
+    var removal = dependencies.removal().get();
+    if (removal.isPresent()) {
+      return List.of(Diagnosis.ofRemoved(dependencies.client().self(), removal.get()));
+    }
     return Diagnosis.of(
         new Facts(
             dependencies.client().self(),

@@ -39,6 +39,12 @@ public final class ClusterEventLog {
     peers = next;
   }
 
+  /** Returns all that a removed peer can still know: the last observation, without itself. */
+  public synchronized PeerLivenessSnapshot lastPeersWithout(PeerId self) {
+    var others = peers.known().stream().filter(peer -> !peer.equals(self)).toList();
+    return new PeerLivenessSnapshot(others, peers.alive(), peers.leader());
+  }
+
   synchronized List<ClusterEvent> newestFirst() {
     return List.copyOf(events);
   }

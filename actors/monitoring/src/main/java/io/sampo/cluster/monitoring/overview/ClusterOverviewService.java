@@ -6,6 +6,7 @@ import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.monitoring.ClusterEvent;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
+import io.sampo.cluster.api.monitoring.ClusterOverview.Removal;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.api.monitoring.RequestRates;
@@ -83,6 +84,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
       ClusterApi cluster,
       ClusterMembershipView peers,
       Supplier<Optional<PeerId>> coordinator,
+      Supplier<Optional<Removal>> removal,
       PeerClient queries,
       ClusterEventLog events,
       RequestHistory requests,
@@ -115,7 +117,13 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
 
   @Override
   public CompletionStage<ClusterOverview> overview(Rights rights) {
-    return survey.run().thenApply(found -> overview(found, rights));
+    long self = dependencies.self().value();
+    var removal = dependencies.removal().get();
+    var shown = removal.filter(_ -> rights.isGlobal()).orElse(new Removal(List.of()));
+    return removal.isEmpty()
+        ? survey.run().thenApply(found -> overview(found, rights))
+        : CompletableFuture.completedStage(
+            new ClusterOverview(self, true, null, null, List.of(), List.of(), shown));
   }
 
   @Override
@@ -231,7 +239,8 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
         global ? leader.map(PeerId::value).orElse(null) : null,
         global ? coordinator.map(PeerId::value).orElse(null) : null,
         global ? peers(found, status) : List.of(),
-        collections(found, rights));
+        collections(found, rights),
+        null);
   }
 
   private List<ClusterOverview.Peer> peers(Survey found, Optional<ClusterStatus> status) {
@@ -276,8 +285,7 @@ public final class ClusterOverviewService implements ClusterOverviewApi {
         catalog.aliases().keySet().stream()
             .collect(Collectors.groupingBy(alias -> catalog.aliases().get(alias)));
     return catalog.collections().values().stream()
-        .filter(entry -> rights.lists(entry.name()))
-        .map(entry ->
+        .flatMap(entry ->
             new CollectionOverviewBuilder(entry, found.alive(), found.reports())
                 .build(
                     rights,

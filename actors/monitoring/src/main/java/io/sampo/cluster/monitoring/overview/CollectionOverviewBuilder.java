@@ -35,30 +35,36 @@ record CollectionOverviewBuilder(
       new TransferProgress(TransferProgress.Stage.TRANSFERRING, Duration.ZERO, Optional.empty());
 
   /**
-   * Returns what a client may see of the collection.
+   * Returns what a client may see of the collection. If it may know only aliases, each of them
+   * stands for the collection, with its own rights.
    *
    * @param transfers the progress by transfer number, where known
    * @param reshardingTime the time since a running resharding started
    */
-  CollectionOverview build(
+  Stream<CollectionOverview> build(
       Rights rights,
       List<String> aliases,
       Map<Long, TransferProgress> transfers,
       Duration reshardingTime) {
-    boolean inspects = rights.rejection(RequiredAccess.INSPECT, entry.name()).isEmpty();
-    var total =
-        total(rights.shardKeys(entry.name()).map(this::shardsOf).orElseGet(entry.shards()::keySet));
+    var known = aliases.stream().filter(rights::lists).toList();
+    boolean isListed = rights.lists(entry.name());
     var change = entry.resharding();
-    return new CollectionOverview(
-        entry.name(),
-        aliases.stream().filter(rights::lists).toList(),
-        total.status(),
-        total.points(),
-        total.bytes(),
-        entry.config().params().replicationFactor(),
-        inspects ? shards() : List.of(),
-        inspects ? transfers(transfers) : List.of(),
-        inspects && change != null ? resharding(change, reshardingTime) : null);
+    return (isListed ? Stream.of(entry.name()) : known.stream())
+        .map(name -> {
+          boolean inspects = rights.rejection(RequiredAccess.INSPECT, name).isEmpty();
+          var total =
+              total(rights.shardKeys(name).map(this::shardsOf).orElseGet(entry.shards()::keySet));
+          return new CollectionOverview(
+              name,
+              isListed ? known : List.of(),
+              total.status(),
+              total.points(),
+              total.bytes(),
+              entry.config().params().replicationFactor(),
+              inspects ? shards() : List.of(),
+              inspects ? transfers(transfers) : List.of(),
+              inspects && change != null ? resharding(change, reshardingTime) : null);
+        });
   }
 
   private Set<Integer> shardsOf(Set<ShardKey> keys) {

@@ -114,6 +114,14 @@ class ClusterEventLogTest {
   }
 
   @Test
+  void aRemovedPeerReportsOnlyThatItHasLeft() {
+    log.observe(new PeerLivenessSnapshot(BOTH, BOTH, Optional.empty()));
+    log.observe(log.lastPeersWithout(ONE));
+    log.observe(log.lastPeersWithout(ONE));
+    assertThat(changes()).extracting(ClusterEvent.Change::kind).containsExactly(Kind.PEER_REMOVED);
+  }
+
+  @Test
   void dropsTheOldestEvents() {
     for (int i = 0; i < ClusterEventLog.CAPACITY; i++) {
       log.observe(CatalogState.EMPTY, BOTH);

@@ -92,8 +92,10 @@ class CollectionOverviewBuilderTest {
             CatalogFixtures.entry(TWO_SHARDS), Set.of(ONE), Map.of(ONE, report(5, 7)));
     var pointWriter = new Rights.PerCollection(Map.of("c", Rights.Level.POINTS), Map.of());
 
-    var whole = builder.build(Rights.ALL, List.of("a"), Map.of(), Duration.ZERO);
-    var restricted = builder.build(pointWriter, List.of("a"), Map.of(), Duration.ZERO);
+    var whole =
+        builder.build(Rights.ALL, List.of("a"), Map.of(), Duration.ZERO).findFirst().orElseThrow();
+    var restricted =
+        builder.build(pointWriter, List.of("a"), Map.of(), Duration.ZERO).findFirst().orElseThrow();
 
     assertThat(whole.aliases()).containsExactly("a");
     assertThat(whole.shards().getLast().replicas())
