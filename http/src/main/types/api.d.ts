@@ -3,6 +3,11 @@ declare namespace Api {
   /** A point id or a shard key. */
   type Id = number | string | RawNumber;
 
+  interface Envelope {
+    result?: { omitted_shards?: { collection: string; shard_id: number }[] } | null;
+    warnings?: string[];
+  }
+
   interface Access {
     auth_required: boolean;
     global: "m" | "r" | null;
@@ -29,6 +34,7 @@ declare namespace Api {
     coordinator?: number | null;
     peers: Peer[];
     collections: Collection[];
+    removed?: { remaining_peers: string[] };
   }
 
   interface Peer {
@@ -156,7 +162,12 @@ declare namespace Api {
       text_search?: unknown;
     } | null;
     quantization_config?: object | null;
-    strict_mode_config?: { enabled?: boolean; max_query_limit?: number };
+    strict_mode_config?: {
+      enabled?: boolean;
+      max_query_limit?: number;
+      unindexed_filtering_update?: boolean;
+      filter_max_conditions?: number;
+    };
   }
 
   interface VectorParams {

@@ -29,5 +29,7 @@ type Tone = "good" | "busy" | "warn" | "bad" | "plain";
 /** What every view receives. */
 interface ViewProps {
   overview: Api.Overview;
+  /** True if the overview could not be updated. */
+  isStale: boolean;
   params: URLSearchParams;
 }

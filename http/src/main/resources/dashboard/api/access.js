@@ -41,6 +41,15 @@ export const can = {
   changeCollection: (collection) => can.manage() || has(collection, "rw"),
 };
 
+/**
+ * Returns the shard keys to which a tenant's token is bound.
+ * @param {string} collection
+ */
+export const ownShardKeys = (collection) =>
+  Object.entries(access.shard_keys ?? {}).flatMap(([name, keys]) =>
+    name === collection ? keys : [],
+  );
+
 export function describeAccess() {
   if (!access.auth_required) return "No API key is set";
   if (can.manage()) return "Full access";

@@ -75,20 +75,50 @@ export async function checked(response) {
   throw new ApiError(response.status, message || `The server returned status ${response.status}.`);
 }
 
+/** @type {WeakMap<AbortSignal, (warning: string) => void>} */
+const warningHandlers = new WeakMap();
+
+/** @type {(warning: string) => void} */
+let defaultWarningHandler = reportError;
+
 /**
- * Sends a request and returns its `result`, or the whole body if that has no envelope.
+ * Sets who shows the server's warnings: of the requests with this signal, or else of all others.
+ * @param {(warning: string) => void} handler
+ * @param {AbortSignal} [signal]
+ */
+export function onWarning(handler, signal) {
+  if (signal) warningHandlers.set(signal, handler);
+  else defaultWarningHandler = handler;
+}
+
+/** @param {Api.Envelope} envelope */
+const warningsOf = ({ warnings = [], result }) => [
+  ...warnings,
+  ...[...Map.groupBy(result?.omitted_shards ?? [], (shard) => shard.collection)].map(
+    ([collection, shards]) =>
+      `The snapshot lacks these shards of “${collection}”: ${shards.map((shard) => shard.shard_id).join(", ")}.`,
+  ),
+];
+
+/**
+ * Sends a request, reports its warnings, and returns its `result`, or the whole body if that has no
+ * envelope.
  * @template [T=unknown]
  * @param {string} method
  * @param {string} target
  * @param {unknown} [body]
  * @param {AbortSignal} [signal]
+ * @param {{parser?: typeof parse, headers?: HeadersInit}} options
  * @returns {Promise<T>}
  */
-export async function request(method, target, body, signal, parser = parse) {
+export async function request(method, target, body, signal, { parser = parse, headers } = {}) {
   const encoded = body instanceof FormData ? body : JSON.stringify(body);
-  const response = await checked(await send(method, target, encoded, signal));
+  const response = await checked(await send(method, target, encoded, signal, headers));
   const json = parser(await response.text());
-  return /** @type {T} */ (isObject(json) && "result" in json ? json.result : json);
+  if (!isObject(json) || !("result" in json)) return /** @type {T} */ (json);
+  const warn = (signal && warningHandlers.get(signal)) ?? defaultWarningHandler;
+  for (const warning of warningsOf(/** @type {Api.Envelope} */ (json))) warn(warning);
+  return /** @type {T} */ (json.result);
 }
 
 /** @param {string} target */

@@ -1,9 +1,10 @@
 import { loadAccess } from "../api/access.js";
-import { ApiError, setCredential } from "../api/client.js";
-import { h, useState } from "../ui/dom.js";
+import { ApiError, getCredential, setCredential } from "../api/client.js";
+import { h, useLayoutEffect, useState } from "../ui/dom.js";
 import { form, input, submitButton } from "../ui/fields.js";
 import { loaded, useResource } from "../ui/resource.js";
 import { notice } from "../ui/widgets.js";
+import { restart } from "./router.js";
 import { brand, Shell } from "./shell.js";
 /** @import { Values } from "../ui/fields.js" */
 
@@ -23,7 +24,11 @@ export function Gate() {
   const access = useResource(loadAccess, [attempts], ACCESS_POLL_MS);
   const { data, error } = access;
   const denied = error instanceof ApiError && [401, 403].includes(error.status);
-  if (data && !denied) return h(Shell, null);
+  const hasEnded = denied && !!data;
+  useLayoutEffect(() => {
+    if (hasEnded) restart(); // Someone else may sign in next.
+  }, [hasEnded]);
+  if (data) return hasEnded ? null : h(Shell, null);
 
   /** @param {Values} value */
   const signIn = (value) => {
@@ -46,7 +51,7 @@ export function Gate() {
             { type: "password", autofocus: true, pattern: "[ -ÿ]+" },
             "It is stored in this tab until you close it.",
           ),
-          (attempts > 0 || !!data) && notice("bad", REJECTIONS.get(error.message) ?? error.message),
+          !!getCredential() && notice("bad", REJECTIONS.get(error.message) ?? error.message),
           submitButton("Sign in"),
         )
       : loaded(access, "the dashboard", () => null),

@@ -18,6 +18,12 @@ export function navigate(view, params) {
   location.hash = routeTo(view, params);
 }
 
+/** Loads the current view anew, which drops all that was typed or shown, also from the URL. */
+export function restart() {
+  history.replaceState(null, "", location.href.replace(/(#[^?]*)\?.*/, "$1"));
+  location.reload();
+}
+
 export function useRoute() {
   const [hash, setHash] = useState(location.hash);
   useLayoutEffect(() => {

@@ -2,6 +2,7 @@
 import { can, describeAccess } from "../api/access.js";
 import { setCredential } from "../api/client.js";
 import { BackupsView } from "../backups/view.js";
+import { removedPeer } from "../cluster/removed.js";
 import { ClusterView } from "../cluster/view.js";
 import { CollectionsView } from "../collections/view.js";
 import { ConsoleView } from "../console/view.js";
@@ -12,7 +13,7 @@ import { div, h, p, useErrorBoundary, useLayoutEffect } from "../ui/dom.js";
 import { icon } from "../ui/icons.js";
 import { asError, loaded, useGet } from "../ui/resource.js";
 import { button, notice } from "../ui/widgets.js";
-import { routeTo, useRoute } from "./router.js";
+import { restart, routeTo, useRoute } from "./router.js";
 import { toggleTheme } from "./theme.js";
 /** @import { Resource } from "../ui/resource.js" */
 
@@ -36,7 +37,7 @@ export const brand = () => div("brand", h("img", { src: "logo.svg", alt: "" }), 
 
 function signOut() {
   setCredential("");
-  location.reload();
+  restart();
 }
 
 export function Shell() {
@@ -90,7 +91,9 @@ export function Shell() {
       failure
         ? notice("bad", `This view failed: ${asError(failure).message}`, button("Retry", reset))
         : loaded(resource, "the cluster's state", (overview) =>
-            h(current.component, { overview, params }),
+            overview.removed
+              ? removedPeer(overview.removed.remaining_peers)
+              : h(current.component, { overview, isStale: !!resource.error, params }),
           ),
     ),
   );

@@ -25,7 +25,9 @@ export function useArchives(target, kind) {
   return (hint, columns) =>
     loaded(resource, `${kind}s`, () =>
       rows.length === 0
-        ? empty(`No ${kind}s yet`, hint)
+        ? resource.warnings?.length
+          ? empty(`No ${kind} can be listed`, "There may be some, as the warning explains.")
+          : empty(`No ${kind}s yet`, hint)
         : [
             table(rows, (row) => row.name, [
               ["Name", (row) => row.name],

@@ -1,17 +1,17 @@
 import { can } from "../api/access.js";
 import { path, request } from "../api/client.js";
 import { ask, toast } from "../ui/dialog.js";
-import { select } from "../ui/fields.js";
+import { requiredSelect, select } from "../ui/fields.js";
 import { bytes, names, plural } from "../ui/format.js";
 import { button, card } from "../ui/widgets.js";
 import { deleteArchiveButton, useArchives } from "./archives.js";
+/** @import { Choice } from "../ui/fields.js" */
 
-/** @param {string[]} collections */
-const scopeField = (collections) =>
-  select("Collections", "collection", [["", "All, with their aliases"], ...collections]);
+/** Stands for all collections. No name can contain it. */
+const ALL = "/";
 
 /** @param {string} collection */
-const scopeBody = (collection) => (collection ? { collections: [collection] } : {});
+const scopeBody = (collection) => (collection === ALL ? {} : { collections: [collection] });
 
 /** @param {{collections: string[]}} props */
 export function Backups({ collections }) {
@@ -21,7 +21,10 @@ export function Backups({ collections }) {
     ask({
       title: "New backup",
       text: "Reads and writes continue. Files that earlier backups have are not stored again.",
-      fields: scopeField(collections),
+      fields: select("Collections", "collection", [
+        [ALL, "All, with their aliases"],
+        ...collections,
+      ]),
       verb: "Back up",
       run: (value) => request("POST", "/backups", scopeBody(value("collection"))),
       done: "The backup is complete.",
@@ -38,7 +41,7 @@ export function Backups({ collections }) {
         (backup) =>
           can.manage() && [
             button("Verify", () => verify(backup), "quiet"),
-            button("Restore", () => restore(backup), "quiet"),
+            button("Restore", () => restore(backup, collections), "quiet"),
             deleteArchiveButton("/backups", "backup", backup.name),
           ],
         "actions",
@@ -64,12 +67,24 @@ function verify({ name, size }) {
   });
 }
 
-/** @param {Api.Backup} backup */
-function restore({ name, collections }) {
+/**
+ * Preselects a collection only if it is the backup's only one, or if restoring it replaces nothing.
+ * @param {Api.Backup} backup
+ * @param {string[]} existing
+ */
+function restore({ name, collections }, existing) {
+  const missing = collections.filter((each) => !existing.includes(each));
+  /** @type {Choice[]} */
+  const choices = [
+    ...missing.map((each) => /** @type {Choice} */ ([each, `${each} (missing)`])),
+    ...collections.filter((each) => existing.includes(each)),
+    [ALL, "All, with their aliases"],
+  ];
+  const field = missing.length > 0 || collections.length === 1 ? select : requiredSelect;
   ask({
     title: "Restore backup",
     text: `“${name}” holds ${names(collections, 20)}. Restoring replaces all points of the selected collections, so later changes are lost.`,
-    fields: scopeField(collections),
+    fields: field("Collections", "collection", choices),
     verb: "Restore",
     destructive: true,
     run: (value) => request("POST", path`/backups/${name}/restore`, scopeBody(value("collection"))),

@@ -1,7 +1,7 @@
 import { can } from "../api/access.js";
 import { request } from "../api/client.js";
 import { duration } from "../ui/format.js";
-import { useResource } from "../ui/resource.js";
+import { caveats, useResource } from "../ui/resource.js";
 import { table, usePages } from "../ui/table.js";
 import { badge, card } from "../ui/widgets.js";
 /** @import { Problem } from "../health/problems.js" */
@@ -37,12 +37,14 @@ function state({ overdue, damage }) {
 
 /** Shows how old the newest restorable moment of each archived collection is. */
 export function ArchivedChanges() {
-  const [rows, pages] = usePages(useArchives().data ?? [], 10);
+  const resource = useArchives();
+  const [rows, pages] = usePages(resource.data ?? [], 10);
   return (
-    rows.length > 0 &&
+    (rows.length > 0 || !!resource.error) &&
     card(
       "Archived changes",
       pages,
+      caveats(resource, "archives"),
       table(rows, (each) => each.collection, [
         ["Collection", (each) => each.collection],
         ["State", state],

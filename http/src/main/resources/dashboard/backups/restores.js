@@ -2,7 +2,7 @@ import { can } from "../api/access.js";
 import { path, request } from "../api/client.js";
 import { ask } from "../ui/dialog.js";
 import { count } from "../ui/format.js";
-import { useGet } from "../ui/resource.js";
+import { caveats, useGet } from "../ui/resource.js";
 import { table } from "../ui/table.js";
 import { badge, button, card } from "../ui/widgets.js";
 /** @import { Resource } from "../ui/resource.js" */
@@ -17,12 +17,14 @@ const sourceOf = ({ source, name }) =>
 /** Lists the running restores and forks, and those that have left a collection incomplete. */
 export function Restores() {
   /** @type {Resource<Api.Restore[]>} */
-  const { data } = useGet("/restores", 2000);
+  const resource = useGet("/restores", 2000);
+  const { data = [], error } = resource;
   return (
-    !!data?.length &&
+    (data.length > 0 || !!error) &&
     card(
       "Restores and forks",
       null,
+      caveats(resource, "restores"),
       table(data, (each) => each.collection, [
         ["Collection", (each) => each.collection],
         ["Source", sourceOf],

@@ -12,6 +12,9 @@ import { age, badge, button, captioned, card, empty, notice } from "../ui/widget
 /** @import { Resource } from "../ui/resource.js" */
 
 const HOUR = 3600;
+/** The server's limits. Its errors name the fields of the API, which are in seconds. */
+const MAX_INTERVAL_DAYS = 366;
+const MAX_KEPT = 1000;
 
 /** @type {Api.Schedule} */
 const DAILY = {
@@ -172,14 +175,22 @@ function fields(schedule, collections) {
  * @param {string} name
  * @param {Values} value
  */
-const save = (name, value) =>
-  request("PUT", path`/backups/schedules/${name}`, {
+function save(name, value) {
+  const interval_sec = Math.round(Number(value("interval")) * HOUR);
+  const offset_sec = Math.round(Number(value("offset")) * HOUR);
+  const keep_last = Number(value("keep"));
+  if (interval_sec < 1 || interval_sec > MAX_INTERVAL_DAYS * 24 * HOUR)
+    throw new Error(`The interval must be from one second to ${MAX_INTERVAL_DAYS} days.`);
+  if (offset_sec >= interval_sec) throw new Error("The offset must be less than the interval.");
+  if (keep_last > MAX_KEPT) throw new Error(`A schedule keeps at most ${count(MAX_KEPT)} backups.`);
+  return request("PUT", path`/backups/schedules/${name}`, {
     collections: parse(value("collections")),
-    interval_sec: Math.round(Number(value("interval")) * HOUR),
-    offset_sec: Math.round(Number(value("offset")) * HOUR),
-    keep_last: Number(value("keep")),
+    interval_sec,
+    offset_sec,
+    keep_last,
     verify: value("verify") === "Yes",
   });
+}
 
 /**
  * @param {Api.Schedule} schedule

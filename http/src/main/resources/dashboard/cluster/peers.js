@@ -5,7 +5,7 @@ import { ask, attempt } from "../ui/dialog.js";
 import { div, h, p, span } from "../ui/dom.js";
 import { bytes, count, duration, plural, rounded } from "../ui/format.js";
 import { refresh } from "../ui/resource.js";
-import { badge, bar, button, captioned } from "../ui/widgets.js";
+import { badge, bar, button, captioned, notice } from "../ui/widgets.js";
 import { peerName, replicasOf, withPeerNames } from "./model.js";
 
 /**
@@ -70,7 +70,7 @@ export function peerCard(overview, peer, issues) {
     div(
       "row spread",
       span("small muted", facts.filter(Boolean).join(" · ")),
-      can.manage() && overview.peers.length > 1 && drainButton(peer, name, replicas),
+      can.manage() && overview.peers.length > 1 && drainButton(overview, peer, replicas),
     ),
   );
 }
@@ -109,17 +109,24 @@ function gauges(usage) {
 }
 
 /**
+ * @param {Api.Overview} overview
  * @param {Api.Peer} peer
- * @param {string} name
  * @param {string} replicas
  */
-function drainButton(peer, name, replicas) {
+function drainButton(overview, peer, replicas) {
+  const name = peerName(overview, peer.peer_id);
   const target = path`/cluster/peer/${peer.peer_id}`;
   const cancel = () => attempt(() => request("DELETE", `${target}/drain`).then(refresh));
   const drain = () =>
     ask({
       title: `Drain ${name}`,
       text: `This moves ${replicas} to other peers, then removes ${name} from the cluster.`,
+      fields:
+        peer.peer_id === overview.peer_id &&
+        notice(
+          "warn",
+          "This peer serves the dashboard that you are using. Afterwards, open that of another peer.",
+        ),
       verb: "Drain and remove",
       destructive: true,
       run: () => request("DELETE", `${target}?drain=true&timeout=1`),

@@ -1,10 +1,9 @@
 import { routeTo } from "../app/router.js";
-import { archiveProblems, useArchives } from "../backups/changes.js";
-import { useSchedules } from "../backups/schedules.js";
 import { welcome } from "../collections/empty.js";
-import { clusterProblems, useIssues } from "../health/problems.js";
+import { useAssessment } from "../health/assessment.js";
 import { div, h } from "../ui/dom.js";
 import { bytes, count, plural, sum } from "../ui/format.js";
+import { caveats } from "../ui/resource.js";
 import { badge, link, pageHeader, stat } from "../ui/widgets.js";
 import { Activity } from "./activity.js";
 import { Balancer } from "./balancer.js";
@@ -12,28 +11,24 @@ import { Events } from "./events.js";
 import { peerName, peersByZone, replicaCondition, replicasOf, voters } from "./model.js";
 import { peerCard } from "./peers.js";
 import { ShardMap } from "./shard-map.js";
-import { Standby, standbyProblems, useStandby } from "./standby.js";
+import { Standby } from "./standby.js";
 /** @import { Problem } from "../health/problems.js" */
 
 /** @param {ViewProps} props */
-export function ClusterView({ overview }) {
-  const standby = useStandby().data;
-  const issues = useIssues().data?.issues ?? [];
-  const problems = [
-    ...clusterProblems(overview, issues, useSchedules().data),
-    ...standbyProblems(standby),
-    ...archiveProblems(useArchives().data),
-  ];
+export function ClusterView(props) {
+  const { overview, isStale } = props;
+  const { issues, standby, problems, isComplete } = useAssessment(props);
   return [
     pageHeader(
       "Cluster",
       overview.distributed
-        ? `Live, as seen from ${peerName(overview, overview.peer_id)}`
+        ? `${isStale ? "As last" : "Live, as"} seen from ${peerName(overview, overview.peer_id)}`
         : "A single node, without replication",
-      verdict(problems),
+      link(badge(...verdict(isStale ? [] : problems, isComplete)), routeTo("health")),
     ),
     overview.collections.length === 0 ? welcome() : totals(overview),
-    standby?.role === "standby" && h(Standby, { standby }),
+    standby.data?.role === "standby" &&
+      div("stack", caveats(standby, "the standby"), h(Standby, { standby: standby.data })),
     div(
       "peers",
       peersByZone(overview).map((peer) => peerCard(overview, peer, issues)),
@@ -47,14 +42,14 @@ export function ClusterView({ overview }) {
   ];
 }
 
-/** @param {Problem[]} problems */
-function verdict(problems) {
-  return link(
-    problems[0]
-      ? badge(problems[0].tone, plural(problems.length, "issue"))
-      : badge("good", "All shards are serving"),
-    routeTo("health"),
-  );
+/**
+ * @param {Problem[]} problems
+ * @param {boolean} isComplete
+ * @returns {[Tone, string]}
+ */
+function verdict(problems, isComplete) {
+  if (problems[0]) return [problems[0].tone, plural(problems.length, "issue")];
+  return isComplete ? ["good", "All shards are serving"] : ["plain", "State unknown"];
 }
 
 /** @param {Api.Overview} overview */

@@ -23,11 +23,11 @@ export function createCollection({ peers, distributed }) {
         ),
         countInput("Shards", "shards", peers.length, "Parts that can be on different peers."),
         distributed &&
-          countInput(
+          input(
             "Replication factor",
             "replicas",
-            Math.min(peers.length, 2),
-            "Two copies survive the loss of a peer.",
+            { type: "number", min: 1, required: false, placeholder: "Default" },
+            "Copies of each shard. Two survive the loss of a peer.",
           ),
       ),
       h(
@@ -47,7 +47,7 @@ export function createCollection({ peers, distributed }) {
       request("PUT", path`/collections/${value("name")}`, {
         vectors: { size: Number(value("size")), distance: value("distance") },
         shard_number: Number(value("shards")),
-        replication_factor: Number(value("replicas") || 1),
+        replication_factor: Number(value("replicas")) || undefined,
         ...parseObject(value("more")),
       }),
     done: "The collection was created.",

@@ -26,11 +26,7 @@ export function indexesCard(name, info) {
         ),
       ],
       verb: "Add",
-      run: (value) =>
-        request("PUT", path`/collections/${name}/index?wait=true`, {
-          field_name: value("field"),
-          field_schema: value("type"),
-        }),
+      run: (value) => addIndex(name, value("field"), value("type")),
     });
   /** @param {string} field */
   const remove = (field) =>
@@ -54,4 +50,27 @@ export function indexesCard(name, info) {
     allowed && button("Add index", add),
     items.length ? ul("list", items) : p("muted", "None. An index speeds up filters on its field."),
   );
+}
+
+/**
+ * Adds an index. A field has only one, so this asks before it replaces another.
+ * @param {string} name
+ * @param {string} field
+ * @param {string} type
+ */
+async function addIndex(name, field, type) {
+  const target = path`/collections/${name}`;
+  const put = () =>
+    request("PUT", `${target}/index?wait=true`, { field_name: field, field_schema: type });
+  /** @type {Api.CollectionInfo} */
+  const { payload_schema } = await request("GET", target);
+  const [, existing] = Object.entries(payload_schema).find(([key]) => key === field) ?? [];
+  if (!existing) return put();
+  return ask({
+    title: "Replace index",
+    text: `“${field}” has an index of type ${existing.data_type}. This replaces it and its settings with one of type ${type}.`,
+    verb: "Replace index",
+    destructive: true,
+    run: put,
+  });
 }

@@ -80,12 +80,22 @@ export function completePath(endpoints, method, target) {
     .filter((path) => path.length > target.length);
 }
 
+const DESTRUCTIVE_PATH =
+  /\/(delete|clear|cleanup|restore|recover\w*|upload|promote|salvage|overwrite)$/;
+
 /**
- * Returns whether a request deletes or restores data, judging by its path and its commands.
+ * Returns whether a request deletes or replaces data, or changes all points that match a filter,
+ * judging by its path and its commands.
  * @param {{method: string, target: string, body: string}} call
  */
-export const isDestructive = ({ method, target, body }) =>
-  method === "DELETE" ||
-  (method !== "GET" &&
-    (/\/(delete|clear|cleanup|restore|recover\w*)\/?(\?|$)/.test(target) ||
-      /"(delete|clear|drop)(_\w+)?"\s*:/.test(body)));
+export function isDestructive({ method, target, body }) {
+  const path = target.replace(/\/?([?#].*)?$/, "");
+  if (method === "GET") return false;
+  return (
+    method === "DELETE" ||
+    DESTRUCTIVE_PATH.test(path) ||
+    /"(delete|clear|drop|overwrite)(_\w+)?"\s*:/.test(body) ||
+    (method === "PUT" && path.endsWith("/points/payload")) ||
+    (/\/points\/(payload|batch)$/.test(path) && /"filter"\s*:/.test(body))
+  );
+}

@@ -1,33 +1,24 @@
 import { can } from "../api/access.js";
 import { request } from "../api/client.js";
 import { pretty } from "../api/json.js";
-import { archiveProblems, useArchives } from "../backups/changes.js";
-import { useSchedules } from "../backups/schedules.js";
 import { withPeerNames } from "../cluster/model.js";
-import { standbyProblems, useStandby } from "../cluster/standby.js";
 import { Code } from "../ui/code.js";
 import { ask } from "../ui/dialog.js";
 import { div, h, li, p, ul } from "../ui/dom.js";
-import { loaded } from "../ui/resource.js";
 import { usePages } from "../ui/table.js";
 import { button, captioned, card } from "../ui/widgets.js";
-import { clusterProblems, useIssues } from "./problems.js";
+import { useAssessment } from "./assessment.js";
 /** @import { Problem } from "./problems.js" */
 
 /**
  * Lists the cluster's problems and the issues that this peer reports, each with a remedy.
- * @param {{overview: Api.Overview}} props
+ * @param {ViewProps} props
  */
-export function Issues({ overview }) {
-  const resource = useIssues();
-  const issues = resource.data?.issues ?? [];
-  const reported = issues.filter(({ cause }) => !cause).map((issue) => asProblem(overview, issue));
-  const schedules = useSchedules().data;
-  const found = [
-    ...clusterProblems(overview, issues, schedules),
-    ...standbyProblems(useStandby().data),
-    ...archiveProblems(useArchives().data),
-  ];
+export function Issues(props) {
+  const { issues, problems: found, isComplete } = useAssessment(props);
+  const reported = issues
+    .filter(({ cause }) => !cause)
+    .map((issue) => asProblem(props.overview, issue));
   const [problems, pages] = usePages([...found, ...reported], 10);
   const items = problems.map(({ tone, title, advice, action }) =>
     li("split", div(`dot ${tone}`, captioned(title, advice)), action),
@@ -35,12 +26,11 @@ export function Issues({ overview }) {
   return card(
     "Issues",
     null,
-    items.length > 0 && ul("list", items),
-    loaded(
-      resource,
-      "issues",
-      () => items.length === 0 && p("dot good", "Nothing needs attention."),
-    ),
+    items.length > 0
+      ? ul("list", items)
+      : isComplete
+        ? p("dot good", "Nothing needs attention.")
+        : p("muted", "Not known yet."),
     pages,
   );
 }

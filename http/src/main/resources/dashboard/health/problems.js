@@ -1,15 +1,10 @@
 import { failedReplicas, peerName, voters, withPeerNames } from "../cluster/model.js";
 import { count, duration, names } from "../ui/format.js";
-import { useGet } from "../ui/resource.js";
-/** @import { Resource } from "../ui/resource.js" */
 
 /** @typedef {{tone: Tone, title: string, advice: string, action?: Child}} Problem */
 
 /** The threshold of the SampoDiskLow alert. */
 const DISK_WARNING = 0.8;
-
-/** @returns {Resource<{issues: Api.Issue[]}>} */
-export const useIssues = () => useGet("/issues", 5000);
 
 /**
  * Returns true if a peer is silent for a reason that does not mean that it has stopped.

@@ -6,11 +6,11 @@ import { SlowRequests } from "./slow-requests.js";
 import { Traffic } from "./traffic.js";
 
 /** @param {ViewProps} props */
-export function HealthView({ overview }) {
+export function HealthView(props) {
   return [
     pageHeader("Health", "Traffic, and what needs attention"),
-    can.readAll() && h(Traffic, { overview }),
-    h(Issues, { overview }),
+    can.readAll() && h(Traffic, props),
+    h(Issues, props),
     can.manage() && h(SlowRequests, null),
   ];
 }

@@ -7,7 +7,7 @@ import { div, h, p, span } from "../ui/dom.js";
 import { count, truncate } from "../ui/format.js";
 import { badge, button, card } from "../ui/widgets.js";
 import { editPoint } from "./edit.js";
-import { postPoints, reloadPoint } from "./requests.js";
+import { pointName, postPoints, reloadPoint } from "./requests.js";
 /** @import { Scope } from "./view.js" */
 
 const MAX_ENTRIES = 12;
@@ -56,7 +56,7 @@ function readable(value, depth = 0) {
  * @param {Scope} scope
  * @param {Api.Point} point
  */
-export function pointCard({ collection, using, textQuery, update }, point) {
+export function pointCard({ collection, using, update }, point) {
   const id = asText(point.id);
   const inspect = async () =>
     showDetails(`Point ${id}`, h(Code, { text: pretty(await reloadPoint(collection, point)) }));
@@ -76,7 +76,13 @@ export function pointCard({ collection, using, textQuery, update }, point) {
       using !== undefined &&
         button(
           "Find similar",
-          () => update({ similar: id, tab: "", ...(textQuery && { search: "" }) }),
+          () =>
+            update({
+              similar: id,
+              key: JSON.stringify(point.shard_key) ?? "",
+              tab: "",
+              search: "",
+            }),
           "quiet",
         ),
       button("JSON", () => attempt(inspect), "quiet"),
@@ -92,10 +98,11 @@ export function pointCard({ collection, using, textQuery, update }, point) {
  * @param {string} collection
  * @param {Api.Point} point
  */
-function remove(collection, { id, shard_key }) {
+function remove(collection, point) {
+  const { id, shard_key } = point;
   ask({
     title: "Delete point",
-    text: `This permanently deletes point ${asText(id)} from “${collection}”.`,
+    text: `This permanently deletes ${pointName(point)} from “${collection}”.`,
     verb: "Delete point",
     destructive: true,
     run: () => postPoints(collection, "/delete?wait=true", { points: [id], shard_key }),

@@ -1,14 +1,17 @@
 // The dialog that edits a payload, and keeps the vectors of its texts up to date.
-import { path, request } from "../api/client.js";
+import { ApiError, path, request } from "../api/client.js";
 import { asText, isObject, parseObject, pretty } from "../api/json.js";
 import { ask } from "../ui/dialog.js";
 import { jsonInput } from "../ui/fields.js";
-import { postPoints, reloadPoint } from "./requests.js";
+import { isSame, toPatch } from "./patch.js";
+import { pointName, reloadPoint } from "./requests.js";
 import { textSearchOf } from "./text-search.js";
 /** @import { TextSearch } from "./text-search.js" */
 
 /** Starts the name of a vector in which `sampo embed` keeps the hashes of the texts it embedded. */
 const HASH_PREFIX = "sampo_hash_";
+const CONFLICT =
+  "The point has changed since you opened it. Copy what you typed, and open it again.";
 
 /**
  * @param {string} collection
@@ -16,34 +19,52 @@ const HASH_PREFIX = "sampo_hash_";
  */
 export async function editPoint(collection, listed) {
   /** @type {Api.CollectionInfo} */
-  const { config } = await request("GET", path`/collections/${collection}`);
-  const embedded = textSearchOf(config, Infinity)?.vectors ?? [];
-  const { id, shard_key, payload: shown } = await reloadPoint(collection, listed);
+  const info = await request("GET", path`/collections/${collection}`);
+  const embedded = textSearchOf(info.config, Infinity)?.vectors ?? [];
+  const shown = await reloadPoint(collection, listed);
   const effect =
     embedded.length > 0
       ? `A changed text is embedded again for ${embedded.map(([name]) => `“${name}”`).join(", ")}.`
       : "The vectors stay, so a vector search still finds the point by its old content.";
   ask({
-    title: `Edit point ${asText(id)}`,
+    title: `Edit ${pointName(listed)}`,
     fields: jsonInput(
       "Payload",
       "payload",
-      pretty(shown ?? {}),
+      pretty(shown.payload ?? {}),
       `This replaces the whole payload. ${effect}`,
     ),
     verb: "Save",
     run: async (value) => {
       const payload = parseObject(value("payload"));
+      if (!isSame(shown.payload, (await reloadPoint(collection, listed)).payload))
+        throw new Error(CONFLICT);
+      const { filter, operations } = toPatch(info, shown, payload);
       // The vectors come first, so that a failing model leaves the point unchanged.
-      const operations = [
-        ...vectorUpdates(config, embedded, await reloadPoint(collection, listed), payload),
-        { overwrite_payload: { points: [id], shard_key, payload } },
-      ];
-      return postPoints(collection, "/batch?wait=true", { operations });
+      const vectors = vectorUpdates(info.config, embedded, shown, payload, filter);
+      if (operations.length > 0) await compareAndSet(collection, [...vectors, ...operations]);
     },
     done: "The payload was saved.",
   });
 }
+
+/**
+ * Runs conditional operations, up to the first whose condition fails.
+ * @param {string} collection
+ * @param {unknown[]} operations
+ */
+const compareAndSet = (collection, operations) =>
+  request(
+    "POST",
+    path`/collections/${collection}/points/batch?wait=true`,
+    { operations },
+    undefined,
+    { headers: { "sampo-require-change": "true" } },
+  ).catch((thrown) => {
+    throw thrown instanceof ApiError && thrown.message.includes("Condition not met")
+      ? new Error(CONFLICT)
+      : thrown;
+  });
 
 /**
  * Returns the operations that embed each changed text, or delete its vector if it is now blank.
@@ -52,8 +73,9 @@ export async function editPoint(collection, listed) {
  * @param {TextSearch["vectors"]} embedded
  * @param {Api.Point} point
  * @param {Record<string, unknown>} edited
+ * @param {object} filter matches the point while it is unchanged
  */
-function vectorUpdates(config, embedded, { id, shard_key, payload }, edited) {
+function vectorUpdates(config, embedded, { id, shard_key, payload }, edited, filter) {
   /** @type {Record<string, object>} */
   const vector = {};
   const deleted = [];
@@ -68,8 +90,10 @@ function vectorUpdates(config, embedded, { id, shard_key, payload }, edited) {
     if (config.params.sparse_vectors?.[HASH_PREFIX + name]) deleted.push(HASH_PREFIX + name);
   }
   return [
-    Object.keys(vector).length > 0 && { update_vectors: { points: [{ id, vector }], shard_key } },
-    deleted.length > 0 && { delete_vectors: { points: [id], vector: deleted, shard_key } },
+    Object.keys(vector).length > 0 && {
+      update_vectors: { points: [{ id, vector }], update_filter: filter, shard_key },
+    },
+    deleted.length > 0 && { delete_vectors: { filter, vector: deleted, shard_key } },
   ].filter(Boolean);
 }
 

@@ -1,9 +1,10 @@
-import { div, useState } from "../ui/dom.js";
+import { parse } from "../api/json.js";
+import { div } from "../ui/dom.js";
 import { loaded, useResource } from "../ui/resource.js";
 import { button, empty, notice, pager } from "../ui/widgets.js";
 import { pointCard } from "./card.js";
 import { parseId } from "./filter.js";
-import { postPoints } from "./requests.js";
+import { pointName, postPoints } from "./requests.js";
 /** @import { Scope } from "./view.js" */
 
 /**
@@ -11,17 +12,16 @@ import { postPoints } from "./requests.js";
  * @param {Scope} scope
  */
 export function PointList(scope) {
-  const { collection, similar, update } = scope;
-  const [offsets, setOffsets] = useState(/** @type {Api.Id[]} */ ([]));
-  const page = useResource(
-    (signal) => loadPage(scope, offsets.at(-1), signal),
-    [collection, offsets],
-  );
+  const { shardKey, pages, search, similar, update } = scope;
+  const offsets = /** @type {Api.Id[]} */ (parse(`[${pages}]`));
+  /** @param {Api.Id[]} next */
+  const turnTo = (next) => update({ pages: JSON.stringify(next).slice(1, -1) });
+  const page = useResource((signal) => loadPage(scope, offsets.at(-1), signal), []);
   return [
     similar &&
       notice(
         "busy",
-        `Nearest to point ${similar}`,
+        `Nearest to ${pointName({ id: similar, shard_key: shardKey })}${search && `, among those that match “${search}”`}`,
         button("Show all", () => update({ similar: "" })),
       ),
     loaded(page, "points", ({ points, next_page_offset: next }) => [
@@ -30,17 +30,22 @@ export function PointList(scope) {
             "points",
             points.map((point) => pointCard(scope, point)),
           )
-        : div(
-            "card",
-            empty("No points", "The collection is empty, or nothing matches the search."),
-          ),
+        : div("card", noPoints(scope)),
       pager(
         `Page ${offsets.length + 1}`,
-        offsets.length > 0 && (() => setOffsets(offsets.slice(0, -1))),
-        next != null && (() => setOffsets([...offsets, next])),
+        offsets.length > 0 && (() => turnTo(offsets.slice(0, -1))),
+        next != null && (() => turnTo([...offsets, next])),
       ),
     ]),
   ];
+}
+
+/** @param {Scope} scope */
+function noPoints({ shardKey, pages, search, similar }) {
+  if (pages) return empty("No more points", "The previous page is the last.");
+  if (search) return empty("No points", "Nothing matches the search.");
+  if (similar) return empty("No points", "No other point has this vector.");
+  return empty("No points", `The ${shardKey == null ? "collection" : "shard key"} is empty.`);
 }
 
 /**
@@ -50,9 +55,15 @@ export function PointList(scope) {
  * @returns {Promise<Api.Page>}
  */
 async function loadPage(scope, offset, signal) {
-  const { collection, using, similar, textQuery, pageSize, filter } = scope;
+  const { collection, shardKey, using, similar, textQuery, pageSize, filter } = scope;
   const ranking = similar ? { using, query: parseId(similar) } : textQuery;
-  const body = { filter: filter(), offset, limit: pageSize, with_payload: true };
+  const body = {
+    shard_key: shardKey,
+    filter: filter(),
+    offset,
+    limit: pageSize,
+    with_payload: true,
+  };
   if (!ranking) return postPoints(collection, "/scroll", body, signal);
   /** @type {Api.Page} */
   const { points } = await postPoints(collection, "/query", { ...body, ...ranking }, signal);

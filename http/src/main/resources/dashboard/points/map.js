@@ -1,5 +1,5 @@
 import { asText } from "../api/json.js";
-import { div, h, p, useMemo, useState } from "../ui/dom.js";
+import { div, h, p, useMemo, useRef, useState } from "../ui/dom.js";
 import { picker } from "../ui/fields.js";
 import { plural, truncate } from "../ui/format.js";
 import { loaded, useResource } from "../ui/resource.js";
@@ -20,36 +20,54 @@ const KEY_STEPS = { ArrowLeft: -1, ArrowRight: 1 };
 /** @typedef {Api.Point & Position} PlacedPoint */
 
 /**
- * The server finds the neighbours, so any vector type works and no vector is downloaded.
+ * Places a random sample, from left to right. The server finds the neighbours, so any
+ * vector type works and no vector is downloaded.
  * @param {Scope} scope
  * @param {AbortSignal} signal
- * @returns {Promise<PlacedPoint[]>} from left to right
+ * @returns {Promise<PlacedPoint[]>} without their payloads
  */
-async function loadSample({ collection, using, filter }, signal) {
+async function placeSample({ collection, shardKey, using, filter }, signal) {
   /** @type {Api.Matrix} */
   const graph = await postPoints(
     collection,
     "/search/matrix/offsets",
-    { sample: SAMPLE_SIZE, limit: NEIGHBOURS, using, filter: filter() },
+    { sample: SAMPLE_SIZE, limit: NEIGHBOURS, using, shard_key: shardKey, filter: filter() },
     signal,
   );
-  /** @type {Api.Point[]} */
-  const points = await postPoints(collection, "", { ids: graph.ids, with_payload: true }, signal);
-  const byId = new Map(points.map((point) => [asText(point.id), point]));
   return layOut(graph)
-    .flatMap((position, index) => {
-      const point = byId.get(asText(graph.ids[index]));
-      return point ? { ...point, ...position } : [];
-    })
+    .map((position, index) => ({ id: graph.ids[index] ?? "", ...position }))
     .sort((a, b) => a.x - b.x);
 }
 
 /**
- * Shows a random sample in two dimensions.
+ * Adds the current payloads to a sample, and drops the points that have been deleted.
+ * @param {Scope} scope
+ * @param {PlacedPoint[]} sample
+ * @param {AbortSignal} signal
+ * @returns {Promise<PlacedPoint[]>}
+ */
+async function loadPayloads({ collection, shardKey }, sample, signal) {
+  const body = { ids: sample.map(({ id }) => id), shard_key: shardKey, with_payload: true };
+  /** @type {Api.Point[]} */
+  const points = await postPoints(collection, "", body, signal);
+  const byId = new Map(points.map((point) => [asText(point.id), point]));
+  return sample.flatMap((placed) => {
+    const point = byId.get(asText(placed.id));
+    return point ? { ...placed, ...point } : [];
+  });
+}
+
+/**
+ * Shows a random sample in two dimensions. An edit or a deletion keeps the sample.
  * @param {Scope} scope
  */
 export function PointMap(scope) {
-  const sample = useResource((signal) => loadSample(scope, signal), []);
+  const placed = useRef(/** @type {PlacedPoint[] | null} */ (null));
+  const sample = useResource(
+    async (signal) =>
+      loadPayloads(scope, (placed.current ??= await placeSample(scope, signal)), signal),
+    [],
+  );
   return loaded(sample, "a sample", (points) =>
     points.length
       ? h(Scatter, { scope, points })
@@ -64,11 +82,16 @@ export function PointMap(scope) {
 function Scatter({ scope, points }) {
   const fields = useMemo(() => fieldsOf(points, (value) => value != null), [points]);
   const [field, setField] = useState(() => defaultField(points, fields));
-  const [selected, setSelected] = useState(0);
+  const [selectedId, setSelectedId] = useState(asText(points[0]?.id));
+  const selected = points.findIndex(({ id }) => asText(id) === selectedId);
+  /** @param {number} index */
+  const setSelected = (index) => setSelectedId(asText(points.at(index % points.length)?.id));
   const { colours, legend } = useMemo(() => colourBy(points, field), [points, field]);
   /** @param {KeyboardEvent} event */
-  const onKeyDown = ({ key }) =>
-    setSelected((selected + (KEY_STEPS[key] ?? 0) + points.length) % points.length);
+  const onKeyDown = ({ key }) => {
+    const step = KEY_STEPS[key];
+    if (step) setSelected(selected + step);
+  };
   /** @param {Position} position */
   const centre = ({ x, y }) => ({ cx: `${4 + 92 * x}%`, cy: `${4 + 92 * y}%` });
   const dots = points.map((point, index) =>

@@ -16,12 +16,17 @@ import { postPoints } from "./requests.js";
  * @param {Trial} trial
  * @param {AbortSignal} signal
  */
-async function measure({ collection, using, filter }, { queries, limit, ef }, signal) {
+async function measure({ collection, shardKey, using, filter }, { queries, limit, ef }, signal) {
   /** @param {object} body */
   const search = async (body) => {
     const start = performance.now();
     /** @type {Api.Page} */
-    const { points } = await postPoints(collection, "/query", body, signal);
+    const { points } = await postPoints(
+      collection,
+      "/query",
+      { ...body, shard_key: shardKey },
+      signal,
+    );
     return { ids: points.map((point) => asText(point.id)), ms: performance.now() - start };
   };
   const sample = await search({

@@ -21,6 +21,23 @@ export function toast(tone, message) {
 }
 
 /**
+ * Shows a warning until it is dismissed, since its action may have run in the background.
+ * @param {string} message
+ */
+export function showWarning(message) {
+  const element = Object.assign(document.createElement("div"), { className: "lasting" });
+  render(
+    notice(
+      "warn",
+      message,
+      button("Dismiss", () => element.remove()),
+    ),
+    element,
+  );
+  document.getElementById("toasts")?.append(element);
+}
+
+/**
  * Runs an action that needs no confirmation, and shows its error.
  * @param {() => Promise<unknown>} action
  */

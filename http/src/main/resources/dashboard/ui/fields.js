@@ -73,6 +73,15 @@ export const select = (label, name, choices, hint) =>
   field(label, h("select", { name }, options(choices)), hint);
 
 /**
+ * A drop-down list in which the user must choose, because no choice is safe to assume.
+ * @param {string} label
+ * @param {string} name
+ * @param {Choice[]} choices
+ */
+export const requiredSelect = (label, name, choices) =>
+  field(label, h("select", { name, required: true }, options([["", "Choose…"], ...choices])));
+
+/**
  * The values that a browser offers in an input whose `list` is this id.
  * @param {string} id
  * @param {string[]} values

@@ -1,12 +1,13 @@
 // Loading and polling of server data, with its loading and error states.
-import { request } from "../api/client.js";
-import { h, useEffect, useState } from "./dom.js";
+import { onWarning, request } from "../api/client.js";
+import { div, h, useEffect, useState } from "./dom.js";
 import { button, notice } from "./widgets.js";
 
 /**
- * The latest data, and the error if the latest attempt failed.
+ * The latest data with their time and the server's warnings, and the error if the latest attempt
+ * failed.
  * @template T
- * @typedef {{data?: T, error?: Error}} Resource
+ * @typedef {{data?: T, time?: Date, warnings?: string[], error?: Error}} Resource
  */
 
 const LOAD_TIMEOUT_MS = 120_000;
@@ -49,12 +50,16 @@ export function useResource(load, inputs, intervalMs) {
       const { signal } = running;
       const timeout = AbortSignal.timeout(intervalMs ? POLL_TIMEOUT_MS : LOAD_TIMEOUT_MS);
       const start = performance.now();
-      const outcome = await load(AbortSignal.any([signal, timeout])).then(
-        (data) => ({ data }),
+      const limited = AbortSignal.any([signal, timeout]);
+      /** @type {Set<string>} */
+      const warnings = new Set();
+      onWarning((warning) => warnings.add(warning), limited);
+      const outcome = await load(limited).then(
+        (data) => ({ data, time: new Date(), warnings: [...warnings], error: undefined }),
         (thrown) => ({ error: asError(thrown) }),
       );
       if (signal.aborted) return;
-      setState((old) => ({ key, data: old.key === key ? old.data : undefined, ...outcome }));
+      setState((old) => ({ ...(old.key === key && old), key, ...outcome }));
       const backoff = Math.min(BACKOFF_FACTOR * (performance.now() - start), POLL_TIMEOUT_MS);
       if (intervalMs) schedule(Math.max(intervalMs, backoff));
     };
@@ -79,21 +84,39 @@ export function useGet(target, intervalMs) {
 }
 
 /**
- * Renders the data, or says that it is loading, or why it is missing or stale.
+ * Says why data are missing, out of date or incomplete, if they are.
+ * @param {Resource<unknown>} resource
+ * @param {string} what
+ * @returns {Child}
+ */
+export function caveats({ data, time, warnings = [], error }, what) {
+  const since = time ? ` This page shows the state of ${time.toLocaleTimeString()}.` : "";
+  return [
+    error &&
+      div(
+        data ? "stale" : "",
+        notice(
+          "bad",
+          `Cannot ${data ? "update" : "load"} ${what}. ${error.message.replace(/\.?$/, ".")}${since}`,
+          button("Retry", refresh),
+        ),
+      ),
+    warnings.map((warning) => notice("warn", warning)),
+  ];
+}
+
+/**
+ * Renders the data with their caveats, or says that they are loading.
  * @template T
  * @param {Resource<T>} resource
  * @param {string} what
  * @param {(data: T) => Child} content
  * @returns {Child}
  */
-export function loaded({ data, error }, what, content) {
+export function loaded(resource, what, content) {
+  const { data, error } = resource;
   return [
-    error &&
-      notice(
-        "bad",
-        `Cannot ${data ? "update" : "load"} ${what}. ${error.message}`,
-        button("Retry", refresh),
-      ),
+    caveats(resource, what),
     data
       ? content(data)
       : !error && h("p", { class: "loading", role: "status" }, `Loading ${what}…`),

@@ -60,7 +60,20 @@ final class Browser implements AutoCloseable {
 
   void restartSession() {
     driver.executeScript("sessionStorage.clear()");
+    reload();
+  }
+
+  void reload() {
     driver.navigate().refresh();
+  }
+
+  void back() {
+    driver.navigate().back();
+  }
+
+  /** Loads the page's data again without waiting for the next poll. */
+  void poll() {
+    evaluate("import('./ui/resource.js').then(({refresh}) => refresh() ?? true)");
   }
 
   Region page() {

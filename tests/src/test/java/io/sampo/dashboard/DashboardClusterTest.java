@@ -88,6 +88,8 @@ class DashboardClusterTest {
     page.fill("search", "{broken" + Keys.ENTER).shows("Cannot load points");
     page.fill("search", "parity:even" + Keys.ENTER).shows("Point 24");
     browser.region("Point 24").click("Find similar");
+    browser.region("Point 25").shows("Score 1.000");
+    page.fill("search", "parity:even" + Keys.ENTER).shows("among those that match “parity:even”");
     browser.region("Point 26").shows("Score 2.000");
 
     page.click("Map");
@@ -347,6 +349,9 @@ class DashboardClusterTest {
     var shards = shardsOf("items");
     cluster.peer(2).kill();
     var peer = browser.region("Peer " + name(2)).shows("Down");
+    open("backups").shows("the list lacks its backups").lacks("No backups yet");
+    open("health").shows("The list of backups is incomplete");
+    shardsOf("items");
     browser.await(() -> upsert("items", point(1))); // It may fail until there is a new leader.
     browser.region(replica("items", 2, "Dead")).shows("Dead");
 
@@ -377,6 +382,32 @@ class DashboardClusterTest {
     page.shows("Peers up\n2 / 2", "Voter");
     browser.region("Recent events").shows("removed");
     assertThat(get("/cluster").path("peers")).hasSize(2);
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 4)
+  void aPeerThatIsDrainedFromItsOwnDashboardPointsToTheOthers() {
+    var leaving = cluster.peer(1);
+    browser.open(leaving.process().url(), "cluster");
+    browser.region("Peer " + name(1)).click("Drain");
+    browser.dialog().shows("serves the dashboard that you are using");
+
+    browser.confirm("Drain and remove");
+
+    var page = browser.page().shows("This peer has left the cluster").lacks("Down", "Peers up");
+    browser.region("Remaining peers").shows(name(0)).lacks(name(1));
+    page.click("Health").shows("This peer has left the cluster");
+    var issues = leaving.call("GET", "/issues", "", Browser.TIMEOUT);
+    assertThat(issues.findValuesAsText("cause")).containsExactly("PEER_REMOVED");
+    assertThat(issues.toString()).contains(name(0));
+    browser.await(() ->
+        assertThat(
+                leaving
+                    .call("GET", "/cluster/events", "", Browser.TIMEOUT)
+                    .at("/events/0/message")
+                    .asText())
+            .endsWith("left the cluster"));
+    assertThat(cluster.peers()).noneMatch(peer -> peer.logs("InterruptedException"));
   }
 
   private static Browser.Region open(String route) {

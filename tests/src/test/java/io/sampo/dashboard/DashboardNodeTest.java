@@ -74,6 +74,27 @@ class DashboardNodeTest {
   }
 
   @Test
+  void nothingTypedSurvivesAChangeOfUser() {
+    var page = signIn(KEY).click("Console").paste("script", "GET /access\napi-key: typed-secret");
+    page.click("Points").fill("search", "typed-secret" + Keys.ENTER).shows("Nothing matches");
+    page.fill("search", "#1" + Keys.ENTER).shows("Point 1").click("Edit");
+    browser.dialog().shows("Payload");
+    var expired = JWT.create().withExpiresAt(Instant.EPOCH).sign(Algorithm.HMAC256(KEY));
+    browser.evaluate(
+        "import('./api/client.js').then(client => client.setCredential('%s') ?? true)"
+            .formatted(expired));
+
+    browser.poll();
+
+    page.shows("The token has expired").lacks("Payload");
+    assertThat(browser.evaluate("location.hash")).isEqualTo("#/points");
+    signIn(READ_ONLY_KEY).click("Console").shows("Requests");
+    assertThat((String) browser.evaluate("document.querySelector('textarea').value"))
+        .contains(SAMPLE)
+        .doesNotContain("typed-secret");
+  }
+
+  @Test
   @Tag("extended")
   void aReadOnlyKeyIsOfferedNoChanges() {
     var page = signIn(READ_ONLY_KEY);

@@ -63,6 +63,8 @@ class DashboardTextSearchTest {
     lists(0);
     page.fill("search", "id>1" + Keys.ENTER).lacks("Score");
     lists(2, 3);
+    page.fill("search", "id = 1" + Keys.ENTER).click("Search for id:1");
+    lists(1);
   }
 
   @Test

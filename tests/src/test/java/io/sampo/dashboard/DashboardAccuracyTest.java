@@ -1,0 +1,499 @@
+package io.sampo.dashboard;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.auth0.jwt.JWT;
+import com.auth0.jwt.algorithms.Algorithm;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.sampo.contract.SampoProcess;
+import io.sampo.peers.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
+
+/**
+ * Tests that the dashboard shows only what is so, and changes only what was meant. The server is a
+ * cluster of one peer, in a time zone other than UTC.
+ */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("extended")
+class DashboardAccuracyTest {
+  private static final String KEY = "full-access-key";
+  private static final String VECTORS = "'vectors': {'size': 2, 'distance': 'Euclid'}";
+  private static final String CONFLICT = "The point has changed";
+
+  @TempDir private static Path folder;
+  @AutoClose private static Browser browser;
+  @AutoClose private static LocalCluster cluster;
+  @AutoClose private static HttpClient http;
+  private static SampoProcess server;
+
+  @BeforeAll
+  static void start() {
+    browser = new Browser(folder);
+    http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    cluster = LocalCluster.direct(folder, 1);
+    cluster.peer(0).set("service.api_key", KEY);
+    cluster.peer(0).set("service.jwt_rbac", "true");
+    cluster.peer(0).addJavaOption("-Duser.timezone=America/New_York");
+    cluster.peer(0).launch();
+    server = cluster.peer(0).process();
+    server.awaitReady(Browser.STARTUP_TIMEOUT);
+    browser.open(server.url(), "");
+    signIn(KEY);
+    create("shop", 13);
+    setPayload("shop", 5, "{'iccid': '89014103211118510720', 'url': 'https://a.example/b?c=1'}");
+  }
+
+  @AfterEach
+  void noScriptFailed() {
+    assertThat(browser.errors()).isEmpty();
+  }
+
+  @Test
+  void aBackupHasItsOwnAgeAndADamagedOneIsReported() throws IOException {
+    var name = send("POST", "/backups", "{'collections': ['shop']}").path("name").asText();
+    var descriptor = descriptorOf(name);
+    Files.setLastModifiedTime(descriptor, FileTime.from(Instant.EPOCH));
+    var backup = send("GET", "/backups", "").path(0);
+    var captured = backup.path("captured_at").asText().substring(0, 19);
+    assertThat(backup.path("creation_time").asText()).isEqualTo(captured);
+    open("backups");
+    browser.region("Backups").shows(name, " ago").lacks("h ago", "days ago");
+
+    Files.delete(descriptor);
+    Files.writeString(descriptor, "{");
+    browser.poll();
+
+    browser.region("Backups").shows(name + " cannot be used").lacks("No backups yet");
+    open("health").shows("The list of backups is incomplete").lacks("Nothing needs attention");
+    open("cluster").shows("1 issue");
+    Files.delete(descriptor);
+  }
+
+  /** One peer never omits a shard, so the response is replaced. */
+  @Test
+  void theWarningsOfAnActionStayUntilTheyAreDismissed() {
+    var page = open("backups?collection=shop").click("New snapshot");
+    onNextRequest(
+        "/snapshots",
+        """
+        return Response.json({result: {omitted_shards: [{collection: "shop", shard_id: 3}]}, warnings: ["Look out"]})
+        """);
+
+    browser.confirm("Create");
+
+    page.shows("Look out", "lacks these shards of “shop”: 3").click("Dismiss").click("Dismiss");
+    page.lacks("Look out", "lacks these shards");
+  }
+
+  @Test
+  void anEditOfAPointThatHasChangedIsRejected() {
+    create("edited", 1);
+    edit("edited", "{'price': 1, 'mine': true}");
+    setPayload("edited", 1, "{'theirs': true}");
+
+    browser.dialog().click("Save").shows(CONFLICT);
+
+    assertThat(payloadOf("edited")).isEqualTo(json("{'price': 1, 'theirs': true}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          # stored        | edited           | written while saving
+          {'a': 'x'}      | {'a': 'y'}       | {'a': 'z'}
+          {'a': 1.5}      | {}               | {'a': 2.5}
+          {}              | {'a': 1}         | {'a': 2}
+          {'a': [1]}      | {'a': [1, 2]}    | {'a': [1, 3]}
+          {'a': {'b': 1}} | {'a': null}      | {'a': {'b': 2}}
+          """)
+  void aChangeDuringASaveIsNotLost(String stored, String edited, String theirs) {
+    create("raced", 1);
+    overwritePayload("raced", stored);
+    edit("raced", edited);
+    writeBeforeTheSave("raced", theirs);
+
+    browser.dialog().click("Save").shows(CONFLICT);
+
+    assertThat(payloadOf("raced")).isEqualTo(json(theirs));
+  }
+
+  @Test
+  void aKeyThatIsAddedDuringASaveStays() {
+    create("merged", 1);
+    edit("merged", "{'cost': 1}");
+    writeBeforeTheSave("merged", "{'theirs': 1}");
+
+    browser.confirm("Save");
+
+    assertThat(payloadOf("merged")).isEqualTo(json("{'cost': 1, 'theirs': 1}"));
+  }
+
+  /** Each key holds a value of another type than its index has, or one that filters treat apart. */
+  @ParameterizedTest
+  @ValueSource(strings = {"keyword", "integer", "float", "text", "bool", "datetime", "uuid"})
+  void anUnchangedPointIsSavedWhateverItsValuesAndIndexes(String index) {
+    var values =
+        List.of(
+            "'Some text'",
+            "''",
+            "7",
+            "0.1",
+            "1.0",
+            "1e300",
+            "18446744073709551615",
+            "true",
+            "null",
+            "[]",
+            "{}",
+            "[null]",
+            "[[1, 2], 3]",
+            "[{'a': 1}, 'b']",
+            "'2026-01-01'",
+            "{'a.b': {'': 1}}");
+    create("typed", 1);
+    for (int i = 0; i < values.size(); i++) {
+      send(
+          "PUT",
+          "/collections/typed/index?wait=true",
+          "{'field_name': 'k%d', 'field_schema': '%s'}".formatted(i, index));
+    }
+    overwritePayload(
+        "typed",
+        IntStream.range(0, values.size())
+            .mapToObj(i -> "'k%d': %s".formatted(i, values.get(i)))
+            .collect(joining(",", "{", "}")));
+    edit("typed", "{'a b': 1}");
+
+    browser.confirm("Save");
+
+    assertThat(payloadOf("typed")).isEqualTo(json("{'a b': 1}"));
+  }
+
+  @Test
+  void strictModeDoesNotPreventAnEdit() {
+    create("strict", 1);
+    send(
+        "PATCH",
+        "/collections/strict",
+        "{'strict_mode_config': {'enabled': true, 'unindexed_filtering_update': false}}");
+    edit("strict", "{'price': null}");
+
+    browser.confirm("Save");
+
+    assertThat(payloadOf("strict")).isEqualTo(json("{'price': null}"));
+  }
+
+  @Test
+  void similarPointsAreNotFilteredByTheEarlierSearch() {
+    var page = search("#5").shows("Point 5").click("Find similar");
+
+    page.shows("Nearest to point 5", "Point 4", "Point 6");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          iccid:89014103211118510720 | Point 5
+          https://a.example/b?c=1    | Point 5
+          '#abc'                     | An id is a number from 0 or a UUID
+          '#18446744073709551616'    | An id is a number from 0 or a UUID
+          price<cheap                | write a number or a date
+          price < 2                  | Point 1
+          price: 3                   | Point 3
+          price=4                    | Point 4
+          """)
+  void aSearchFindsItsPointOrGivesAHint(String search, String expected) {
+    search(search).shows(expected).lacks("Loading", "Point 12", "Expected some form");
+  }
+
+  @Test
+  void thePageIsKeptAndAnEmptyOneSaysNothingOfTheCollection() {
+    create("paged", 13);
+    var page = open("points?collection=paged").click("Next").shows("Point 13").lacks("Point 12");
+    page.click("Find similar").shows("Nearest to point 13");
+    browser.back();
+    page.lacks("Nearest").shows("Page 2", "Point 13").click("Delete");
+    browser.confirm("Delete point");
+
+    page.shows("No more points").lacks("empty").click("Previous").shows("Point 12");
+  }
+
+  @Test
+  void aPointIsItsIdAndItsShardKey() {
+    send("PUT", "/collections/tenants", "{%s, 'sharding_method': 'custom'}".formatted(VECTORS));
+    for (var key : List.of("'acme'", "7")) {
+      send("PUT", "/collections/tenants/shards", "{'shard_key': %s}".formatted(key));
+      var points =
+          IntStream.rangeClosed(1, 3)
+              .mapToObj(id ->
+                  "{'id': %d, 'vector': [%d, 0], 'payload': {'owner': 'of %s'}}"
+                      .formatted(id, key.equals("7") ? 100 * id : id, key.replace("'", "")))
+              .collect(joining(","));
+      send(
+          "PUT",
+          "/collections/tenants/points?wait=true",
+          "{'shard_key': %s, 'points': [%s]}".formatted(key, points));
+    }
+    var page = open("points?collection=tenants").shows("of acme", "of 7");
+    page.fill("search", "#1 \"of 7\"" + Keys.ENTER).lacks("of acme").click("Find similar");
+    page.shows("Nearest to point 1 of shard key 7", "Score 100.0").lacks("of acme");
+
+    page.click("Map").shows("Map of 3 points", "of 7").lacks("of acme");
+    open("points?collection=tenants&tab=map&key=%22acme%22").shows("Map of 3 points", "of acme");
+    page.lacks("of 7").click("Delete");
+    browser.dialog().shows("of shard key \"acme\"");
+    open("points?collection=tenants&tab=recall").click("Measure").shows("6 of 6 neighbours");
+  }
+
+  @Test
+  void theMapKeepsItsSelectedPointUntilThatIsDeleted() {
+    create("mapped", 600);
+    var page = open("points?collection=mapped&tab=map").shows("Map of 500 points");
+    var selected =
+        (String) browser.evaluate("document.querySelector('.with-panel > :last-child').ariaLabel");
+    page.click("Edit");
+    browser.dialog().paste("payload", "{\"note\": \"edited\"}");
+    browser.confirm("Save");
+
+    browser.region(selected).shows("edited").click("Delete");
+    browser.confirm("Delete point");
+
+    page.shows("Map of 499 points").lacks("Delete");
+  }
+
+  @Test
+  void aTokenForAnAliasSeesItsCollectionUnderThatName() {
+    send(
+        "POST",
+        "/collections/aliases",
+        "{'actions': [{'create_alias': {'collection_name': 'shop', 'alias_name': 'store'}}]}");
+    var access = List.of(Map.of("collection", "store", "access", "rw"));
+    var page = open("collections").click("Sign out");
+    signIn(JWT.create().withClaim("access", access).sign(Algorithm.HMAC256(KEY)));
+
+    page.click("store").shows("Payload indexes", "Point ids").lacks("shop", "Loading", "Cannot");
+    page.click("Points").shows("Point 12");
+    page.click("Backups").shows("No snapshots yet");
+
+    page.click("Sign out");
+    signIn(KEY);
+  }
+
+  @Test
+  void aRestoreOffersTheMissingCollectionAndOtherwiseNone() {
+    create("kept", 1);
+    create("lost", 1);
+    var backup =
+        send("POST", "/backups", "{'collections': ['kept', 'lost']}").path("name").asText();
+    open("backups");
+    browser.region("Backups").shows(backup).click("Restore");
+    assertThat(browser.evaluate("document.querySelector('dialog form').checkValidity()"))
+        .isEqualTo(false);
+    setPayload("kept", 1, "{'later': true}");
+    send("DELETE", "/collections/lost", "");
+
+    open("collections").shows("kept").lacks("lost").click("Backups");
+    browser.region("Backups").shows(backup).click("Restore");
+    browser.confirm("Restore");
+
+    assertThat(payloadOf("lost")).isEqualTo(json("{'price': 1}"));
+    assertThat(payloadOf("kept").has("later")).isTrue();
+    send("DELETE", "/backups/" + backup, "");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "PUT /collections/none/points/payload?wait=true\n{\"payload\": {}, \"filter\": {}}",
+        "POST /collections/none/points/payload\n{\"payload\": {}, \"filter\": {}}",
+        "POST /collections/none/points/batch\n{\"operations\": [{\"overwrite_payload\": {}}]}",
+        "POST /collections/none/shards/0/replicas/promote"
+      })
+  void theConsoleAsksBeforeItReplacesData(String request) {
+    open("console").paste("script", request).click("Run all");
+
+    browser.dialog().shows("may permanently delete or replace data");
+  }
+
+  @Test
+  void anIndexIsReplacedOnlyAfterAWarning() {
+    create("indexed", 1);
+    send(
+        "PUT",
+        "/collections/indexed/index?wait=true",
+        "{'field_name': 'price', 'field_schema': 'float'}");
+    var page = open("collections?collection=indexed").click("Add index");
+
+    browser.dialog().fill("field", "price").click("Add").shows("has an index of type float");
+    assertThat(send("GET", "/collections/indexed", "").findValuesAsText("data_type"))
+        .containsExactly("float");
+    browser.confirm("Replace index");
+
+    page.shows("keyword · ");
+  }
+
+  @Test
+  void theErrorsOfAScheduleUseTheWordsOfItsForm() {
+    open("backups").click("New schedule");
+
+    var dialog = browser.dialog().fill("offset", "24").click("Create");
+    dialog.shows("The offset must be less than the interval");
+    dialog.fill("interval", "0").click("Create").shows("The interval must be");
+  }
+
+  @Test
+  void aNewCollectionLeavesItsReplicationFactorToTheServer() {
+    open("collections").click("New collection");
+    browser.dialog().fill("name", "plain");
+    onNextRequest("/collections/plain", "window.sent = options.body");
+
+    browser.confirm("Create");
+
+    assertThat((String) browser.evaluate("sent")).contains("vectors").doesNotContain("replication");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1)
+  void aStoppedNodeIsNotShownAsServing() {
+    var page = open("cluster").shows("All shards are serving");
+
+    server.kill();
+
+    page.shows("State unknown", "This page shows the state of").lacks("are serving", "Live");
+    page.click("Health").shows("Cannot check the issues").lacks("Nothing needs attention");
+  }
+
+  /** Opens a route on a new page, so that nothing of an earlier step is shown. */
+  private static Browser.Region open(String route) {
+    browser.open(server.url(), route);
+    browser.reload();
+    return browser.page();
+  }
+
+  private static void signIn(String credential) {
+    browser.page().fill("credential", credential + Keys.ENTER).shows("Sign out");
+  }
+
+  private static Browser.Region search(String text) {
+    return open("points?collection=shop&search=" + URLEncoder.encode(text, StandardCharsets.UTF_8));
+  }
+
+  /** Types a payload for the collection's only point. */
+  private static void edit(String collection, String payload) {
+    open("points?collection=" + collection).click("Edit");
+    browser.dialog().paste("payload", payload.replace('\'', '"'));
+  }
+
+  /** Lets another client write after the dashboard has read the point for the last time. */
+  private static void writeBeforeTheSave(String collection, String payload) {
+    onNextRequest(
+        "/batch",
+        "await real('/collections/%s/points/payload?wait=true', {...options, body: JSON.stringify({points: [1], payload: %s})})"
+            .formatted(collection, payload));
+  }
+
+  /** Runs a script before the page's next change of a path. It may return the response. */
+  private static void onNextRequest(String path, String script) {
+    browser.evaluate(
+        """
+        (real => (window.fetch = async (target, options) => {
+          if (options.method !== "GET" && target.includes("%s")) {
+            window.fetch = real;
+            %s;
+          }
+          return real(target, options);
+        }) && true)(window.fetch)\
+        """
+            .formatted(path, script));
+  }
+
+  private static Path descriptorOf(String backup) throws IOException {
+    try (var files = Files.walk(folder)) {
+      return files.filter(file -> file.endsWith(backup + ".json")).findFirst().orElseThrow();
+    }
+  }
+
+  /** Creates a collection anew, with points on a line. */
+  private static void create(String collection, int points) {
+    send("DELETE", "/collections/" + collection, "");
+    send("PUT", "/collections/" + collection, "{%s}".formatted(VECTORS));
+    send(
+        "PUT",
+        "/collections/" + collection + "/points?wait=true",
+        IntStream.rangeClosed(1, points)
+            .mapToObj("{'id': %1$d, 'vector': [%1$d, 0], 'payload': {'price': %1$d}}"::formatted)
+            .collect(joining(",", "{'points': [", "]}")));
+  }
+
+  private static void setPayload(String collection, int id, String payload) {
+    send(
+        "POST",
+        "/collections/" + collection + "/points/payload?wait=true",
+        "{'points': [%d], 'payload': %s}".formatted(id, payload));
+  }
+
+  private static void overwritePayload(String collection, String payload) {
+    send(
+        "PUT",
+        "/collections/" + collection + "/points/payload?wait=true",
+        "{'points': [1], 'payload': %s}".formatted(payload));
+  }
+
+  private static JsonNode payloadOf(String collection) {
+    return send("GET", "/collections/" + collection + "/points/1", "").path("payload");
+  }
+
+  private static JsonNode json(String text) {
+    try {
+      return new ObjectMapper().readTree(text.replace('\'', '"'));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Sends JSON that is written with single quotes, and returns the result. */
+  private static JsonNode send(String method, String path, String body) {
+    var request =
+        HttpRequest.newBuilder(server.url().resolve(path))
+            .headers("api-key", KEY, "content-type", "application/json")
+            .method(method, BodyPublishers.ofString(body.replace('\'', '"')))
+            .timeout(Browser.TIMEOUT);
+    var response = http.sendAsync(request.build(), BodyHandlers.ofString()).join();
+    assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    return json(response.body().replace("'", "\\u0027")).path("result");
+  }
+}
