@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.JsonValueWriter;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -43,6 +44,12 @@ final class RestResponseFactory {
   /** Starts work that may warn, and responds with any {@code warnings} beside its result. */
   static <T> CompletionStage<RestResponse> withWarnings(
       Function<Consumer<String>, CompletionStage<T>> work) {
+    return withWarnings(work, List.of());
+  }
+
+  /** Also responds with the {@code missing_shards} that the list has by then. */
+  static <T> CompletionStage<RestResponse> withWarnings(
+      Function<Consumer<String>, CompletionStage<T>> work, List<Integer> missing) {
     var warnings = new CopyOnWriteArrayList<String>();
     return later(
         work.apply(warnings::add),
@@ -51,6 +58,10 @@ final class RestResponseFactory {
           if (!warnings.isEmpty()) {
             out.writeFieldName("warnings");
             ApiJson.write(warnings, out);
+          }
+          if (!missing.isEmpty()) {
+            out.writeFieldName("missing_shards");
+            ApiJson.write(missing, out);
           }
         });
   }

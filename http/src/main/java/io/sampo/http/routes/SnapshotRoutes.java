@@ -1,6 +1,7 @@
 package io.sampo.http.routes;
 
 import io.sampo.cluster.api.access.RequiredAccess;
+import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
@@ -116,12 +117,20 @@ public final class SnapshotRoutes {
                 scope instanceof SnapshotScope.OfShard
                     ? SnapshotRecoveryRequestReader.recoverShard(json, at, call.client())
                     : SnapshotRecoveryRequestReader.recover(json, at, call.client()));
+    return restore(call, scope, request.source(), request.recovery());
+  }
+
+  private CompletionStage<RestResponse> restore(
+      RestCall call, SnapshotScope scope, SnapshotSource source, RestoreOptions options) {
+    var missing = new ArrayList<Integer>();
     return awaited(
         call,
         () ->
-            RestResponseFactory.withWarnings(warnings ->
-                snapshots.recover(
-                    scope, request.source(), request.recovery().withWarnings(warnings))));
+            RestResponseFactory.withWarnings(
+                warnings ->
+                    snapshots.recover(
+                        scope, source, options.reportingTo(warnings, missing::addAll)),
+                missing));
   }
 
   /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
@@ -132,11 +141,7 @@ public final class SnapshotRoutes {
     }
     var recovery = RequestParamParser.recovery(call);
     var source = new SnapshotSource.Upload(file -> call.upload().save("snapshot", file));
-    return awaited(
-        call,
-        () ->
-            RestResponseFactory.withWarnings(
-                warnings -> snapshots.recover(scope, source, recovery.withWarnings(warnings))));
+    return restore(call, scope, source, recovery);
   }
 
   private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {

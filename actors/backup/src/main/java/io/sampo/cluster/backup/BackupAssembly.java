@@ -142,6 +142,7 @@ public final class BackupAssembly {
                 restores,
                 dependencies.counts(),
                 dependencies.clock(),
+                services.scheduler(),
                 dependencies.shortTasks(),
                 dependencies.longTasks()),
             backups,

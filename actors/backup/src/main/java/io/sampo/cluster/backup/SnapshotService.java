@@ -13,6 +13,7 @@ import io.sampo.cluster.api.backup.SnapshotsApi.Download;
 import io.sampo.cluster.api.backup.SnapshotsApi.Stored;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.api.settings.StorageKeys;
+import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.cluster.backup.restore.PartialSnapshotSynchronizer;
 import io.sampo.cluster.backup.restore.RestorePlan;
 import io.sampo.cluster.backup.restore.RestoreService;
@@ -32,6 +33,8 @@ import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.runtime.Scheduler;
 import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.Disk;
@@ -76,6 +79,10 @@ final class SnapshotService implements SnapshotsApi {
   private static final RestoreOptions SNAPSHOT_PRIORITY =
       new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null);
   private static final Duration DOWNLOAD_TIMEOUT = Duration.ofMinutes(1);
+
+  /** How long a temporary snapshot waits for its download to begin. */
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
+
   private static final Disk DISK = LocalDisk.INSTANCE;
 
   /**
@@ -98,6 +105,7 @@ final class SnapshotService implements SnapshotsApi {
       RestoreService restores,
       SnapshotOperationCounters counts,
       InstantSource clock,
+      Scheduler scheduler,
       Executor shortTasks,
       Executor longTasks) {}
 
@@ -181,11 +189,24 @@ final class SnapshotService implements SnapshotsApi {
             : CompletableFuture.supplyAsync(work, dependencies.longTasks()));
   }
 
+  /** Finds the snapshots of a collection, also of a deleted one that still has some. */
   private SnapshotDirectory directory(SnapshotScope scope) {
+    var state = dependencies.catalog().state();
+    if (scope.named().filter(name -> state.resolve(name).isEmpty() && isValid(name)).isPresent()) {
+      var left = new SnapshotDirectory(store, SnapshotNames.folder(scope));
+      if (!left.list().isEmpty()) {
+        return left;
+      }
+    }
     return new SnapshotDirectory(
-        store,
-        SnapshotNames.folder(
-            SnapshotCollectionResolver.known(dependencies.catalog().state(), scope)));
+        store, SnapshotNames.folder(SnapshotCollectionResolver.known(state, scope)));
+  }
+
+  /** Keeps a client's text from addressing another folder. */
+  private static boolean isValid(String collection) {
+    var violations = new ValidationErrors();
+    violations.newCollectionName("collection_name", collection);
+    return violations.isEmpty();
   }
 
   @Override
@@ -206,7 +227,10 @@ final class SnapshotService implements SnapshotsApi {
         });
   }
 
-  /** Writes a snapshot to a temporary file that is deleted once it has been downloaded. */
+  /**
+   * Writes a snapshot to a temporary file that lasts as long as its download. If the client has
+   * left, the HTTP server drops the response without notice, so a timer deletes the file too.
+   */
   private Optional<Download> temporaryDownload(
       SnapshotScope scope, Function<Path, Optional<SnapshotWriter.WrittenSnapshot>> write) {
     var file = temporary.next();
@@ -222,6 +246,10 @@ final class SnapshotService implements SnapshotsApi {
     } catch (RuntimeException e) {
       DISK.delete(file);
       throw e;
+    } finally {
+      dependencies
+          .scheduler()
+          .later(START_TIMEOUT, dependencies.shortTasks(), () -> DISK.delete(file));
     }
   }
 
@@ -431,10 +459,31 @@ final class SnapshotService implements SnapshotsApi {
   /** Stages a snapshot and waits for its restore, which the metrics count meanwhile. */
   private void runRestore(
       SnapshotScope scope, RestoreOptions options, Supplier<RestoreSource> stage) {
-    Runnable work = () -> dependencies.restores().restore(stage.get(), options.warnings());
+    Runnable work = () -> restoreAndReport(scope, stage.get(), options);
     scope
         .named()
         .ifPresentOrElse(name -> dependencies.counts().restoring(knownName(name), work), work);
+  }
+
+  /** Runs a restore, and tells its client of the shards that it has left out. */
+  private void restoreAndReport(SnapshotScope scope, RestoreSource source, RestoreOptions options) {
+    var before = dependencies.catalog().state();
+    dependencies.restores().restore(source, options.warnings());
+    var warnings = options.warnings().andThen(LOG::warn);
+    for (var plan : source.plans()) {
+      var entry = dependencies.catalog().state().resolve(plan.collection());
+      var missing = entry.flatMap(RestoreRules::describeMissing);
+      if (missing.isPresent()) {
+        options.missing().accept(RestoreRules.missing(entry.orElseThrow()));
+        warnings.accept("The restore is partial: " + missing.get());
+      } else if (!(scope instanceof SnapshotScope.OfShard)
+          && plan.shards().size() < plan.content().shardCount()
+          && before.resolve(plan.collection()).flatMap(RestoreRules::describeMissing).isEmpty()) {
+        warnings.accept(
+            "The snapshot has %d of the %d shards of `%s`. The others stay as they were"
+                .formatted(plan.shards().size(), plan.content().shardCount(), plan.collection()));
+      }
+    }
   }
 
   private String knownName(String nameOrAlias) {

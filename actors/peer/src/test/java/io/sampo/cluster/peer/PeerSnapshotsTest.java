@@ -9,6 +9,7 @@ import io.sampo.cluster.api.backup.RestoreOptions.Priority;
 import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.points.PointRead;
@@ -157,6 +158,88 @@ class PeerSnapshotsTest {
     assertThat(lost).isNotEmpty().allMatch(entry(1)::hasActive);
     restore(3, "c", files.getLast(), Priority.SNAPSHOT);
     assertHas("c", 90);
+  }
+
+  @Test
+  void theShardsThatASnapshotLacksAreUnavailableUntilAnotherFillsThem() {
+    peer(1).create(2, 1, null);
+    upsert(0, 100, null);
+    var files = List.of(snapshot(1), snapshot(2));
+    int absent = entry(1).stateAt(peer(1).id(), FIRST).isPresent() ? 1 : 0;
+    var scope = new SnapshotScope.OfCollection("c");
+    var snapshots = peer(1).node().snapshots();
+
+    for (var priority : Priority.values()) {
+      get(peer(1).node().collections().delete("c", null));
+      assertThat(get(snapshots.list(scope))).hasSize(1);
+      var warnings = new ArrayList<String>();
+      var missing = new ArrayList<Integer>();
+      var options =
+          new RestoreOptions(priority, null, null).reportingTo(warnings::add, missing::addAll);
+      get(snapshots.recover(scope, new SnapshotSource.StartupFile(files.getFirst()), options));
+
+      var lacks = "collection c lacks shards [" + absent + "]";
+      assertThat(missing).containsExactly(absent);
+      assertThat(warnings).singleElement().asString().contains(lacks);
+      assertThat(snapshots.restores().list().getFirst().missingShards()).containsExactly(absent);
+      assertThatThrownBy(() -> assertHas("c", 100))
+          .hasMessageContainingAll("temporarily unavailable", lacks);
+      assertThatThrownBy(() -> upsert(100, 200, null))
+          .hasMessageContainingAll("temporarily unavailable", lacks);
+      assertThatThrownBy(() -> BackupsTest.backup(peer(2))).hasMessageContaining(lacks);
+      assertThatThrownBy(() -> get(peer(2).fork("fork"))).hasMessageContaining(lacks);
+      int holder = entry(1).stateAt(peer(1).id(), new ShardId(absent)).isPresent() ? 1 : 2;
+      assertThatThrownBy(() ->
+              get(
+                  peer(holder)
+                      .node()
+                      .snapshots()
+                      .create(new SnapshotScope.OfShard("c", new ShardId(absent)))))
+          .hasMessageContaining(lacks);
+
+      restore(3 - holder, "c", files.getLast(), priority);
+      assertHas("c", 100);
+      assertThat(snapshots.restores().list()).isEmpty();
+    }
+
+    restore(2, "copy", files.getLast(), Priority.SNAPSHOT);
+    assertThat(get(snapshots.restores().abort("copy", null))).isTrue();
+    assertThat(BackupsTest.points(peer(1), "copy")).hasSizeBetween(1, 99);
+    for (var unknown : List.of("never", "c/../c", ".")) {
+      assertThatThrownBy(() -> get(snapshots.list(new SnapshotScope.OfCollection(unknown))))
+          .hasMessageContaining("doesn't exist");
+    }
+  }
+
+  @Test
+  void theLatestBackupIsRestoredAsACopyWithoutItsAliases() {
+    peer(1).create(2, 1, null);
+    get(
+        peer(1)
+            .node()
+            .collections()
+            .changeAliases(List.of(new AliasAction.Create("c", "also")), null));
+    upsert(0, 10, null);
+    BackupsTest.backup(peer(1));
+    upsert(10, 20, null);
+    BackupsTest.backup(peer(2));
+    upsert(20, 30, null);
+    var backups = peer(1).node().snapshots().backups();
+
+    get(backups.restore("latest", List.of(), "copy", _ -> {}));
+    assertHas("copy", 20);
+    assertHas("also", 30);
+    for (var taken : List.of("copy", "also")) {
+      assertThatThrownBy(() -> get(backups.restore("latest", List.of("c"), taken, _ -> {})))
+          .hasMessageContaining("needs a new name");
+    }
+
+    BackupsTest.backup(peer(1));
+    assertThatThrownBy(() -> get(backups.restore("latest", List.of(), "both", _ -> {})))
+        .hasMessageContaining("Name one of the backup's collections");
+    BackupsTest.backup(peer(1), "copy");
+    get(backups.restore("latest", List.of("c"), "later", _ -> {}));
+    assertHas("later", 30);
   }
 
   private TestNode peer(int id) {

@@ -115,7 +115,7 @@ class RestoredPlacementTest extends ArchiveFixture {
   private void recover(TestNode peer, Path file) {
     var options =
         new RestoreOptions(RestoreOptions.Priority.SNAPSHOT, null, null)
-            .withWarnings(warnings::add);
+            .reportingTo(warnings::add, _ -> {});
     get(
         peer.node()
             .snapshots()

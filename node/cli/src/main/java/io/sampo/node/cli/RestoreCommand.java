@@ -130,7 +130,9 @@ final class RestoreCommand extends AdminCommand {
           restore.stage(),
           restore.shardsDone() + "/" + restore.shardsTotal(),
           restore.collectionsDone() + "/" + restore.collectionsTotal(),
-          Objects.requireNonNullElse(restore.error(), "-"));
+          Objects.requireNonNullElse(
+              restore.error(),
+              restore.missingShards() == null ? "-" : "lacks shards " + restore.missingShards()));
     }
     if (restores.isEmpty()) {
       session.terminal().note("No restore is running or has failed.");

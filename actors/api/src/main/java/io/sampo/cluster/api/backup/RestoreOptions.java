@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.backup;
 
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -9,19 +10,21 @@ import org.jspecify.annotations.Nullable;
  * @param checksum expected SHA-256 of the file in hex, or {@code null} to skip the check
  * @param apiKey API key for the server that hosts the snapshot, or {@code null}
  * @param overwrites true to allow overwriting existing collections
- * @param warnings learns of each placement of a shard key that cannot be kept
+ * @param warnings learns of each placement of a shard key that cannot be kept, and of absent shards
+ * @param missing learns of the collection's shards that still wait for a snapshot, if there are any
  */
 public record RestoreOptions(
     Priority priority,
     @Nullable String checksum,
     @Nullable String apiKey,
     boolean overwrites,
-    Consumer<String> warnings) {
+    Consumer<String> warnings,
+    Consumer<List<Integer>> missing) {
 
   /** Creates options for a caller that cannot pass warnings on. */
   public RestoreOptions(
       Priority priority, @Nullable String checksum, @Nullable String apiKey, boolean overwrites) {
-    this(priority, checksum, apiKey, overwrites, _ -> {});
+    this(priority, checksum, apiKey, overwrites, _ -> {}, _ -> {});
   }
 
   /** Creates options for a client request, which may always overwrite its target collection. */
@@ -29,8 +32,8 @@ public record RestoreOptions(
     this(priority, checksum, apiKey, true);
   }
 
-  public RestoreOptions withWarnings(Consumer<String> receiver) {
-    return new RestoreOptions(priority, checksum, apiKey, overwrites, receiver);
+  public RestoreOptions reportingTo(Consumer<String> texts, Consumer<List<Integer>> shards) {
+    return new RestoreOptions(priority, checksum, apiKey, overwrites, texts, shards);
   }
 
   /** The source of truth when the snapshot and existing replicas differ. */

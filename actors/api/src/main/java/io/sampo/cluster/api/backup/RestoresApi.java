@@ -21,6 +21,7 @@ public interface RestoresApi {
    * @param shardsDone the shards that have passed the stage; in a replay, the chunks
    * @param peerId the peer that does the work
    * @param error why a step is being repeated, or why the restore has ended early
+   * @param missingShards those that answer 503 until a snapshot fills them; {@code null} for none
    */
   record Status(
       UUID id,
@@ -35,9 +36,10 @@ public interface RestoresApi {
       int collectionsTotal,
       long peerId,
       boolean createsCollection,
-      @Nullable String error) {}
+      @Nullable String error,
+      @Nullable List<Integer> missingShards) {}
 
-  /** Lists the restores that are running, or have failed and left their collection incomplete. */
+  /** Lists the restores that are running, or have left their collection incomplete. */
   List<Status> list();
 
   /**
@@ -46,6 +48,6 @@ public interface RestoresApi {
    */
   Status get(String collection, Rights rights);
 
-  /** Aborts a collection's running or failed restore. Yields false if it has none. */
+  /** Aborts a collection's running, failed or partial restore. Yields false if it has none. */
   CompletionStage<Boolean> abort(String collection, @Nullable Duration timeout);
 }

@@ -96,8 +96,8 @@ class ApiJsonTest {
   void bindsRestoresAndReplicas() throws IOException {
     assertBinds(
         new RestoresApi.Status(
-            ID, "r", "archive", TIME, "c", "replaying", 1, 2, 0, 1, 7, true, "slow"),
-        "{'id':%s,'collection':'r','source':'archive','at':%s,'name':'c','stage':'replaying','shards_done':1,'shards_total':2,'collections_done':0,'collections_total':1,'peer_id':7,'creates_collection':true,'error':'slow'}"
+            ID, "r", "archive", TIME, "c", "replaying", 1, 2, 0, 1, 7, true, "slow", List.of(3)),
+        "{'id':%s,'collection':'r','source':'archive','at':%s,'name':'c','stage':'replaying','shards_done':1,'shards_total':2,'collections_done':0,'collections_total':1,'peer_id':7,'creates_collection':true,'error':'slow','missing_shards':[3]}"
             .formatted(ID_TEXT, TIME_TEXT));
     assertBinds(
         new SalvageApi.SalvageReport(1, 5, 1, List.of(7), 0L, 0, List.of(), null, "/s/x"),

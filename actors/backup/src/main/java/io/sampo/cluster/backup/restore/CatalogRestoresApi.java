@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.shard.replication.ClusterMembershipView;
@@ -29,7 +30,7 @@ public record CatalogRestoresApi(
   @Override
   public List<Status> list() {
     return catalog.state().collections().values().stream()
-        .filter(entry -> entry.restore() != null && entry.restore().needsAttention())
+        .filter(entry -> RestoreRules.unfinished(entry).isPresent())
         .map(entry -> status(entry, true))
         .toList();
   }
@@ -48,6 +49,7 @@ public record CatalogRestoresApi(
     record Origin(String kind, @Nullable Instant at, @Nullable String name) {}
     var restore = Objects.requireNonNull(entry.restore());
     var job = restore.job();
+    var missing = RestoreRules.missing(entry);
     var origin =
         switch (job.source()) {
           case RestoreEntry.Source.Backup backup -> new Origin("backup", null, backup.name());
@@ -69,7 +71,8 @@ public record CatalogRestoresApi(
         job.collections(),
         restore.step().peer().value(),
         restore.created(),
-        restore.error() == null ? null : restore.error().text());
+        restore.error() == null ? null : restore.error().text(),
+        missing.isEmpty() ? null : missing);
   }
 
   @Override

@@ -55,7 +55,8 @@ record ForkStepRunner(
       throw failure("a peer with its only replica of a shard was removed");
     }
     var next = step.at(done < step.total() ? RestoreStage.COPYING : RestoreStage.FINISHED, done);
-    return new CatalogCommand.AdvanceRestore(entry.uuid(), restore.since(), next, null, failed);
+    return new CatalogCommand.AdvanceRestore(
+        entry.uuid(), restore.since(), next, null, failed, null);
   }
 
   /** Returns the peers that have linked each shard, or throws if some shard has none. */

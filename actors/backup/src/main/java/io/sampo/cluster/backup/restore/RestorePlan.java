@@ -8,6 +8,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotHeader.Content;
 import io.sampo.cluster.backup.snapshot.SnapshotHeader.Kind;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.ShardKeyEntry;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -246,6 +248,24 @@ public record RestorePlan(String collection, Content content, int place, List<In
     return renumberedKey(entry, shard)
         .map(key -> existing(entry, key).shardIds())
         .orElseGet(() -> List.of(target(entry, content, shard)));
+  }
+
+  /** Returns the shards that still wait for a snapshot once this plan's have been copied. */
+  List<Integer> missing(CollectionEntry entry, RestoreEntry restore) {
+    var missing = new TreeSet<>(restore.missing());
+    if (restore.created() && !entry.isKeyed()) {
+      missing.addAll(entry.shards().keySet());
+    }
+    for (var key : content.keys()) {
+      entry
+          .key(key.key())
+          .filter(own -> restore.created() || restore.fills(own))
+          .ifPresent(own -> missing.addAll(own.shards()));
+    }
+    if (!missing.isEmpty()) {
+      shards.forEach(shard -> missing.remove(target(entry, content, shard).value()));
+    }
+    return List.copyOf(missing);
   }
 
   private static ShardKeyEntry existing(CollectionEntry entry, ShardKeyEntry key) {

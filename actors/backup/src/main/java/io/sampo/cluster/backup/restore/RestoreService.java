@@ -14,6 +14,7 @@ import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.data.incarnation.ShardIncarnations;
 import io.sampo.cluster.data.points.RestoredPointWriter;
 import io.sampo.cluster.wire.PeerClient;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
@@ -324,8 +325,16 @@ public final class RestoreService {
         new RestoreRun(
             dependencies.catalog(), collection, restore, source, dependencies.scheduler());
     var next = new RestoreStepRunner(dependencies, run).next();
-    var advance = new CatalogCommand.AdvanceRestore(collection, restore.since(), next, null);
     boolean isFinished = next.stage() == RestoreStage.FINISHED;
+    // A peer of 0.6.0 would fill a missing shard without reporting that.
+    var missing =
+        (isFinished || next.stage() == RestoreStage.REPLICATING)
+                && dependencies.commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_7)
+            ? run.plan().missing(run.entry(), restore)
+            : null;
+    var advance =
+        new CatalogCommand.AdvanceRestore(
+            collection, restore.since(), next, null, Map.of(), missing);
     var following = job.next().filter(_ -> isFinished);
     if (dependencies.commit(
             following.isPresent() ? startCommand(following.get(), source, advance) : advance)

@@ -9,6 +9,7 @@ import io.sampo.cluster.backup.store.TemporaryFiles;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ImmutableFileOperations;
@@ -160,6 +161,7 @@ public final class StagedSnapshots {
   /** Returns the shards whose points have priority: those of other peers, and of listeners. */
   private Set<ShardId> keptShards(CollectionEntry entry, RestorePlan plan) {
     return plan.targets(entry).stream()
+        .filter(shard -> RestoreRules.unfilled(entry, shard).isEmpty())
         .filter(shard ->
             entry
                     .holders(shard, ReplicaState::mayLeadWrites)

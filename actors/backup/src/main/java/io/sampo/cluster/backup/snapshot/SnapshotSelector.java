@@ -85,7 +85,9 @@ public record SnapshotSelector(
             new Rejection.BadInput(
                 "Shard " + shard + " is being added or removed; the other shards have its points"));
       }
-      if (!isListener || parts.getFirst().entry().stateAt(self, shard).isEmpty()) {
+      var entry = parts.getFirst().entry();
+      if ((!isListener && RestoreRules.unfilled(entry, shard).isEmpty())
+          || entry.stateAt(self, shard).isEmpty()) {
         throw new RejectedException(
             new Rejection.BadInput("Shard " + shard + " is not a local or queue proxy shard"));
       }
@@ -137,7 +139,7 @@ public record SnapshotSelector(
     for (var shard : shards(scope, entry)) {
       // On a normal peer, a damaged replica that is still in sync is substituted.
       var replica = whole(entry, shard).filter(found -> !isListener || found.damage().isEmpty());
-      if (replica.isPresent()) {
+      if (replica.isPresent() && RestoreRules.unfilled(entry, shard).isEmpty()) {
         here.add(shard);
       } else if (isListener || entry.stateAt(self, shard).isPresent()) {
         omitted.add(shard);
@@ -147,6 +149,10 @@ public record SnapshotSelector(
   }
 
   private void requireUnassigned(CollectionEntry entry, ShardId shard) {
+    var unfilled = RestoreRules.unfilled(entry, shard);
+    if (unfilled.isPresent()) {
+      throw new RejectedException(unfilled.get());
+    }
     var state = entry.stateAt(self, shard).orElse(null);
     if (state != null) {
       throw new RejectedException(

@@ -316,13 +316,15 @@ public sealed interface CatalogCommand {
    *
    * @param since the catalog index at which the expected current step began
    * @param failed by shard, the peers whose replicas of a fork have not got the shard's content
+   * @param missing the shards that wait for another snapshot from now on; {@code null} if unchanged
    */
   record AdvanceRestore(
       UUID collection,
       long since,
       RestoreEntry.Step next,
       @Nullable Rejection error,
-      Map<ShardId, List<PeerId>> failed)
+      Map<ShardId, List<PeerId>> failed,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Integer> missing)
       implements CatalogCommand {
 
     public AdvanceRestore {
@@ -331,7 +333,7 @@ public sealed interface CatalogCommand {
 
     public AdvanceRestore(
         UUID collection, long since, RestoreEntry.Step next, @Nullable Rejection error) {
-      this(collection, since, next, error, Map.of());
+      this(collection, since, next, error, Map.of(), null);
     }
   }
 

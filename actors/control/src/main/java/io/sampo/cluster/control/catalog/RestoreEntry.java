@@ -11,8 +11,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A collection's running or last restore. A fork is a restore from another collection. The entry's
- * size is bounded, whatever the number of shards.
+ * A collection's running or last restore. A fork is a restore from another collection.
  *
  * @param started the index of the event that started it
  * @param since the index of the event that began the current step, which fences earlier steps
@@ -22,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param newShards the shards of the keys that it has added to a collection that existed
  * @param keepsClosed true if a collection that it has created also rejects requests after a
  *     failure. Under 0.3.0 it served them, so clients may depend on it.
+ * @param missing the shards that this or an earlier restore has created, and no snapshot has filled
  */
 public record RestoreEntry(
     Job job,
@@ -32,13 +32,15 @@ public record RestoreEntry(
     boolean incomplete,
     @Nullable Rejection error,
     List<ShardRange> newShards,
-    boolean keepsClosed) {
+    boolean keepsClosed,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> missing) {
 
   /** Beyond this, the last range grows, and also covers keys that clients have created. */
   private static final int MAX_RANGES = 256;
 
   public RestoreEntry {
     newShards = newShards == null ? List.of() : List.copyOf(newShards); // 0.3.0 stores none
+    missing = missing == null ? List.of() : List.copyOf(missing);
   }
 
   public RestoreEntry(
@@ -49,7 +51,7 @@ public record RestoreEntry(
       boolean created,
       boolean incomplete,
       @Nullable Rejection error) {
-    this(job, step, started, since, created, incomplete, error, List.of(), created);
+    this(job, step, started, since, created, incomplete, error, List.of(), created, List.of());
   }
 
   /** The shard ids from {@code first} to {@code last}, inclusive. */
@@ -187,7 +189,7 @@ public record RestoreEntry(
     int from = extendsLast ? ranges.removeLast().first() : first;
     ranges.add(new ShardRange(from, last));
     return new RestoreEntry(
-        job, step, started, since, created, incomplete, error, ranges, keepsClosed);
+        job, step, started, since, created, incomplete, error, ranges, keepsClosed, missing);
   }
 
   /** Returns true if the shard's files are being replaced. */

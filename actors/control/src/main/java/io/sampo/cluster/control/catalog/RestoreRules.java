@@ -21,7 +21,7 @@ public final class RestoreRules {
   public static Optional<Rejection> unfinished(CollectionEntry entry) {
     var restore = entry.restore();
     if (restore == null || !restore.needsAttention()) {
-      return Optional.empty();
+      return describeMissing(entry).map(Rejection.Precondition::new);
     }
     return Optional.of(
         restore.stage().isRunning()
@@ -51,6 +51,43 @@ public final class RestoreRules {
         ? Optional.of(
             unfilled("shard key %s of collection %s".formatted(key.shown(), entry.name()), restore))
         : Optional.empty();
+  }
+
+  /**
+   * Returns the same for a shard that no snapshot has filled. The shards of a key wait for each
+   * other, because a restore may spread the points of one over all.
+   */
+  public static Optional<Rejection> unfilled(CollectionEntry entry, ShardId shard) {
+    var restore = entry.restore();
+    if (restore == null || restore.missing().isEmpty()) {
+      return Optional.empty();
+    }
+    var shards =
+        entry
+            .keyOf(shard)
+            .flatMap(entry::key)
+            .map(ShardKeyEntry::shards)
+            .orElse(List.of(shard.value()));
+    return shards.stream().anyMatch(restore.missing()::contains)
+        ? describeMissing(entry).map(Rejection.ShardUnavailable::new)
+        : Optional.empty();
+  }
+
+  /** Returns the shards that wait for a snapshot, without those of deleted keys. */
+  public static List<Integer> missing(CollectionEntry entry) {
+    var restore = entry.restore();
+    return restore == null
+        ? List.of()
+        : restore.missing().stream().filter(entry.shards()::containsKey).toList();
+  }
+
+  /** Names the {@linkplain #missing missing shards} and the remedy, if there are any. */
+  public static Optional<String> describeMissing(CollectionEntry entry) {
+    return Optional.of(missing(entry))
+        .filter(shards -> !shards.isEmpty())
+        .map(shards ->
+            "collection %s lacks shards %s; restore snapshots that have them, such as those of the other peers, or give up their points with 'sampo restore --abort %1$s'"
+                .formatted(entry.name(), shards));
   }
 
   private static Rejection unfilled(String subject, RestoreEntry restore) {
@@ -122,14 +159,15 @@ public final class RestoreRules {
                 incomplete,
                 null,
                 failed.map(RestoreEntry::newShards).orElse(List.of()),
-                created)));
+                created,
+                missing(entry))));
     var previous = start.previous();
     if (previous != null) {
       var finished = current(state, previous);
       if (finished.isEmpty()) {
         return CatalogCommandDecision.accept(false);
       }
-      events.add(changed(index + 1, finished.get(), previous.next(), null));
+      events.add(changed(index + 1, finished.get(), previous.next(), null, previous.missing()));
     }
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
@@ -171,7 +209,9 @@ public final class RestoreRules {
       }
       isolate(state, entry, installation, events);
     }
-    events.add(changed(TransferRules.next(state, events), entry, next, advance.error()));
+    events.add(
+        changed(
+            TransferRules.next(state, events), entry, next, advance.error(), advance.missing()));
     if (next.stage() == RestoreStage.FINISHED) {
       restore.fork().ifPresent(fork -> ForkRules.addUnfilledKeys(state, entry, fork, events));
     }
@@ -198,14 +238,14 @@ public final class RestoreRules {
             ReplicaState.ACTIVE));
   }
 
-  /** Ends a running restore, or accepts the collection as a failed one has left it. */
+  /** Ends a running restore, or accepts the collection as a failed or partial one has left it. */
   static CatalogCommandDecision abort(CatalogState state, CatalogCommand.AbortRestore abort) {
     var entry = state.collection(abort.collection()).orElse(null);
     if (entry == null) {
       return TransferRules.gone();
     }
     var restore = entry.restore();
-    if (restore == null || !restore.needsAttention()) {
+    if (restore == null || unfinished(entry).isEmpty()) {
       return CatalogCommandDecision.accept(false);
     }
     var stage =
@@ -221,7 +261,12 @@ public final class RestoreRules {
                 .formatted(restore.fork().isPresent() ? "creation" : "restore", entry.name()));
     return CatalogCommandDecision.accept(
         true,
-        changed(state.index() + 1, entry, restore.step().at(stage, restore.step().done()), error));
+        changed(
+            state.index() + 1,
+            entry,
+            restore.step().at(stage, restore.step().done()),
+            error,
+            restore.needsAttention() ? null : List.of()));
   }
 
   /** Deletes a named vector, unless a restore that may still write its values is running. */
@@ -249,6 +294,10 @@ public final class RestoreRules {
           .isPresent()) {
         return CatalogCommandDecision.reject(busy(entry.orElseThrow()));
       }
+      var missing = entry.filter(_ -> reshards(event)).flatMap(RestoreRules::describeMissing);
+      if (missing.isPresent()) {
+        return CatalogCommandDecision.reject(new Rejection.Precondition(missing.get()));
+      }
     }
     return decision;
   }
@@ -270,6 +319,10 @@ public final class RestoreRules {
       return restore.installs(new ShardId(transfer.shard()))
           || restore.installs(new ShardId(transfer.target()));
     }
+    return reshards(event);
+  }
+
+  private static boolean reshards(CatalogEvent event) {
     return event instanceof CatalogEvent.ReshardingStarted
         || event instanceof CatalogEvent.MultiShardReshardingStarted;
   }
@@ -284,9 +337,15 @@ public final class RestoreRules {
 
   /**
    * Returns the event for a step. One that only reports an error does not fence the current step.
+   *
+   * @param missing {@code null} if the same shards are missing as before
    */
   private static CatalogEvent changed(
-      long index, CollectionEntry entry, RestoreEntry.Step next, @Nullable Rejection error) {
+      long index,
+      CollectionEntry entry,
+      RestoreEntry.Step next,
+      @Nullable Rejection error,
+      @Nullable List<Integer> missing) {
     var now = Objects.requireNonNull(entry.restore());
     boolean incomplete =
         switch (next.stage()) {
@@ -307,6 +366,7 @@ public final class RestoreRules {
             incomplete,
             error,
             now.newShards(),
-            now.keepsClosed()));
+            now.keepsClosed(),
+            Objects.requireNonNullElse(missing, now.missing())));
   }
 }

@@ -101,7 +101,7 @@ class ForkRulesTest {
     return after(
         state,
         new CatalogCommand.AdvanceRestore(
-            FORK_ID, restore.since(), restore.step().at(stage, 1), null, failed));
+            FORK_ID, restore.since(), restore.step().at(stage, 1), null, failed, null));
   }
 
   private static String error(CatalogState state, CatalogCommand command) {

@@ -49,6 +49,29 @@ class RestoreRulesTest {
   }
 
   @Test
+  void missingShardsOutlastOtherRestoresAndPreventAResharding() {
+    var restoring = after(IDLE, start(COPYING));
+    var partial =
+        after(
+            restoring,
+            new CatalogCommand.AdvanceRestore(
+                COLLECTION_ID,
+                running(restoring).since(),
+                COPYING.at(RestoreStage.FINISHED, 2),
+                null,
+                Map.of(),
+                List.of(1)));
+    var abort = new CatalogCommand.AbortRestore(COLLECTION_ID);
+
+    assertThat(RestoreRules.unfilled(entry(partial), SHARD)).isEmpty();
+    assertThat(RestoreRules.unfilled(entry(partial), new ShardId(1))).isPresent();
+    assertThat(error(partial, CatalogFixtures.resize(2, 3))).contains("lacks shards [1]");
+    assertThat(RestoreRules.missing(entry(after(after(partial, start(COPYING)), abort))))
+        .containsExactly(1);
+    assertThat(RestoreRules.missing(entry(after(partial, abort)))).isEmpty();
+  }
+
+  @Test
   void rejectsTheDeletionOfAVectorUntilTheRestoreEnds() {
     var vector = new NewVector.Dense(1, Distance.DOT, false, null);
     var name = entry(IDLE).name();

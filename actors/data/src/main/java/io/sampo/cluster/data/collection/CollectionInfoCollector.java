@@ -167,7 +167,10 @@ public record CollectionInfoCollector(
   }
 
   static CollectionInfo sum(CollectionEntry entry, List<ReplicaStatusAndCounts> shards) {
-    var status = RestoreRules.unfilled(entry).isPresent() ? Status.YELLOW : Status.GREEN;
+    var status =
+        RestoreRules.unfilled(entry).isPresent() || !RestoreRules.missing(entry).isEmpty()
+            ? Status.YELLOW
+            : Status.GREEN;
     String error = null;
     long points = 0;
     long indexed = 0;

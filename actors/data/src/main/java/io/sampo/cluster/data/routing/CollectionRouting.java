@@ -117,7 +117,8 @@ public final class CollectionRouting {
     if (!entry.hasShard(shard)) {
       throw new IllegalArgumentException("no shard " + shard + " in " + entry.name());
     }
-    return routers.apply(entry.replica(shard));
+    var router = routers.apply(entry.replica(shard));
+    return RestoreRules.unfilled(entry, shard).map(router::closed).orElse(router);
   }
 
   /** Returns the shard that owns a point; {@code key} is {@code null} with automatic sharding. */

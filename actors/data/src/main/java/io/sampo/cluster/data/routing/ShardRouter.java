@@ -115,6 +115,7 @@ public final class ShardRouter {
   private final Dependencies dependencies;
   private final ReplicaSelector selector;
   private final HungDiskTimeout hungDisk;
+  private @Nullable Rejection closure;
 
   public ShardRouter(ReplicaId id, Dependencies dependencies) {
     this(id, dependencies, peer -> dependencies.others().view(peer, id));
@@ -131,6 +132,13 @@ public final class ShardRouter {
   /** Returns a router with its own latencies, which reads {@code view} in place of other peers. */
   public ShardRouter redirectedTo(ShardReader view) {
     return new ShardRouter(id, dependencies, _ -> view);
+  }
+
+  /** Returns a router that answers the reads and writes of clients with an error. */
+  ShardRouter closed(Rejection error) {
+    var router = new ShardRouter(id, dependencies);
+    router.closure = error;
+    return router;
   }
 
   /** Returns a view for reading the shard from any one replica. Fails if none serves reads. */
@@ -244,6 +252,9 @@ public final class ShardRouter {
   }
 
   private ShardReader clientView(ReadOptions options, Supplier<ShardReader> required) {
+    if (closure != null && options.missing() != null) {
+      return BestEffortShardReader.skip(id.shard(), options.missing());
+    }
     requireInService();
     if (options.local() != null) {
       return localView();
@@ -261,7 +272,7 @@ public final class ShardRouter {
   }
 
   private void requireInService() {
-    var error = dependencies.outOfService();
+    var error = closure == null ? dependencies.outOfService() : Optional.of(closure);
     if (error.isPresent()) {
       throw new RejectedException(error.get());
     }
@@ -432,8 +443,11 @@ public final class ShardRouter {
             .orElse(WriteVisibilityWatermark.ALL));
   }
 
-  /** Fails if the catalog shows that {@code sampo_min_in_sync} would reject a write. */
+  /** Fails if the shard is closed, or {@code sampo_min_in_sync} would reject a write. */
   public void checkMinInSync() {
+    if (closure != null) {
+      throw new RejectedException(closure);
+    }
     var set = dependencies.sets().of(id);
     if (!ReplicaRoutingAndConsistencyRules.hasMinInSync(set, _ -> true)) {
       dependencies.lacksReplicas().accept(id);
