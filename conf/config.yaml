@@ -168,6 +168,9 @@ storage:
       # If unset, `AWS_ENDPOINT_URL_S3`, then `AWS_ENDPOINT`, then `AWS_ENDPOINT_URL`, then Amazon's
       # endpoint for the region.
       endpoint_url: null
+      # Whether `endpoint_url` is the URL of the bucket itself, such as `https://BUCKET.HOST`. If
+      # unset, `AWS_VIRTUAL_HOSTED_STYLE_REQUEST`, then false.
+      endpoint_has_bucket: null
     gcs_config:
       # Name of the bucket. Required for `gcs`. If unset, `GOOGLE_BUCKET`, then
       # `GOOGLE_BUCKET_NAME`.

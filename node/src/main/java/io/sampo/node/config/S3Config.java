@@ -1,5 +1,6 @@
 package io.sampo.node.config;
 
+import static io.sampo.runtime.settings.ConfigType.FLAG;
 import static io.sampo.runtime.settings.ConfigType.TEXT;
 
 import io.sampo.cluster.backup.store.S3BucketSettings;
@@ -27,12 +28,15 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
   private static final ConfigKey<Optional<String>> SECRET_KEY = KEYS.secret(SECTION + "secret_key");
   private static final ConfigKey<Optional<String>> ENDPOINT_URL =
       KEYS.optional(SECTION + "endpoint_url", TEXT);
+  private static final ConfigKey<Optional<Boolean>> HAS_BUCKET =
+      KEYS.optional(SECTION + "endpoint_has_bucket", FLAG);
 
   private static final String DEFAULT_REGION = "us-east-1";
   private static final String TOKEN_FILE = "AWS_WEB_IDENTITY_TOKEN_FILE";
   private static final String ROLE = "AWS_ROLE_ARN";
   private static final String STS_ENDPOINT = "AWS_ENDPOINT_URL_STS";
   private static final String METADATA_ENDPOINT = "AWS_EC2_METADATA_SERVICE_ENDPOINT";
+  private static final String VIRTUAL_HOST = "AWS_VIRTUAL_HOSTED_STYLE_REQUEST";
   private static final String ENCRYPTION = "AWS_SERVER_SIDE_ENCRYPTION";
   private static final String KMS_KEY = "AWS_SSE_KMS_KEY_ID";
   private static final String BUCKET_KEY = "AWS_SSE_BUCKET_KEY_ENABLED";
@@ -66,6 +70,10 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
     faults.addAll(urlFaults(ENDPOINT_URL));
     faults.addAll(unsupported("AWS"));
     encryptionFault().map(ConfigError::new).ifPresent(faults::add);
+    faults.addAll(
+        refused(
+            name -> List.of(BUCKET_KEY, VIRTUAL_HOST).contains(name) && flag(name).isEmpty(),
+            "must be true or false"));
     var used = ALGORITHMS.getOrDefault(variable(ENCRYPTION).orElse(""), List.of());
     faults.addAll(
         refused(
@@ -86,9 +94,7 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
         && !variable(CUSTOMER_KEY).orElse("").matches("[A-Za-z0-9+/]{43}=")) {
       return Optional.of(ENCRYPTION + "=sse-c needs 32 bytes in Base64 as " + CUSTOMER_KEY);
     }
-    return variable(BUCKET_KEY)
-        .filter(_ -> flag(BUCKET_KEY).isEmpty())
-        .map(_ -> BUCKET_KEY + " must be true or false");
+    return Optional.empty();
   }
 
   private S3Encryption encryption() {
@@ -109,6 +115,7 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
         value(REGION).orElse(DEFAULT_REGION),
         credentials(),
         value(ENDPOINT_URL).flatMap(BucketConfig::toUrl),
+        from.get(HAS_BUCKET).or(() -> flag(VIRTUAL_HOST)).orElse(false),
         encryption());
   }
 

@@ -111,6 +111,7 @@ class ConfigLoaderTest {
                 "us-east-1",
                 new S3Credentials.Keys("who", "4242424242", Optional.empty()),
                 Optional.of(URI.create("http://minio:9000")),
+                false,
                 S3Encryption.DEFAULT));
     assertThat(settings.toString()).contains("s3://b").doesNotContain("4242424242");
   }

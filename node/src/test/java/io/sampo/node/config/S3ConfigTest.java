@@ -53,6 +53,7 @@ class S3ConfigTest {
                 "eu-west-1",
                 new S3Credentials.Keys("temporary", "secret", Optional.of("token")),
                 Optional.of(URI.create("http://minio_1:9000")),
+                false,
                 S3Encryption.DEFAULT));
 
     environment.put("AWS_REGION", "eu-north-1");
@@ -68,6 +69,18 @@ class S3ConfigTest {
     assertThat(settings.region()).isEqualTo("us-west-2");
     assertThat(settings.credentials())
         .isEqualTo(new S3Credentials.Keys("permanent", "secret", Optional.empty()));
+  }
+
+  @Test
+  void qdrantsVariableOrASettingSaysThatTheEndpointHasTheBucket() {
+    environment.put("AWS_VIRTUAL_HOSTED_STYLE_REQUEST", "perhaps");
+    assertThat(bucket().faults()).singleElement().asString().contains("must be true or false");
+
+    environment.put("AWS_VIRTUAL_HOSTED_STYLE_REQUEST", "1");
+    assertThat(bucket().settings().endpointHasBucket()).isTrue();
+
+    environment.put(S3 + "ENDPOINT_HAS_BUCKET", "false");
+    assertThat(bucket().settings().endpointHasBucket()).isFalse();
   }
 
   @Test

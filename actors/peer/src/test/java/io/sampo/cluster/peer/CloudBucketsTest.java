@@ -21,7 +21,9 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Runs two peers on the emulators of Google Cloud Storage and Azure Blob Storage. */
+/**
+ * Runs two peers on SeaweedFS, and on the emulators of Google Cloud Storage and Azure Blob Storage.
+ */
 class CloudBucketsTest extends ArchiveFixture {
   private static final SnapshotScope C = new SnapshotScope.OfCollection("c");
 

@@ -8,6 +8,7 @@ import software.amazon.awssdk.http.ExecutableHttpRequest;
 import software.amazon.awssdk.http.HttpExecuteRequest;
 import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 
 /** Adapts an {@link HttpConnector} to the AWS SDK. */
@@ -36,6 +37,16 @@ final class AwsHttpClients {
     });
   }
 
+  /**
+   * With {@code Expect: 100-continue}, the JDK drops the body of an early error, and so its code.
+   * Without it, a server that stops reading looks like a broken connection. So only a retry has it.
+   */
+  private static SdkHttpRequest expectOnlyInRetries(SdkHttpRequest request) {
+    boolean isFirst =
+        request.firstMatchingHeader("amz-sdk-request").orElse("").startsWith("attempt=1;");
+    return isFirst ? request.copy(plain -> plain.removeHeader("Expect")) : request;
+  }
+
   /** Sends each request that has a body under an {@link UploadWatchdog}. */
   private record WatchedClient(SdkHttpClient client, Duration timeout) implements SdkHttpClient {
     @Override
@@ -48,7 +59,7 @@ final class AwsHttpClients {
       var upload =
           client.prepareRequest(
               HttpExecuteRequest.builder()
-                  .request(request.httpRequest())
+                  .request(expectOnlyInRetries(request.httpRequest()))
                   .contentStreamProvider(() -> watchdog.watch(body.get().newStream()))
                   .build());
       return new ExecutableHttpRequest() {

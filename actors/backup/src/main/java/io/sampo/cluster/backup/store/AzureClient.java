@@ -14,6 +14,7 @@ import com.azure.storage.blob.models.BlobItem;
 import com.azure.storage.blob.models.BlobProperties;
 import com.azure.storage.blob.models.BlobRequestConditions;
 import com.azure.storage.blob.models.BlobStorageException;
+import com.azure.storage.blob.models.DeleteSnapshotsOptionType;
 import com.azure.storage.blob.models.ListBlobsOptions;
 import com.azure.storage.blob.options.BlockBlobSimpleUploadOptions;
 import com.azure.storage.blob.options.BlockBlobStageBlockOptions;
@@ -197,21 +198,22 @@ final class AzureClient implements BucketClient {
     }
   }
 
+  /** Azure deletes a blob only together with its own snapshots. */
   @Override
   public void delete(String key) throws IOException {
-    sendUnless("BlobNotFound", key, () -> deleteBlob(key));
+    sendUnless("BlobNotFound", key, () -> deleteBlob(key, DeleteSnapshotsOptionType.INCLUDE));
   }
 
   @Override
   public void deleteEmptyFolder(String key) throws IOException {
     if (properties(key).filter(AzureClient::isFolder).isPresent()) {
       var harmless = "BlobNotFound|DirectoryIsNotEmpty|OperationNotSupportedOnDirectory";
-      sendUnless(harmless, key, () -> deleteBlob(key));
+      sendUnless(harmless, key, () -> deleteBlob(key, null));
     }
   }
 
-  private Object deleteBlob(String key) {
-    return blob(key).deleteWithResponse(null, null, null, Context.NONE);
+  private Object deleteBlob(String key, @Nullable DeleteSnapshotsOptionType snapshots) {
+    return blob(key).deleteWithResponse(snapshots, null, null, Context.NONE);
   }
 
   private BlockBlobClient blob(String key) {

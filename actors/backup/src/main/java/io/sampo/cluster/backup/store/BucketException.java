@@ -26,6 +26,11 @@ final class BucketException extends IOException {
         status, isTransient(status), "answers with status " + status + ": " + reason + hint);
   }
 
+  /** Returns the error of a conditional write that met another, and may be repeated as it is. */
+  static BucketException ofConcurrentWrite() {
+    return new BucketException(409, true, "answers with status 409: another write is in progress");
+  }
+
   /** Returns an error that only a change of the settings can remedy. */
   static BucketException ofSettings(String reason) {
     return new BucketException(NOT_SENT, false, "cannot be reached: " + reason);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -147,7 +147,7 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
     try {
       var parts = send(key, file, sizeBytes, upload, retrier);
       retrier.run(() ->
-          call(() ->
+          callInUpload(() ->
               client.completeMultipartUpload(request ->
                   request
                       .bucket(settings.bucket())
@@ -172,7 +172,7 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
       var content = UploadContent.of(file, at, Math.min(most, size - at));
       var sent =
           retrier.call(() ->
-              call(() ->
+              callInUpload(() ->
                   client.uploadPart(
                       request ->
                           request
@@ -215,13 +215,14 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
     call(() -> putObject(key, content, null));
   }
 
-  private boolean putIfMatch(String key, UploadContent content, String tag) {
+  private boolean putIfMatch(String key, UploadContent content, String tag) throws BucketException {
     try {
       putObject(key, content, tag);
       return true;
     } catch (S3Exception e) {
       return switch (e.statusCode()) {
-        case 400, 404, 409, 412, 501 -> false;
+        case 400, 404, 412, 501 -> false;
+        case 409 -> throw BucketException.ofConcurrentWrite();
         default -> throw e;
       };
     }
@@ -299,15 +300,24 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
     return key.substring(settings.prefix().length());
   }
 
-  private <T> T call(Supplier<T> request) throws BucketException {
-    try {
-      return request.get();
-    } catch (S3Exception e) {
-      var details = e.awsErrorDetails();
-      if ("NoSuchUpload".equals(details.errorCode())) {
-        throw new LostUploadException(
-            BucketException.ofResponse(e.statusCode(), details.errorCode()));
+  /** An early error may lack its code, so any status 404 means that the upload is lost. */
+  private <T> T callInUpload(BucketRetrier.Attempt<T> request) throws IOException {
+    return call(() -> {
+      try {
+        return request.send();
+      } catch (S3Exception e) {
+        if (isMissingKey(e) || "NoSuchUpload".equals(e.awsErrorDetails().errorCode())) {
+          throw new LostUploadException(BucketException.ofResponse(e.statusCode(), "NoSuchUpload"));
+        }
+        throw e;
       }
+    });
+  }
+
+  private <T> T call(BucketRetrier.Attempt<T> request) throws IOException {
+    try {
+      return request.send();
+    } catch (S3Exception e) {
       throw failed(e);
     } catch (SdkException e) {
       if (e.getCause() instanceof BucketException login) {
@@ -318,9 +328,13 @@ record S3BucketClient(S3BucketSettings settings, S3Client client) implements Buc
   }
 
   private RejectedException failed(S3Exception error) {
-    return failed(
-        "%s answers with status %d: %s"
-            .formatted(settings, error.statusCode(), error.awsErrorDetails().errorMessage()));
+    var details = error.awsErrorDetails();
+    var reason =
+        Stream.of(details.errorCode(), details.errorMessage())
+            .filter(Objects::nonNull)
+            .reduce((code, message) -> code + ": " + message)
+            .orElse("no reason is given");
+    return failed("%s answers with status %d: %s".formatted(settings, error.statusCode(), reason));
   }
 
   private static RejectedException failed(String reason) {

@@ -12,6 +12,8 @@ import java.util.function.Consumer;
  *
  * @param prefix key prefix of all objects; empty or ending in a slash
  * @param endpoint the service URL; empty means Amazon's endpoint for the region
+ * @param endpointHasBucket true if {@code endpoint} is the URL of the bucket itself, as for a
+ *     service that takes the bucket only from the host name
  */
 public record S3BucketSettings(
     String bucket,
@@ -19,6 +21,7 @@ public record S3BucketSettings(
     String region,
     S3Credentials credentials,
     Optional<URI> endpoint,
+    boolean endpointHasBucket,
     S3Encryption encryption)
     implements BucketSettings {
   public S3BucketSettings {

@@ -12,12 +12,14 @@ import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.interceptor.Context;
 import software.amazon.awssdk.core.interceptor.ExecutionAttributes;
 import software.amazon.awssdk.core.interceptor.ExecutionInterceptor;
+import software.amazon.awssdk.endpoints.EndpointUrl;
 import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.retries.api.RetryStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.endpoints.S3EndpointProvider;
 
 /** Configures the S3 client: credentials, endpoint, timeouts and retries. */
 final class S3ClientFactory {
@@ -45,7 +47,9 @@ final class S3ClientFactory {
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .overrideConfiguration(config -> config.retryStrategy(retries(firstBackoff)))
             .httpClient(AwsHttpClients.create(connector, IDLE_TIMEOUT));
-    settings.endpoint().ifPresent(endpoint -> sendTo(endpoint, client));
+    settings
+        .endpoint()
+        .ifPresent(endpoint -> sendTo(endpoint, settings.endpointHasBucket(), client));
     return client.build();
   }
 
@@ -69,21 +73,27 @@ final class S3ClientFactory {
         .build();
   }
 
-  private static void sendTo(URI endpoint, S3ClientBuilder client) {
-    client.forcePathStyle(true);
-    if (endpoint.getHost() != null) {
-      client.endpointOverride(endpoint);
-      return;
+  private static void sendTo(URI endpoint, boolean hasBucket, S3ClientBuilder client) {
+    var url = endpoint.getHost() != null ? endpoint : withPlaceholderHost(endpoint, client);
+    client.forcePathStyle(true).endpointOverride(url);
+    if (hasBucket) {
+      // The SDK's rules always add the bucket, but also say how to sign.
+      var rules = S3EndpointProvider.defaultProvider();
+      client.endpointProvider(request ->
+          rules
+              .resolveEndpoint(request)
+              .thenApply(found -> found.toBuilder().endpointUrl(EndpointUrl.fromUri(url)).build()));
     }
-    // The SDK cannot parse an endpoint whose host name has an underscore. Configure a placeholder
-    // endpoint, and set the real host on each request.
+  }
+
+  /** The SDK cannot parse a host name with an underscore, so each request sets the real one. */
+  private static URI withPlaceholderHost(URI endpoint, S3ClientBuilder client) {
     int port = LenientUrlParser.port(endpoint);
     var placeholder = "://localhost" + (port < 0 ? "" : ":" + port) + endpoint.getRawPath();
     var host = new HostOverride(LenientUrlParser.host(endpoint));
-    client
-        .endpointOverride(URI.create(endpoint.getScheme() + placeholder))
-        .overrideConfiguration(
-            client.overrideConfiguration().toBuilder().addExecutionInterceptor(host).build());
+    client.overrideConfiguration(
+        client.overrideConfiguration().toBuilder().addExecutionInterceptor(host).build());
+    return URI.create(endpoint.getScheme() + placeholder);
   }
 
   /** Replaces the request's host name before the request is signed. */

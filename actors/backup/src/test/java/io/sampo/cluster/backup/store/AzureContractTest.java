@@ -107,6 +107,17 @@ class AzureContractTest extends BucketContract {
   }
 
   @Test
+  void aBlobIsDeletedAlthoughAzureHasASnapshotOfIt() {
+    var kept = open(settings("127.0.0.1", "backups", "kept"));
+    kept.write("c/a", bytes("1"));
+    server.container().getBlobClient("kept/c/a").createSnapshot();
+
+    assertThat(kept.tryRemove("c/a")).isEqualTo(Removal.DONE);
+
+    assertThat(kept.list("c")).isEmpty();
+  }
+
+  @Test
   void anUploadSurvivesTheCommitOfTheSameFileByAnotherPeer() throws IOException {
     var content = random((16 << 20) + 1);
     var file = Files.write(folder.resolve("file"), content);

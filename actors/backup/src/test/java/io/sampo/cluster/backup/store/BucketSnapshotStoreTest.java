@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
 import com.sun.net.httpserver.HttpHandler;
-import io.sampo.cluster.backup.store.BucketEmulator.Cloud;
 import io.sampo.cluster.backup.store.SnapshotStore.Removal;
 import io.sampo.cluster.backup.store.SnapshotStore.StoredFile;
 import io.sampo.runtime.http.HttpConnector;
@@ -36,6 +35,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(LoopbackOnly.class)
 @Timeout(60)
 class BucketSnapshotStoreTest {
+  enum Cloud {
+    GCS,
+    AZURE
+  }
+
   private static final byte[] CONTENT = "abc".getBytes(UTF_8);
   private static final String CONTENT_MD5 = "kAFQmDzST7DWlj99KOF/cg==";
   private static final int PART = 16 << 20;

@@ -29,6 +29,7 @@ class S3ContractTest extends BucketContract {
         valid.region(),
         valid.credentials(),
         valid.endpoint(),
+        false,
         S3Encryption.DEFAULT);
   }
 

@@ -90,7 +90,8 @@ class S3EncryptionTest {
 
   private static SnapshotStore store(ScriptedServer server, S3Encryption encryption) {
     var keys = new S3Credentials.Keys("key", "secret", Optional.empty());
-    return new S3BucketSettings("b", "", "us-east-1", keys, Optional.of(server.url()), encryption)
+    return new S3BucketSettings(
+            "b", "", "us-east-1", keys, Optional.of(server.url()), false, encryption)
         .open(HttpConnector.DEFAULT, Duration.ofNanos(1), _ -> {});
   }
 }

@@ -77,6 +77,7 @@ class S3RoleTest {
                   "us-east-1",
                   credentials,
                   Optional.of(bucket.url()),
+                  false,
                   S3Encryption.DEFAULT)
               .open(HttpConnector.DEFAULT, S3ClientFactory.FIRST_BACKOFF, _ -> {});
       while (Collections.frequency(bucket.headers("X-Amz-Security-Token"), "role-token") < 2) {

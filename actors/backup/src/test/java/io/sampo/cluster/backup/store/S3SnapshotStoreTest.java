@@ -51,6 +51,10 @@ class S3SnapshotStoreTest {
 
   private static SnapshotStore store(ScriptedServer server, HttpConnector connector) {
     var endpoint = URI.create("http://" + LoopbackNames.WITH_UNDERSCORE + ":" + server.port());
+    return store(endpoint, false, connector);
+  }
+
+  private static SnapshotStore store(URI endpoint, boolean hasBucket, HttpConnector connector) {
     var settings =
         new S3BucketSettings(
             "b",
@@ -58,6 +62,7 @@ class S3SnapshotStoreTest {
             "us-east-1",
             new S3Credentials.Keys("key", "secret", Optional.of("token")),
             Optional.of(endpoint),
+            hasBucket,
             S3Encryption.DEFAULT);
     return settings.open(connector, Duration.ofNanos(1), _ -> {});
   }
@@ -74,10 +79,11 @@ class S3SnapshotStoreTest {
     }
   }
 
-  @Test
-  void aLostUploadStartsAgain() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLostUploadStartsAgain(boolean hasCode) throws IOException {
     var started = reply(200, "<Result><UploadId>u</UploadId></Result>");
-    var lost = reply(404, error("NoSuchUpload"));
+    var lost = reply(404, hasCode ? error("NoSuchUpload") : "");
     try (var server = new ScriptedServer(started, lost, lost, started, reply(200, "<Result/>"))) {
       store(server).add(Files.write(folder.resolve("file"), new byte[(16 << 20) + 1]), "a");
 
@@ -244,6 +250,50 @@ class S3SnapshotStoreTest {
       assertThat(store(server).replace(SEEN, CONTENT)).isTrue();
       assertThat(server.headers("If-Match")).containsExactly("v1", "null", "null");
       assertThat(server.headers("Content-MD5").getLast()).isNotEqualTo("null");
+    }
+  }
+
+  @Test
+  void aWriteThatMeetsAnotherKeepsItsCondition() throws IOException {
+    var conflict = reply(409, error("ConditionalRequestConflict"));
+    var changed = reply(200, "", "ETag", "v2", "Content-Length", "3");
+    try (var server = new ScriptedServer(conflict, reply(412, ""), changed)) {
+      assertThat(store(server).replace(SEEN, CONTENT)).isFalse();
+      assertThat(server.headers("If-Match")).containsExactly("v1", "v1", "null");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', false, /b/b/a%20z, /b",
+    "/s3/, false, /s3/b/b/a%20z, /s3/b",
+    "'', true, /b/a%20z, /",
+    "/, true, /b/a%20z, /",
+    "/b, true, /b/b/a%20z, /b"
+  })
+  void thePathNamesTheBucketUnlessTheEndpointDoes(
+      String base, boolean hasBucket, String object, String listing) throws IOException {
+    try (var server = new ScriptedServer(reply(200, ""), reply(200, "<ListBucketResult/>"))) {
+      var store = store(URI.create(server.url() + base), hasBucket, HttpConnector.DEFAULT);
+
+      store.write("b/a z", CONTENT);
+      assertThat(store.list("b")).isEmpty();
+
+      assertThat(server.requests())
+          .map(request -> request.target().getRawPath())
+          .containsExactly(object, listing);
+    }
+  }
+
+  @Test
+  void aRejectedUploadIsReportedWithItsCode() throws IOException {
+    var denied = reply(403, "<Error><Code>QuotaExceeded</Code></Error>");
+    try (var server = new ScriptedServer(denied, SLOW_DOWN, reply(403, ""))) {
+      assertThatThrownBy(() -> store(server).write("a", new byte[2 << 20]))
+          .hasMessageEndingWith("403: QuotaExceeded");
+      assertThatThrownBy(() -> store(server).write("a", new byte[2 << 20]))
+          .hasMessageEndingWith("403: no reason is given");
+      assertThat(server.headers("Expect")).containsExactly("null", "null", "100-continue");
     }
   }
 }

@@ -141,6 +141,7 @@ public final class TestBucket implements AutoCloseable {
         "us-east-1",
         new S3Credentials.Keys("key", secret, Optional.empty()),
         Optional.of(URI.create("http://" + host + ":" + server.getPort())),
+        false,
         S3Encryption.DEFAULT);
   }
 
