@@ -10,13 +10,19 @@ import io.sampo.junit.SampoPeer;
 import io.sampo.junit.WithSampo;
 import io.sampo.junit.process.ServerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Disabled;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +68,52 @@ class LifecycleTest {
     }
   }
 
+  @WithSampo(scope = Sampo.Scope.CLASS)
+  @TestMethodOrder(MethodOrderer.MethodName.class)
+  static class Constructed {
+    Constructed(Sampo sampo) {
+      assertThat(collections(sampo.peer(0))).isEmpty();
+      createCollection(sampo.peer(0), "outer");
+    }
+
+    @Test
+    @Disabled("JUnit constructs its instance anyway, which must not affect the next test")
+    void isSkipped() {}
+
+    @RepeatedTest(2)
+    void seesItsOwnSetup(Sampo sampo) {
+      assertThat(collections(sampo.peer(0))).containsExactly("outer");
+    }
+
+    @Nested
+    class Inner {
+      Inner(Sampo sampo) {
+        createCollection(sampo.peer(0), "inner");
+      }
+
+      @RepeatedTest(2)
+      void seesBothSetups(Sampo sampo) {
+        assertThat(collections(sampo.peer(0))).containsExactlyInAnyOrder("outer", "inner");
+      }
+    }
+  }
+
+  @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+  static class ConstructedOnce {
+    @RegisterExtension
+    static final Sampo SAMPO =
+        Sampo.node().withScope(Sampo.Scope.CLASS).withReset(Sampo.Reset.EACH_CLASS);
+
+    ConstructedOnce() {
+      createCollection(SAMPO.peer(0), "birds");
+    }
+
+    @RepeatedTest(2)
+    void seesTheSetup() {
+      assertThat(collections(SAMPO.peer(0))).containsExactly("birds");
+    }
+  }
+
   /** Pauses its server, says so, and waits to be killed. */
   static final class Victim {
     public static void main(String[] arguments) throws IOException {
@@ -91,6 +143,12 @@ class LifecycleTest {
   }
 
   @Test
+  void aTestSeesWhatItsConstructorsHaveStored() {
+    Jvms.runTests(Constructed.class);
+    Jvms.runTests(ConstructedOnce.class);
+  }
+
+  @Test
   void aFailedStartShowsTheLog() {
     var sampo = Sampo.node().withSetting("service.max_request_size_mb", "plenty");
 
@@ -109,9 +167,12 @@ class LifecycleTest {
   }
 
   @Test
-  void aKilledJvmLeavesNeitherAPausedServerNorItsFiles(@TempDir Path temporary) throws IOException {
+  void aKilledJvmLeavesNeitherAPausedServerNorItsFiles(@TempDir Path temporary, @TempDir Path home)
+      throws IOException {
     var builder = Jvms.prepare(Victim.class, "-Djava.io.tmpdir=" + temporary);
     builder.environment().put("QDRANT__SERVICE__MAX_REQUEST_SIZE_MB", "meant for another server");
+    var startup = Files.writeString(home.resolve("startup"), "exit 1");
+    builder.environment().put("BASH_ENV", startup.toString());
     var jvm = builder.redirectErrorStream(true).start();
     var children = new ArrayList<ProcessHandle>();
     try (var output = jvm.inputReader()) {

@@ -1,5 +1,6 @@
 package io.sampo.junit;
 
+import java.lang.reflect.Constructor;
 import java.net.URI;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +13,8 @@ import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
  * A Sampo node or cluster for tests, in child processes that end with this JVM.
@@ -25,7 +28,11 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * @see WithSampo
  */
 public final class Sampo
-    implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
+    implements BeforeAllCallback,
+        BeforeEachCallback,
+        AfterEachCallback,
+        AfterAllCallback,
+        InvocationInterceptor {
   /** Which tests share the servers. */
   public enum Scope {
     /** All classes of this JVM that ask for the same options. This is the default. */
@@ -53,6 +60,9 @@ public final class Sampo
   private final Set<String> users = new HashSet<>();
 
   private @Nullable PeerGroup group;
+
+  /** The instance of a test class whose constructor has had the reset that comes next. */
+  private @Nullable Object prepared;
 
   private Sampo(ServerOptions options) {
     this.options = options;
@@ -159,6 +169,22 @@ public final class Sampo
     return group;
   }
 
+  /** Resets before a constructor instead of after it, which would erase what it has stored. */
+  @Override
+  public <T> T interceptTestClassConstructor(
+      Invocation<T> invocation,
+      ReflectiveInvocationContext<Constructor<T>> call,
+      ExtensionContext context)
+      throws Throwable {
+    // The first argument for a nested class is its outer instance.
+    resetUnlessPrepared(call.getArguments().isEmpty() ? null : call.getArguments().get(0), true);
+    var instance = invocation.proceed();
+    synchronized (this) {
+      prepared = instance;
+    }
+    return instance;
+  }
+
   @Override
   public void beforeAll(ExtensionContext context) {
     enter(context, false);
@@ -166,16 +192,25 @@ public final class Sampo
 
   @Override
   public void beforeEach(ExtensionContext context) {
-    enter(context, options.reset() == Reset.EACH_TEST);
+    enter(context, true);
   }
 
-  private synchronized void enter(ExtensionContext context, boolean resets) {
-    boolean isOutermost = users.isEmpty();
+  private synchronized void enter(ExtensionContext context, boolean isTest) {
+    resetUnlessPrepared(context.getTestInstance().orElse(null), isTest);
     users.add(context.getUniqueId());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // instances of a test class may be equal
+  private synchronized void resetUnlessPrepared(@Nullable Object instance, boolean isTest) {
+    boolean isDue =
+        users.isEmpty()
+            ? options.reset() != Reset.NEVER
+            : isTest && options.reset() == Reset.EACH_TEST;
     var started = group();
-    if (resets || (isOutermost && options.reset() != Reset.NEVER)) {
+    if (isDue && (instance == null || instance != prepared)) {
       started.reset();
     }
+    prepared = null;
   }
 
   @Override

@@ -12,7 +12,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -85,9 +84,7 @@ public abstract class ServerProcess implements AutoCloseable {
   /** Starts the server without waiting for readiness. */
   public void launch() {
     // The shell becomes the server only once it gets a line, which is sent when its guard runs.
-    var command = new ArrayList<>(List.of("bash", "-c", "read -r _ && exec \"$@\"", "sampo"));
-    command.addAll(command());
-    var builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true);
+    var builder = Shell.prepare("read -r _ && exec \"$@\"", command()).directory(folder.toFile());
     var environment = builder.environment();
     environment.keySet().removeIf(name -> !inherits(name));
     environment.put(variable("service.host"), HOST);

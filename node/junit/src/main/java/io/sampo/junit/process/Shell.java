@@ -6,10 +6,24 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
 
-/** Runs scripts in bash, which the server's launcher needs too. A script has one argument. */
+/** Runs scripts in bash, which the server's launcher needs too. */
 public final class Shell {
+  /** Matches variables that make bash run the user's code, or change how it and tar work. */
+  private static final Pattern STARTUP =
+      Pattern.compile("BASH_ENV|BASH_FUNC_.*|BASHOPTS|SHELLOPTS|POSIXLY_CORRECT|TAR_OPTIONS");
+
   private Shell() {}
+
+  /** Prepares a script. Without {@code --norc}, bash may read ~/.bashrc in an SSH session. */
+  static ProcessBuilder prepare(String script, List<String> arguments) {
+    var builder = new ProcessBuilder("bash", "--norc", "-c", script, "sampo");
+    builder.command().addAll(arguments);
+    builder.environment().keySet().removeIf(STARTUP.asMatchPredicate());
+    return builder.redirectErrorStream(true);
+  }
 
   /** Deletes a folder with all its files, if it exists. */
   public static void delete(Path folder) {
@@ -45,9 +59,8 @@ public final class Shell {
   }
 
   private static Process start(String script, Object argument) {
-    var builder = new ProcessBuilder("bash", "-c", script, "sampo", argument.toString());
     try {
-      return builder.redirectErrorStream(true).start();
+      return prepare(script, List.of(argument.toString())).start();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
