@@ -13,5 +13,6 @@ spec:
       {{- include "sampo.selector" . | nindent 6 }}
   endpoints:
     - port: metrics # only the headless Service has this port
+      honorLabels: true # or the target's label `endpoint` would replace that of the requests
       interval: {{ .Values.serviceMonitor.interval }}
 {{- end }}

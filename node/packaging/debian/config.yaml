@@ -6,6 +6,7 @@ service:
   api_key: null
 
 storage:
-  # A path outside /var/lib/sampo also needs ReadWritePaths= in `systemctl edit sampo`.
+  # A path outside /var/lib/sampo also needs ReadWritePaths= and RequiresMountsFor= in
+  # `systemctl edit sampo`.
   storage_path: /var/lib/sampo/storage
   snapshots_path: /var/lib/sampo/snapshots

@@ -71,6 +71,16 @@ class MetricsReferenceTest {
     }
   }
 
+  /** The Prometheus Operator sets all of these on a target, but only the last is the metric's. */
+  @Test
+  void theServiceMonitorKeepsTheLabelsOfMetricsAndTargets() throws IOException {
+    assertThat(MONITORING.resolve("../chart/templates/servicemonitor.yaml"))
+        .content()
+        .contains("honorLabels: true");
+    assertThat(find("[{,](job|instance|namespace|service|pod|container|endpoint)=", scrape))
+        .containsExactly("endpoint");
+  }
+
   @Test
   void everyAlertHasARunbookAndAUnitTest() throws IOException {
     assertThat(find("alert: (\\w+)", Files.readString(MONITORING.resolve("alerts.yaml"))))

@@ -308,6 +308,16 @@ class LauncherTest {
   }
 
   @Test
+  void aRelativePathWorksWithAnExportedCdPath() throws IOException {
+    Files.createSymbolicLink(
+        folder.resolve("bin"), SampoProcess.launcher().orElseThrow().getParent());
+
+    var run = LauncherRun.of(Path.of("bin/sampo"), folder, Map.of("CDPATH", ".:/usr"), "--version");
+
+    assertThat(run.exitCode()).as(run.output()).isZero();
+  }
+
+  @Test
   @Tag("extended")
   void memoryGivenByTheUserWins() throws IOException, InterruptedException {
     assertThat(flags(sharedServer()))
