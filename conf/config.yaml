@@ -234,6 +234,9 @@ storage:
   # Seconds within which deleted and overwritten data leave the segments and the WAL. Every segment
   # with such data is rewritten that often, and then enters the next backup whole.
   erase_deleted_within_sec: 604800
+  # Seconds for which a deleted collection or shard key can be restored, up to a quarter of
+  # erase_deleted_within_sec. Its files go earlier if the disk is low. 0 deletes them at once.
+  keep_deleted_sec: 86400
   # Seconds in which no fsync has finished, after which the disk counts as hung. Beside a healthy
   # majority, writes then stop waiting for this peer, and it is not ready.
   disk_stall_limit_sec: 7

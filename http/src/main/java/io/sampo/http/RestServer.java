@@ -12,6 +12,7 @@ import io.sampo.http.routes.ChangeRoutes;
 import io.sampo.http.routes.ClusterRoutes;
 import io.sampo.http.routes.CollectionRoutes;
 import io.sampo.http.routes.DashboardApiRoutes;
+import io.sampo.http.routes.DeletionRoutes;
 import io.sampo.http.routes.DiagnosticRoutes;
 import io.sampo.http.routes.HealthAndVersionRoutes;
 import io.sampo.http.routes.InferenceRoutes;
@@ -88,6 +89,7 @@ public final class RestServer {
     routes.addAll(SnapshotRoutes.of(api.snapshots()));
     routes.addAll(BackupRoutes.of(api.snapshots()));
     routes.addAll(RestoreRoutes.of(api.snapshots()));
+    routes.addAll(DeletionRoutes.of(api.deletions()));
     routes.addAll(ArchiveRoutes.of(api.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(api.upkeep()));
     routes.addAll(StandbyRoutes.of(api.standby()));

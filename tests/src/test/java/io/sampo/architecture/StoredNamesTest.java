@@ -54,6 +54,8 @@ class StoredNamesTest {
           "Arrivals",
           "ArrivalRequest",
           "Deletion",
+          "KeptDeletion",
+          "KeptDeletion.Definition",
           "PossibleLoss",
           "StoredBackupSchedule.Definition",
           "StoredBackupSchedule.LastRun",

@@ -46,6 +46,50 @@ final class Copies {
     return Route.CREATE_COLLECTION.at(target).patient().members("metadata", metadata);
   }
 
+  /** Deletes the collection, and restores it under its own name or a new one. */
+  static void undelete(Life life, Dice dice) {
+    life.shards.settle();
+    life.checkPoints();
+    var original =
+        new Original(
+            life.collection,
+            List.of(life.model),
+            life.shards.counts(),
+            life.shards.waitingTenant());
+    var target = dice.oneIn(2) ? life.collection : life.newName();
+    life.delete(life.collection);
+    long deletion = lastDeletion(life, "");
+    Restores.run(
+        life, target, Route.RESTORE_DELETED.at(deletion).parameter("as", target).patient());
+    life.client.insist(Route.PURGE_DELETED.at(deletion)).require(200);
+    goOnIn(life, target, original);
+  }
+
+  /** Deletes a shard key and restores it, which leaves the model as it was. */
+  static void undropKey(Life life, Dice dice) {
+    life.shards.settle();
+    for (var key : dice.some(life.model.keys, 1)) {
+      var drop =
+          Route.DELETE_KEY.at(life.collection).patient().members("shard_key", Keys.json(key));
+      life.ensure(drop, () -> !life.shards.keys().contains(key));
+      Restores.run(
+          life, life.collection, Route.RESTORE_DELETED.at(lastDeletion(life, key)).patient());
+      life.writer.forgetKeysOf(key);
+      life.shards.awaitQuiet();
+    }
+  }
+
+  private static long lastDeletion(Life life, String key) {
+    var all = life.client.read(Route.DELETED.at()).result();
+    return Json.elements(all).stream()
+        .filter(one -> one.path("collection").asText().equals(life.collection))
+        .filter(one -> one.path("shard_key").asText().equals(key))
+        .findFirst()
+        .orElseThrow(() -> new Violation("a deletion cannot be undone", all.toString()))
+        .path("id")
+        .asLong();
+  }
+
   static void exportAndLoad(Life life, Dice dice) {
     life.shards.settle();
     life.checkPoints();

@@ -43,12 +43,15 @@ enum Route {
   RESTORE_MOMENT("POST /restores"),
   ABORT_RESTORE("DELETE /collections/{}/restore"),
   DELETE_ARCHIVE("DELETE /archives/{}"),
+  RESTORE_DELETED("POST /deleted/{}/restore"),
+  PURGE_DELETED("DELETE /deleted/{}"),
 
   INFO("GET /collections/{}"),
   LAYOUT("GET /collections/{}/cluster"),
   LIST_ALIASES("GET /collections/{}/aliases"),
   LAST_RESTORE("GET /collections/{}/restore"),
   ARCHIVES("GET /archives"),
+  DELETED("GET /deleted"),
 
   // The rest read points, and each needs a ReadStep.
   RETRIEVE("POST /collections/{}/points"),

@@ -57,6 +57,8 @@ enum Step {
   ROLL_BACK_SHARDS(10, Scope.ALL, (life, dice) -> life.saves.rollBackShards(dice)),
   FORK(30, Scope.ALL, Copies::fork),
   ABORT_FORK(8, Scope.ALL, Copies::abortFork),
+  UNDELETE(30, Scope.ALL, Copies::undelete),
+  UNDROP_KEY(30, Scope.ALL, Copies::undropKey),
   EXPORT_AND_LOAD(2, Scope.ALL, Copies::exportAndLoad);
 
   /** What is compared with the model after a step. */

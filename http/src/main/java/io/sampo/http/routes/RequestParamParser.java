@@ -71,6 +71,15 @@ final class RequestParamParser {
     }
   }
 
+  static long deletion(RestCall call) {
+    var text = call.variable("deletion_id");
+    try {
+      return Long.parseUnsignedLong(text);
+    } catch (NumberFormatException _) {
+      throw malformed(Part.PATH, "can not parse \"" + text + "\" to a u64");
+    }
+  }
+
   static JsonPath field(RestCall call) {
     var text = call.variable("field_name");
     return JsonPath.parse(text)

@@ -1,5 +1,6 @@
 package io.sampo.junit;
 
+import io.sampo.junit.process.ServerProcess;
 import java.lang.reflect.Constructor;
 import java.net.URI;
 import java.util.HashSet;
@@ -75,7 +76,8 @@ public final class Sampo
 
   /** Returns a cluster of up to five peers. One peer is a single node. */
   public static Sampo cluster(int peers) {
-    return new Sampo(new ServerOptions(peers, Map.of(), "", Scope.RUN, Reset.EACH_TEST));
+    var variables = Map.of(ServerProcess.variable("storage.keep_deleted_sec"), "0");
+    return new Sampo(new ServerOptions(peers, variables, "", Scope.RUN, Reset.EACH_TEST));
   }
 
   /**

@@ -25,7 +25,7 @@ public final class DataPermissions {
       Pattern.compile(
           """
           (?x) collections | journal | raft | raft\\.damaged | replicas | arrivals | frozen
-          | resharded | replaced | salvaged | orphans | former | rehearsal | audit | sampo\\.log
+          | resharded | replaced | salvaged | orphans | former | deleted | rehearsal | audit | sampo\\.log
           | (\\.lock | \\.probe | disk_reserve | scrub | erasure | members | removed | clock_history
             | peer_id | peer_auth | peer_protocols | raft_state\\.json) (\\.new)?
           """);

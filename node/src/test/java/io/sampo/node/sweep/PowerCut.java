@@ -43,6 +43,8 @@ record PowerCut(Layout layout, Change change) implements Combination {
     FORK("PUT /collections/b", "{'metadata': {'sampo_fork_of': 'a'}}"),
     BACK_UP("POST /backups", "{'collections': ['b']}"),
     DELETE_COLLECTION("DELETE /collections/b", ""),
+    RESTORE_DELETED("POST /deleted/$deletion/restore?as=d", ""),
+    PURGE_DELETED("DELETE /deleted/$deletion", ""),
     RESTORE("POST /backups/$backup/restore", "{}"),
 
     // The following need cluster mode.

@@ -65,11 +65,11 @@ record PowerCutRound(PowerCut.Layout layout, List<PowerCut> combinations) implem
       for (var change :
           EnumSet.range(PowerCut.Change.FIRST_START, combinations.getLast().change())) {
         recorder.keepCuts(moments(change) > 0);
-        backup =
-            client
-                .call(change.route.replace("$backup", backup), withPeers(client, change.body))
-                .path("name")
-                .asText(backup);
+        var route = change.route.replace("$backup", backup);
+        if (route.contains("$deletion")) {
+          route = route.replace("$deletion", client.call("GET /deleted", "").at("/0/id").asText());
+        }
+        backup = client.call(route, withPeers(client, change.body)).path("name").asText(backup);
         var acknowledged = recorder.cut();
         var earlier = recorder.takeEarlierCuts();
         var after = settledView(client);

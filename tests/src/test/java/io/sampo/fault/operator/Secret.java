@@ -80,8 +80,11 @@ record Secret(String text, boolean isKey) {
         .isPresent();
   }
 
-  /** Requires that the deleted payloads leave every volume, and then deletes what held the key. */
+  /** Requires that a purge takes the payloads off every volume, and deletes what held the key. */
   void requireErased(Scene scene) {
+    for (var deleted : scene.deployment().call("GET", "/deleted", "")) {
+      scene.deployment().call("DELETE", "/deleted/" + deleted.path("id") + "?timeout=50", "");
+    }
     scene.checks().requireErased(text);
     scene.deployment().call("DELETE", PATH + "?timeout=50", "");
   }

@@ -6,6 +6,7 @@ import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.collections.DeletionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
@@ -19,6 +20,7 @@ import io.sampo.cluster.api.upkeep.UpkeepApi;
  */
 public record NodeApi(
     CollectionsApi collections,
+    DeletionsApi deletions,
     PointsApi points,
     ChangesApi changes,
     InferenceApi inference,
@@ -36,6 +38,7 @@ public record NodeApi(
   public NodeApi withPoints(PointsApi other) {
     return new NodeApi(
         collections,
+        deletions,
         other,
         changes,
         inference,

@@ -25,6 +25,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.snapshot.SnapshotSelector;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.data.custody.Custody;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.write.StampedWriter;
@@ -62,6 +63,7 @@ public final class BackupAssembly {
   public record Dependencies(
       RestoreService.Dependencies restores,
       LocalReplicaFileStore files,
+      Custody custody,
       Optional<RemoteFileDownloader> others,
       ReplicaClient otherReplicas,
       WalCatchUp catchUp,
@@ -227,7 +229,8 @@ public final class BackupAssembly {
     archives.serve(restores, this::vacuum);
     restores.serve(
         foundation.peers().client(),
-        new LocalForkReplicas(services, replicaFiles, dependencies.otherReplicas(), tasks));
+        new LocalForkReplicas(
+            services, replicaFiles, dependencies.custody(), dependencies.otherReplicas(), tasks));
     backups.serve();
   }
 

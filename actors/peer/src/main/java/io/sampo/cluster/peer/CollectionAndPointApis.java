@@ -19,6 +19,7 @@ import io.sampo.cluster.data.admission.StrictModeStep;
 import io.sampo.cluster.data.admission.VisibilityStep;
 import io.sampo.cluster.data.collection.CatalogBackedCollectionsApi;
 import io.sampo.cluster.data.collection.CollectionInfoCollector;
+import io.sampo.cluster.data.collection.DeletionService;
 import io.sampo.cluster.data.collection.DiskSpaceCheck;
 import io.sampo.cluster.data.collection.ReshardingAdmission;
 import io.sampo.cluster.data.collection.ReshardingRequestHandler;
@@ -45,6 +46,7 @@ import io.sampo.cluster.data.write.WriteVisibilityWaiter;
 import io.sampo.cluster.placement.balance.SameZonePeerPredicate;
 import io.sampo.storage.model.PeerId;
 import io.sampo.transfer.points.ReplicaPointStreamer;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -55,6 +57,7 @@ import java.util.List;
 record CollectionAndPointApis(
     RoutingTable routes,
     CatalogBackedCollectionsApi collections,
+    DeletionService deletions,
     PointsApi points,
     PointsApi internalPoints,
     InternalWriteService updates,
@@ -103,40 +106,47 @@ record CollectionAndPointApis(
             new ReplicaPointStreamer(replicas, settings.nanoTime(), executors.reads()),
             updates,
             settings.nanoTime());
-    var collections =
-        new CatalogBackedCollectionsApi(
-            new CatalogBackedCollectionsApi.Dependencies(
+    var ofCollections =
+        new CatalogBackedCollectionsApi.Dependencies(
+            catalog,
+            routes,
+            commands,
+            peers,
+            data.probe(),
+            infos,
+            new SchemaWaiter(
+                catalog, self, replicas, others, peers, scheduler, executors.management()),
+            data.host(),
+            settings.defaults(),
+            settings.transfers(),
+            self,
+            settings.uuids(),
+            others::encodeFilter,
+            upkeep.quotas(),
+            capacity,
+            new DiskSpaceCheck(peers, self, settings.diskBudget()),
+            new ReshardingRequestHandler(
                 catalog,
-                routes,
                 commands,
                 peers,
-                data.probe(),
-                infos,
-                new SchemaWaiter(
-                    catalog, self, replicas, others, peers, scheduler, executors.management()),
-                data.host(),
-                settings.defaults(),
-                settings.transfers(),
                 self,
-                settings.uuids(),
-                others::encodeFilter,
-                upkeep.quotas(),
-                capacity,
-                new DiskSpaceCheck(peers, self, settings.diskBudget()),
-                new ReshardingRequestHandler(
+                mover,
+                new ReshardingAdmission(
                     catalog,
-                    commands,
                     peers,
-                    self,
-                    mover,
-                    new ReshardingAdmission(
-                        catalog,
-                        peers,
-                        capacity,
-                        settings.uuids(),
-                        settings.get(ClusterKeys.RESHARDING_ENABLED))),
-                settings.clock(),
-                scheduler));
+                    capacity,
+                    settings.uuids(),
+                    settings.get(ClusterKeys.RESHARDING_ENABLED))),
+            settings.clock(),
+            scheduler);
+    // A point that was deleted before its collection may have waited 3/4 of the limit for erasure.
+    var window =
+        Collections.min(
+            List.of(
+                settings.get(StorageKeys.KEEP_DELETED),
+                settings.get(StorageKeys.ERASURE_LIMIT).dividedBy(4)));
+    var deletions = new DeletionService(ofCollections, window, data.hasRoom());
+    var collections = new CatalogBackedCollectionsApi(ofCollections, deletions);
     var repetitions = new RepetitionFinder(routes, self, replicas, others);
     var searchTimeout = settings.get(StorageKeys.SEARCH_TIMEOUT);
     var retrier = new ReadRetrier(routes, peers, scheduler);
@@ -174,6 +184,7 @@ record CollectionAndPointApis(
     return new CollectionAndPointApis(
         routes,
         collections,
+        deletions,
         new AdmittingPointsApi(points, catalog, admission, repetitions, permits),
         points,
         updates,

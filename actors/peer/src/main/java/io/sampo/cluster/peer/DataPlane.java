@@ -66,6 +66,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -98,6 +99,7 @@ final class DataPlane {
   private final ReplicaClient client;
   private final InSyncReplicaProbe probe;
   private final Custody custody;
+  private final RetentionWindow window;
   private final ReplicationComponents replication;
   private final ActorRef<LocalReplicaManager.Command> host;
   private final DefaultLocalReplicaFileStore files;
@@ -158,6 +160,7 @@ final class DataPlane {
     probe = new InSyncReplicaProbe(catalog::state, registry, client, services.peers(), self);
     FreeDiskSpaceProvider space = settings.diskBudget()::claim;
     var contents = new ReplicaCopies(disk, folders, system);
+    window = newRetentionWindow(safeDiskPercent);
     custody =
         new Custody(
             new Custody.Dependencies(
@@ -175,7 +178,7 @@ final class DataPlane {
                 services.commands(),
                 probe,
                 calls,
-                newRetentionWindow(safeDiskPercent),
+                window,
                 settings.optimizers(),
                 command -> host().tell(command),
                 settings.scheduler(),
@@ -458,6 +461,11 @@ final class DataPlane {
 
   DeletedDataEraser eraser() {
     return eraser;
+  }
+
+  /** Returns the test whether the disk can afford files that no replica needs. */
+  BooleanSupplier hasRoom() {
+    return window.hasRoom();
   }
 
   Custody custody() {

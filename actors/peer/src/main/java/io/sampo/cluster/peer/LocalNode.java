@@ -8,6 +8,7 @@ import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
+import io.sampo.cluster.api.collections.DeletionsApi;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.cluster.api.monitoring.DiagnosticsApi;
 import io.sampo.cluster.api.monitoring.RuntimeLoggingConfigurator;
@@ -412,6 +413,7 @@ public final class LocalNode {
                 settings.scheduler(),
                 executors.restores()),
             data.files(),
+            data.custody(),
             services.files(),
             services.client(self, executors.gathers()),
             data.replication().catchUp(),
@@ -537,6 +539,7 @@ public final class LocalNode {
     loaded.whenComplete((_, _) -> {
       standby.start();
       backups.start(upkeep.issues());
+      apis.deletions().startPurging();
       serving.complete(null);
     });
   }
@@ -627,6 +630,10 @@ public final class LocalNode {
     return apis.collections();
   }
 
+  public DeletionsApi deletions() {
+    return apis.deletions();
+  }
+
   public PointsApi points() {
     return apis.points();
   }
@@ -702,6 +709,7 @@ public final class LocalNode {
       TelemetryApi nodeTelemetry) {
     return new NodeApi(
         collections(),
+        deletions(),
         points(),
         changes,
         inference,

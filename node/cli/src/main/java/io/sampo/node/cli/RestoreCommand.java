@@ -20,16 +20,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code sampo restore} command, which restores a backup, or a collection to a moment. */
-@Command(name = "restore", description = "Restore a backup or a past moment.")
+/** The {@code sampo restore} command, which restores a backup, a moment or a deleted collection. */
+@Command(name = "restore", description = "Restore a backup, a past moment or a deleted collection.")
 final class RestoreCommand extends AdminCommand {
   private static final String HELP = "Run 'sampo restore --help'.";
-  private static final String IF_UNFINISHED =
+  static final String IF_UNFINISHED =
       "The restore may continue. Check with 'sampo restore --status' before clients write.";
 
   @Parameters(
@@ -38,7 +39,7 @@ final class RestoreCommand extends AdminCommand {
       paramLabel = "BACKUP",
       converter = NonEmptyNameConverter.class,
       description =
-          "A name from 'sampo backup list', or 'latest'. With --at or --ranges, a collection instead; it is optional if only one has an archive.")
+          "A name from 'sampo backup list', or 'latest'. With --deleted, --at or --ranges, a collection instead; for the last two, it is optional if only one has an archive.")
   private String name = "";
 
   @Parameters(
@@ -75,23 +76,39 @@ final class RestoreCommand extends AdminCommand {
       description = "Abort the restore of a collection instead.")
   private @Nullable String aborted;
 
+  @ArgGroup(exclusive = false)
+  private @Nullable DeletedRestore undo;
+
   @Mixin private Confirmation confirmation = new Confirmation();
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     boolean usesArchive = at != null || ranges;
-    if (Stream.of(!name.isEmpty() && !usesArchive, at != null, ranges, status, aborted != null)
+    if (Stream.of(
+                !name.isEmpty() && !usesArchive && undo == null,
+                undo != null,
+                at != null,
+                ranges,
+                status,
+                aborted != null)
             .filter(given -> given)
             .count()
         != 1) {
-      throw CommandFailure.usage("Pass one of BACKUP, --at, --ranges, --status and --abort", HELP);
+      throw CommandFailure.usage(
+          "Pass one of BACKUP, --deleted, --at, --ranges, --status and --abort", HELP);
     }
     if (ranges || status || aborted != null) {
       if (target != null) {
         throw CommandFailure.usage("--as goes only with a restore", HELP);
       }
       warnUnused(session, "here, because the command does not wait", "--timeout");
+    }
+    if (undo != null) {
+      if (!collections.isEmpty()) {
+        throw CommandFailure.usage("Name at most one collection", "Name a key with --shard-key.");
+      }
+      return undo.run(session, name, target, confirmation, operation);
     }
     if (usesArchive) {
       return useArchive(session);

@@ -47,6 +47,8 @@ public final class StorageKeys {
 
   public static final ConfigKey<Duration> ERASURE_LIMIT =
       KEYS.declare("storage.erase_deleted_within_sec", seconds(10, Integer.MAX_VALUE), 604_800);
+  public static final ConfigKey<Duration> KEEP_DELETED =
+      KEYS.declare("storage.keep_deleted_sec", seconds(0, Integer.MAX_VALUE), 86_400);
 
   public static final ConfigKey<Duration> REPLICA_IDLE_TIME =
       KEYS.declare("storage.residency.idle_sec", seconds(0, Integer.MAX_VALUE), 60);

@@ -21,6 +21,7 @@ import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.cluster.api.cluster.TransferProgress;
 import io.sampo.cluster.api.collections.Alias;
+import io.sampo.cluster.api.collections.DeletionsApi;
 import io.sampo.cluster.api.monitoring.ClusterEvent;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
@@ -94,6 +95,10 @@ class ApiJsonTest {
 
   @Test
   void bindsRestoresAndReplicas() throws IOException {
+    assertBinds(
+        new DeletionsApi.Deleted(9, "c", new ShardKey.Name("a"), TIME, TIME),
+        "{'id':9,'collection':'c','shard_key':'a','deleted_at':%s,'expires_at':%1$s}"
+            .formatted(TIME_TEXT));
     assertBinds(
         new RestoresApi.Status(
             ID, "r", "archive", TIME, "c", "replaying", 1, 2, 0, 1, 7, true, "slow", List.of(3)),

@@ -51,10 +51,10 @@ public record ArchiverClient(
   @Override
   public CompletionStage<Boolean> around(
       CatalogCommand command, Supplier<CompletionStage<Boolean>> send) {
-    if (command instanceof CatalogCommand.DeleteCollection(var name)) {
+    if (command instanceof CatalogCommand.DeleteCollection(var name, _)) {
       return flushBefore(name, send);
     }
-    if (command instanceof CatalogCommand.DropShardKey(var name, _)) {
+    if (command instanceof CatalogCommand.DropShardKey(var name, _, _)) {
       return flushBefore(name, send);
     }
     if (command instanceof CatalogCommand.CreateCollection create) {

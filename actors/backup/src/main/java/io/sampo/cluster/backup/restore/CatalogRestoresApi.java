@@ -53,7 +53,8 @@ public record CatalogRestoresApi(
     var origin =
         switch (job.source()) {
           case RestoreEntry.Source.Backup backup -> new Origin("backup", null, backup.name());
-          case RestoreEntry.Source.Fork fork -> new Origin("collection", null, fork.name());
+          case RestoreEntry.Source.Fork fork ->
+              new Origin(fork.deletion() == 0 ? "collection" : "deleted", null, fork.name());
           case RestoreEntry.Source.Archive archive ->
               new Origin("archive", Instant.ofEpochMilli(archive.atMillis()), archive.name());
           case RestoreEntry.Source.Snapshot() -> new Origin("snapshot", null, null);

@@ -36,10 +36,10 @@ record ForkStepRunner(
   CatalogCommand.AdvanceRestore next() {
     var step = restore.step();
     var wanted = new LinkedHashMap<ShardId, List<PeerId>>();
-    entry.shards().keySet().stream()
+    var shards = restore.forkedShards(entry);
+    shards.stream()
         .skip(step.done())
         .limit(SHARDS_PER_STEP)
-        .map(ShardId::new)
         .forEach(shard -> wanted.put(shard, holders(shard)));
     requireUnchangedSource(wanted);
     var filled = align(link(wanted));
@@ -50,8 +50,7 @@ record ForkStepRunner(
         (shard, peers) -> failed.put(shard, without(peers, filled.getOrDefault(shard, List.of()))));
     failed.values().removeIf(List::isEmpty);
     int done = step.done() + wanted.size();
-    if (done == step.total()
-        && entry.shardIds().stream().anyMatch(shard -> holders(shard).isEmpty())) {
+    if (done == step.total() && shards.stream().anyMatch(shard -> holders(shard).isEmpty())) {
       throw failure("a peer with its only replica of a shard was removed");
     }
     var next = step.at(done < step.total() ? RestoreStage.COPYING : RestoreStage.FINISHED, done);
@@ -136,6 +135,9 @@ record ForkStepRunner(
 
   /** Fails the fork if the source's files no longer fit it, or no longer are on its peers. */
   private void requireUnchangedSource(Map<ShardId, List<PeerId>> needed) {
+    if (restore.fork().orElseThrow().deletion() != 0) {
+      return; // its files do not change
+    }
     var source =
         catalog
             .state()
@@ -170,7 +172,11 @@ record ForkStepRunner(
   private RejectedException failure(String reason) {
     return new RejectedException(
         new Rejection.BadRequest(
-            "The fork %s failed, because %s; try again".formatted(entry.name(), reason)));
+            "The %s %s failed, because %s; try again"
+                .formatted(
+                    restore.fork().orElseThrow().deletion() == 0 ? "fork" : "restore of",
+                    entry.name(),
+                    reason)));
   }
 
   private List<PeerId> holders(ShardId shard) {

@@ -2,7 +2,11 @@ package io.sampo.cluster.backup.restore;
 
 import io.sampo.cluster.backup.snapshot.ShardCapture;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.KeptDeletion;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.UndoRules;
+import io.sampo.cluster.data.custody.Custody;
+import io.sampo.cluster.data.salvage.ReplicaCopies;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.DamagedReplicaException;
@@ -14,10 +18,12 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
+import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -33,17 +39,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
- * Fills this peer's replicas of forks from its replicas of their sources. Sealed files are verified
- * and then linked. Thread-safe.
+ * Fills this peer's replicas of forks from its replicas of their sources, whose sealed files are
+ * verified and then linked, or from the files that a deletion has left. Thread-safe.
  */
 public final class LocalForkReplicas {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Duration POLL = Duration.ofMillis(20);
 
   /** The size of one batch of operations from another peer's WAL. */
   private static final long BATCH_BYTES = 8L << 20;
 
   private final RestoreService.Dependencies dependencies;
   private final SoleReplicaFiles files;
+  private final Custody custody;
   private final ReplicaClient others;
   private final Executor waits;
 
@@ -54,10 +63,12 @@ public final class LocalForkReplicas {
   public LocalForkReplicas(
       RestoreService.Dependencies dependencies,
       SoleReplicaFiles files,
+      Custody custody,
       ReplicaClient others,
       Executor waits) {
     this.dependencies = dependencies;
     this.files = files;
+    this.custody = custody;
     this.others = others;
     this.waits = waits;
   }
@@ -91,9 +102,22 @@ public final class LocalForkReplicas {
                           .orElseThrow(() ->
                               new RejectedException(
                                   new Rejection.Precondition("this step of the fork is over")));
-                  var source = new ReplicaId(fork.collection(), id.shard());
+                  boolean isDeleted = fork.deletion() != 0;
+                  var source = isDeleted ? id : new ReplicaId(fork.collection(), id.shard());
                   switch (task.phase()) {
-                    case LINK -> link(task, source, id);
+                    case LINK -> {
+                      dependencies
+                          .scheduler()
+                          .within(
+                              TIMEOUT,
+                              dependencies.points().awaitLocalReplica(id).toCompletableFuture())
+                          .join();
+                      if (isDeleted) {
+                        linkDeleted(task, fork.deletion(), id);
+                      } else {
+                        link(task, source, id);
+                      }
+                    }
                     case ALIGN ->
                         task.shards().getOrDefault(id.shard(), List.of()).stream()
                             .filter(peer -> !peer.equals(dependencies.self()))
@@ -113,11 +137,37 @@ public final class LocalForkReplicas {
         .flatMap(RestoreEntry::fork);
   }
 
+  /** The replica becomes what the deleted one was, and so finds and repairs any damage itself. */
+  private void linkDeleted(ForkTask task, long deletion, ReplicaId id) {
+    var state = dependencies.catalog().state();
+    var kept =
+        KeptDeletion.find(state, deletion)
+            .orElseThrow(() -> new RejectedException(UndoRules.notKept(deletion)));
+    var entry = kept.entry(state);
+    long startNanos = dependencies.scheduler().nanoTime();
+    var found = custody.findDeleted(kept, entry, id.shard());
+    while (found.isEmpty()
+        && dependencies.scheduler().nanoTime() - startNanos < TIMEOUT.toNanos()) {
+      dependencies.scheduler().pause(POLL).join();
+      found = custody.findDeleted(kept, entry, id.shard());
+    }
+    var folder = found.orElseThrow(() -> unavailable(id));
+    try {
+      files.install(id, folder, false, false, () -> current(task).isPresent());
+      var replica = dependencies.replicas().find(id).orElseThrow(() -> unavailable(id));
+      ReplicaCopies.readSavedWal(
+          LocalDisk.INSTANCE,
+          folder,
+          batch -> {
+            append(task, replica, batch);
+            Futures.join(replica.log().settled());
+          });
+    } catch (StorageException e) {
+      throw e.isDamage() ? new DamagedReplicaException(id, e.failure().describe(), false) : e;
+    }
+  }
+
   private void link(ForkTask task, ReplicaId source, ReplicaId id) {
-    dependencies
-        .scheduler()
-        .within(TIMEOUT, dependencies.points().awaitLocalReplica(id).toCompletableFuture())
-        .join();
     var replica =
         dependencies
             .replicas()
@@ -127,7 +177,7 @@ public final class LocalForkReplicas {
     var pinned = files.files().frozen().resolve(files.ids().get().toString());
     try {
       freezeVerified(source, replica, pinned);
-      files.install(id, pinned, false, () -> current(task).isPresent());
+      files.install(id, pinned, false, true, () -> current(task).isPresent());
     } finally {
       LocalDisk.INSTANCE.delete(pinned);
     }
@@ -150,14 +200,14 @@ public final class LocalForkReplicas {
   }
 
   /**
-   * Adds the operations that only the fork's replica on {@code peer} has. Its own WAL lacks them,
-   * so they come from that of its source, where later writes follow them.
+   * Adds the operations that only the fork's replica on {@code peer} has. They come from the WAL of
+   * its source, where later writes follow them, or from its own if the source is deleted.
    *
    * @throws RejectedException a {@code Precondition} if this replica is intact, but cannot get them
    */
   private void align(ForkTask task, ReplicaId source, ReplicaId id, PeerId peer) {
     var replica = dependencies.replicas().find(id).orElseThrow(() -> unavailable(id));
-    var terms = WriteTerms.when(() -> current(task).isPresent());
+
     var wanted = ask(peer, others.version(peer, id, TIMEOUT)).versionVector();
     for (var own = versionOf(replica.log()); !own.covers(wanted); own = versionOf(replica.log())) {
       var delta = ask(peer, others.missing(peer, source, own, BATCH_BYTES, TIMEOUT)).missing();
@@ -165,27 +215,37 @@ public final class LocalForkReplicas {
           (delta instanceof WalDelta.Operations(var operations, _)
                   ? operations
                   : List.<ReplicaEvent.OperationLogged>of())
-              .stream()
-                  .filter(operation -> wanted.has(operation.stamp()))
-                  .map(operation ->
-                      replica
-                          .writes()
-                          .submit(
-                              new ReplicaWriteRequest.Copied(operation.stamp(), operation.update()),
-                              false,
-                              terms)
-                          .here()
-                          .logged()
-                          .toCompletableFuture())
-                  .toList();
+              .stream().filter(operation -> wanted.has(operation.stamp())).toList();
       if (logged.isEmpty()) {
         throw new RejectedException(
             new Rejection.Precondition(
                 "the WAL of peer " + peer + " lacks writes to shard " + id.shard()));
       }
-      logged.forEach(CompletableFuture::join);
+      append(task, replica, logged);
     }
     Futures.join(replica.log().settled());
+  }
+
+  /** Logs operations under their own stamps, and without their idempotency keys. */
+  private void append(
+      ForkTask task, ReplicaHandle replica, List<ReplicaEvent.OperationLogged> operations) {
+    var terms = WriteTerms.when(() -> current(task).isPresent());
+    boolean keepsVersions = current(task).filter(fork -> fork.deletion() != 0).isPresent();
+    operations.stream()
+        .map(operation ->
+            replica
+                .writes()
+                .submit(
+                    new ReplicaWriteRequest.Copied(operation.stamp(), operation.update()),
+                    false,
+                    terms.withTag(
+                        WriteTag.NONE.withVectorVersion(
+                            keepsVersions ? operation.tag().vectorVersion() : 0)))
+                .here()
+                .logged()
+                .toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
   }
 
   private static <T> T ask(PeerId peer, CompletionStage<T> response) {

@@ -42,7 +42,7 @@ public record SoleReplicaFiles(
     }
     long incarnation = incarnations.beginRestore(id);
     try {
-      install(id, copy, keepsKeys, wanted);
+      install(id, copy, keepsKeys, true, wanted);
     } catch (CompletionException e) {
       if (wanted.getAsBoolean()) {
         throw e;
@@ -54,10 +54,13 @@ public record SoleReplicaFiles(
   }
 
   /**
-   * Shares only sealed files with {@code copy}, because the replica appends to the others. The
-   * copy's vectors become the collection's, even if those were created again since.
+   * Shares only sealed files with {@code copy}, because the replica appends to the others.
+   *
+   * @param takesVectors true if the copy's vectors become the collection's, even if those were
+   *     created again since
    */
-  void install(ReplicaId id, Path copy, boolean keepsKeys, BooleanSupplier wanted) {
+  void install(
+      ReplicaId id, Path copy, boolean keepsKeys, boolean takesVectors, BooleanSupplier wanted) {
     var folder = files.frozen().resolve(ids.get().toString());
     try {
       var manifest = LocalDisk.INSTANCE.read(copy.resolve(ShardSnapshotFileEntry.MANIFEST));
@@ -79,7 +82,9 @@ public record SoleReplicaFiles(
               ? copied.replicaState()
               : ReplicaStateCodec.withoutReceipts(copied.replicaState());
       LocalDisk.INSTANCE.replaceWithoutSync(
-          target, ManifestCodec.encode(copied.withVersions(versions).withReplicaState(state)));
+          target,
+          ManifestCodec.encode(
+              (takesVectors ? copied.withVersions(versions) : copied).withReplicaState(state)));
       Futures.join(files.adopt(id, folder, wanted));
     } finally {
       LocalDisk.INSTANCE.delete(folder);

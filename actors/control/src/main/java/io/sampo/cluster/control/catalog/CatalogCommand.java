@@ -57,8 +57,31 @@ public sealed interface CatalogCommand {
   /** Merges a change into a collection's configuration. The name may be an alias. */
   record UpdateCollection(String name, CollectionDiff diff) implements CatalogCommand {}
 
-  /** Deletes a collection. Aliases are not resolved. */
-  record DeleteCollection(String name) implements CatalogCommand {}
+  /**
+   * Deletes a collection. Aliases are not resolved.
+   *
+   * @param keptFrom the time in milliseconds, if it is to be a {@link KeptDeletion}; otherwise 0
+   */
+  record DeleteCollection(String name, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptFrom)
+      implements CatalogCommand {
+    public DeleteCollection(String name) {
+      this(name, 0);
+    }
+  }
+
+  /**
+   * Starts restoring a {@link KeptDeletion}.
+   *
+   * @param uuid that of a new collection, or of the one that gets its shard key back
+   * @param peers those that may get replicas
+   * @param peer the peer that runs the steps
+   */
+  record RestoreDeleted(
+      long deletion, String name, UUID uuid, List<Long> peers, UUID job, PeerId peer)
+      implements CatalogCommand {}
+
+  /** Makes deletions final. Yields false if none of them is a {@link KeptDeletion}. */
+  record PurgeDeleted(List<Long> deletions) implements CatalogCommand {}
 
   /** Applies alias actions in order. Stops at the first failure; earlier actions stay applied. */
   record ChangeAliases(List<AliasAction> actions) implements CatalogCommand {}
@@ -102,8 +125,14 @@ public sealed interface CatalogCommand {
     }
   }
 
-  /** Deletes a shard key with its shards and their points. */
-  record DropShardKey(String collection, ShardKey key) implements CatalogCommand {}
+  /** Deletes a shard key with its shards. {@link DeleteCollection} describes {@code keptFrom}. */
+  record DropShardKey(
+      String collection, ShardKey key, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptFrom)
+      implements CatalogCommand {
+    public DropShardKey(String collection, ShardKey key) {
+      this(collection, key, 0);
+    }
+  }
 
   /**
    * Changes the state of a peer's replicas. Each replica is updated by compare-and-set.

@@ -6,10 +6,12 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /** A committed change to the catalog. {@code index} numbers events consecutively from 1. */
 public sealed interface CatalogEvent {
@@ -24,6 +26,17 @@ public sealed interface CatalogEvent {
 
   /** A collection was deleted with its aliases. */
   record CollectionDeleted(long index, String collection) implements CatalogEvent {}
+
+  /** A collection, or this key of it, became a {@link KeptDeletion}. The next event deletes it. */
+  record DeletionKept(long index, String collection, @Nullable ShardKey key, long millis)
+      implements CatalogEvent {}
+
+  /**
+   * The shards of a {@link KeptDeletion} were added to a collection, which was created if the id is
+   * new. Those of their replicas that were on {@code peers} are back, but not Active yet.
+   */
+  record DeletionUndone(long index, long deletion, String collection, UUID uuid, List<Long> peers)
+      implements CatalogEvent {}
 
   /** A payload index was added or replaced. */
   record IndexCreated(long index, String collection, String field, FieldSchema schema)

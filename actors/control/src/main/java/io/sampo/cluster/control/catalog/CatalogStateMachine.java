@@ -88,9 +88,15 @@ public final class CatalogStateMachine {
       case CreateCollection create -> create(state, create, maxCollections);
       case UpdateCollection(var name, var diff) ->
           reconfigure(state, name, entry -> ConfigChangeResult.merge(entry.config(), diff));
-      case DeleteCollection(var name) when state.collections().containsKey(name) ->
-          CatalogCommandDecision.accept(true, new CollectionDeleted(next, name));
+      case DeleteCollection(var name, var keptFrom) when state.collections().containsKey(name) -> {
+        var events = UndoRules.keep(state, entry(state, name), null, keptFrom);
+        events.add(new CollectionDeleted(TransferRules.next(state, events), name));
+        yield new CatalogCommandDecision(events, true, Optional.empty());
+      }
       case DeleteCollection _ -> CatalogCommandDecision.accept(false);
+      case CatalogCommand.RestoreDeleted start ->
+          UndoRules.start(state, start, creation -> follow(state, creation, maxCollections));
+      case CatalogCommand.PurgeDeleted(var ids) -> UndoRules.purge(state, ids);
       case ChangeAliases change -> aliases(state, change);
       case CreateIndex(var name, var field, var schema) ->
           state
@@ -309,6 +315,8 @@ public final class CatalogStateMachine {
       case CollectionReconfigured(_, var name, var config) ->
           state.with(entry(state, name).withConfig(config));
       case CollectionDeleted(_, var name) -> state.without(name);
+      case CatalogEvent.DeletionKept kept -> UndoRules.apply(state, kept);
+      case CatalogEvent.DeletionUndone undone -> UndoRules.apply(state, undone);
       case IndexCreated(_, var name, var field, var schema) -> {
         var indexes = new HashMap<>(entry(state, name).indexes());
         indexes.put(field, schema);

@@ -82,7 +82,7 @@ final class ForkRules {
       long index, CollectionEntry source, CatalogCommand.StartFork start, CollectionConfig config) {
     var job =
         new RestoreEntry.Job(
-            start.job(), new RestoreEntry.Source.Fork(source.uuid(), source.name()), 0, 1);
+            start.job(), new RestoreEntry.Source.Fork(source.uuid(), source.name(), 0), 0, 1);
     var events = new ArrayList<CatalogEvent>();
     events.add(
         new CatalogEvent.CollectionForked(
@@ -187,11 +187,9 @@ final class ForkRules {
       return entry;
     }
     var now = entry;
-    for (var shard : entry.shards().entrySet()) {
-      for (var replica : shard.getValue().entrySet()) {
-        if (replica.getValue() == ReplicaState.PARTIAL) {
-          now = now.withReplica(shard.getKey(), replica.getKey(), ReplicaState.ACTIVE);
-        }
+    for (var shard : restore.forkedShards(entry)) {
+      for (var peer : entry.holders(shard, ReplicaState.PARTIAL::equals).toList()) {
+        now = now.withReplica(shard.value(), peer.value(), ReplicaState.ACTIVE);
       }
     }
     return now;

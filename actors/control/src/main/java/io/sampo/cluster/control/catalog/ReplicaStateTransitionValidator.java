@@ -69,6 +69,8 @@ final class ReplicaStateTransitionValidator {
       case CatalogEvent.CollectionCreated _,
           CatalogEvent.CollectionReconfigured _,
           CatalogEvent.CollectionDeleted _,
+          CatalogEvent.DeletionKept _,
+          CatalogEvent.DeletionUndone _,
           CatalogEvent.IndexCreated _,
           CatalogEvent.IndexDropped _,
           CatalogEvent.ShardKeyCreated _,

@@ -95,8 +95,14 @@ public record RestoreEntry(
     /** A snapshot that one peer has received, and retains until the restore ends. */
     record Snapshot() implements Source {}
 
-    /** Another collection, whose replicas link their files into the replicas on the same peers. */
-    record Fork(UUID collection, String name) implements Source {}
+    /**
+     * Another collection, whose replicas link their files into the replicas on the same peers.
+     *
+     * @param deletion the {@link KeptDeletion} whose files are linked instead, or 0
+     */
+    record Fork(
+        UUID collection, String name, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long deletion)
+        implements Source {}
 
     /**
      * A collection at a moment: a base backup and the chunks that follow it in an archive's chain.
@@ -157,6 +163,19 @@ public record RestoreEntry(
   /** Returns the collection that is forked, unless this is the restore of a backup or snapshot. */
   public Optional<Source.Fork> fork() {
     return job.source() instanceof Source.Fork fork ? Optional.of(fork) : Optional.empty();
+  }
+
+  /** Returns the collection that is forked, unless that is a deleted one. */
+  Optional<Source.Fork> liveFork() {
+    return fork().filter(fork -> fork.deletion() == 0);
+  }
+
+  /** Returns the shards that a fork fills: all, or those of the one shard key that it has added. */
+  public List<ShardId> forkedShards(CollectionEntry entry) {
+    return created
+        ? entry.shardIds()
+        : ReshardingRules.shards(
+            entry, entry.keyOf(new ShardId(newShards.getFirst().first())).orElseThrow());
   }
 
   /** Returns true for a restore to a moment. */

@@ -95,7 +95,7 @@ public final class RestoreRules {
         subject
             + (restore.stage().isRunning()
                 ? restore
-                    .fork()
+                    .liveFork()
                     .map(source -> " is being filled as a fork of " + source.name())
                     .orElse(" is being restored")
                 : " is incomplete, because its restore failed; repeat or abort the restore"));
@@ -106,7 +106,7 @@ public final class RestoreRules {
         "collection %s is being %s; try again when that is over"
             .formatted(
                 entry.name(),
-                entry.runningRestore().flatMap(RestoreEntry::fork).isPresent()
+                entry.runningRestore().flatMap(RestoreEntry::liveFork).isPresent()
                     ? "filled as a fork"
                     : "restored"));
   }
@@ -187,8 +187,7 @@ public final class RestoreRules {
     }
     var restore = entry.runningRestore().orElseThrow();
     if (restore.stage() == RestoreStage.DISCARDING) {
-      return CatalogCommandDecision.accept(
-          true, new CatalogEvent.CollectionDeleted(state.index() + 1, entry.name()));
+      return discard(state.index() + 1, entry, restore);
     }
     var next = advance.next();
     boolean isUseless = restore.job().makesCopy() || (restore.created() && !restore.incomplete());
@@ -213,9 +212,31 @@ public final class RestoreRules {
         changed(
             TransferRules.next(state, events), entry, next, advance.error(), advance.missing()));
     if (next.stage() == RestoreStage.FINISHED) {
-      restore.fork().ifPresent(fork -> ForkRules.addUnfilledKeys(state, entry, fork, events));
+      restore.liveFork().ifPresent(fork -> ForkRules.addUnfilledKeys(state, entry, fork, events));
+      long deletion = restore.fork().map(RestoreEntry.Source.Fork::deletion).orElse(0L);
+      if (deletion != 0) {
+        var kept = KeptDeletion.find(state, deletion);
+        if (kept.isEmpty()) {
+          return CatalogCommandDecision.reject(UndoRules.notKept(deletion));
+        }
+        UndoRules.finish(state, entry, kept.get(), events);
+      }
     }
     return new CatalogCommandDecision(events, true, Optional.empty());
+  }
+
+  /** Deletes what a restore has created: its collection, or the shard key of a fork. */
+  private static CatalogCommandDecision discard(
+      long index, CollectionEntry entry, RestoreEntry restore) {
+    if (restore.created() || restore.fork().isEmpty()) {
+      return CatalogCommandDecision.accept(
+          true, new CatalogEvent.CollectionDeleted(index, entry.name()));
+    }
+    var key = entry.keyOf(restore.forkedShards(entry).getFirst()).orElseThrow();
+    return CatalogCommandDecision.accept(
+        true,
+        changed(index, entry, restore.step().at(RestoreStage.ABORTED, 0), restore.error(), null),
+        new CatalogEvent.ShardKeyDropped(index + 1, entry.name(), key));
   }
 
   /**
@@ -251,14 +272,16 @@ public final class RestoreRules {
     var stage =
         switch (restore.stage()) {
           case VALIDATING, PREPARING, COPYING, INSTALLING, REPLAYING, DISCARDING ->
-              restore.created() ? RestoreStage.DISCARDING : RestoreStage.ABORTED;
+              restore.created() || restore.fork().isPresent()
+                  ? RestoreStage.DISCARDING
+                  : RestoreStage.ABORTED;
           // The collection has all its points, or clients may have used it since the failure.
           case REPLICATING, FINISHED, FAILED, ABORTED -> RestoreStage.ABORTED;
         };
     var error =
         new Rejection.BadRequest(
             "the %s of collection %s was aborted"
-                .formatted(restore.fork().isPresent() ? "creation" : "restore", entry.name()));
+                .formatted(restore.liveFork().isPresent() ? "creation" : "restore", entry.name()));
     return CatalogCommandDecision.accept(
         true,
         changed(
@@ -281,7 +304,7 @@ public final class RestoreRules {
   static CatalogCommandDecision guard(CatalogState state, CatalogCommandDecision decision) {
     for (var event : decision.events()) {
       if (event instanceof CatalogEvent.RestoreChanged(_, _, var restore)
-          && restore.stage() == RestoreStage.FINISHED) {
+          && !restore.stage().isRunning()) {
         break; // the following events are the restore's own
       }
       var entry =

@@ -118,7 +118,8 @@ public final class ShardKeyRules {
               "Sharding key %s does not exist for collection %s"
                   .formatted(drop.key().shown(), entry.name())));
     }
-    return CatalogCommandDecision.accept(
-        true, new ShardKeyDropped(state.index() + 1, entry.name(), drop.key()));
+    var events = UndoRules.keep(state, entry, drop.key(), drop.keptFrom());
+    events.add(new ShardKeyDropped(TransferRules.next(state, events), entry.name(), drop.key()));
+    return new CatalogCommandDecision(events, true, Optional.empty());
   }
 }

@@ -133,7 +133,7 @@ public final class StandbyRules {
         return CatalogCommandDecision.reject(rejection.get());
       }
     }
-    if (!(command instanceof CatalogCommand.DeleteCollection(var name)) || !decision.result()) {
+    if (!(command instanceof CatalogCommand.DeleteCollection(var name, _)) || !decision.result()) {
       return decision;
     }
     var id = CatalogStateMachine.entry(state, name).uuid();
@@ -156,8 +156,10 @@ public final class StandbyRules {
             link.fence() != null
                 && decision.events().stream()
                     .anyMatch(event ->
-                        event instanceof CatalogEvent.CollectionCreated(_, var entry)
-                            && link.covers(entry.name())))
+                        (event instanceof CatalogEvent.CollectionCreated(_, var entry)
+                                && link.covers(entry.name()))
+                            || (event instanceof CatalogEvent.DeletionUndone undone
+                                && link.covers(undone.collection()))))
         .map(link ->
             new Rejection.Locked(
                 "no collection can be created during a switchover with `%s`"
@@ -170,7 +172,7 @@ public final class StandbyRules {
     if (command instanceof CatalogCommand.ChangeAliases) {
       return decision.events().stream().flatMap(event -> aliased(state, event));
     }
-    if (command instanceof CatalogCommand.DeleteCollection(var name)) {
+    if (command instanceof CatalogCommand.DeleteCollection(var name, _)) {
       return Optional.ofNullable(state.collections().get(name)).stream()
           .filter(entry ->
               role(state, entry.uuid())
@@ -218,6 +220,9 @@ public final class StandbyRules {
     }
     if (command instanceof CatalogCommand.StartRestore start) {
       return Optional.of(start.collection());
+    }
+    if (command instanceof CatalogCommand.RestoreDeleted start) {
+      return Optional.of(start.uuid());
     }
     return command instanceof CatalogCommand.CopyPoints copy
         ? Optional.of(copy.collection())

@@ -103,6 +103,7 @@ final class MetadataChangeLimits {
     return command instanceof CatalogCommand.CreateCollection
         || command instanceof CatalogCommand.StartRestore
         || command instanceof CatalogCommand.StartFork
+        || command instanceof CatalogCommand.RestoreDeleted
         || command instanceof CatalogCommand.UpdateCollection
         || command instanceof CatalogCommand.ChangeAliases
         || command instanceof CatalogCommand.SetKey;
@@ -130,6 +131,8 @@ final class MetadataChangeLimits {
       case CatalogCommand.CreateShardKey create ->
           "The placement of shard key " + create.key() + " is";
       case CatalogCommand.DeleteCollection _,
+          CatalogCommand.RestoreDeleted _,
+          CatalogCommand.PurgeDeleted _,
           CatalogCommand.CreateIndex _,
           CatalogCommand.DropIndex _,
           CatalogCommand.CreateVector _,

@@ -12,6 +12,8 @@ final class EventProtocols {
     return switch (event) {
       case CatalogEvent.PeerRemovalStarted _ -> PeerProtocolVersions.RELEASE_0_5;
       case CatalogEvent.PeerReplaced _ -> PeerProtocolVersions.RELEASE_0_6;
+      case CatalogEvent.DeletionKept _, CatalogEvent.DeletionUndone _ ->
+          PeerProtocolVersions.RELEASE_0_7;
       case CatalogEvent.CollectionCreated _,
           CatalogEvent.CollectionReconfigured _,
           CatalogEvent.CollectionDeleted _,

@@ -104,10 +104,12 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   private final Dependencies dependencies;
   private final ShardReadinessWaiter shards;
   private final ShardKeyManager keys;
+  private final DeletionService deletions;
   private final CatalogPropagation propagation;
 
-  public CatalogBackedCollectionsApi(Dependencies dependencies) {
+  public CatalogBackedCollectionsApi(Dependencies dependencies, DeletionService deletions) {
     this.dependencies = dependencies;
+    this.deletions = deletions;
     this.shards =
         new ShardReadinessWaiter(
             dependencies.catalog(), dependencies.peers(), dependencies.host(), dependencies.self());
@@ -318,7 +320,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
 
   @Override
   public CompletionStage<Boolean> delete(String collection, @Nullable Duration timeout) {
-    return executeEverywhere(new CatalogCommand.DeleteCollection(collection), timeout);
+    return deletions.delete(collection, null, timeout);
   }
 
   @Override
@@ -379,7 +381,7 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
   @Override
   public CompletionStage<Boolean> deleteShardKey(
       String collection, ShardKey key, @Nullable Duration timeout) {
-    return propagation.after(keys.delete(collection, key, timeout), timeout);
+    return deletions.delete(collection, key, timeout);
   }
 
   @Override

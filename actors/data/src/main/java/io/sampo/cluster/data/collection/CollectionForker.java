@@ -41,16 +41,19 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
   }
 
   CompletionStage<Boolean> fork(String name, NewCollection request, @Nullable Duration timeout) {
-    CatalogCommand.StartFork start;
-    try {
-      start = command(name, request);
-    } catch (RejectedException e) {
-      return CompletableFuture.failedStage(e);
-    }
+    return RejectedException.catching(() -> {
+      var start = command(name, request);
+      return run(start, start.job(), name, timeout);
+    });
+  }
+
+  /** Sends the command that starts a fork's job, and waits for its end. */
+  CompletionStage<Boolean> run(
+      CatalogCommand start, UUID job, String name, @Nullable Duration timeout) {
     var catalog = dependencies.catalog();
     var limit = Objects.requireNonNullElse(timeout, MAX_WAIT);
     long startNanos = dependencies.scheduler().nanoTime();
-    var outcome = new RestoreOutcome(start.job(), List.of(name));
+    var outcome = new RestoreOutcome(job, List.of(name));
     // Listen first: a fork that fails is deleted together with its error.
     var _ = catalog.await(outcome, limit);
     var forked =
@@ -73,20 +76,22 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
             .thenCompose(_ -> {
               outcome.requireSuccess();
               return awaitVisible(
-                  start.uuid(), limit.minusNanos(dependencies.scheduler().nanoTime() - startNanos));
+                  name, limit.minusNanos(dependencies.scheduler().nanoTime() - startNanos));
             })
             .thenApply(_ -> true);
     return new CatalogPropagation(catalog, dependencies.peers()).after(forked, timeout);
   }
 
   /** With {@code prevent_unoptimized}, the copied points that have no index yet are hidden. */
-  private CompletionStage<Boolean> awaitVisible(UUID fork, Duration limit) {
+  private CompletionStage<Boolean> awaitVisible(String fork, Duration limit) {
     var waiter = new WriteVisibilityWaiter(dependencies.routes(), dependencies.scheduler());
     return dependencies
         .catalog()
         .state()
-        .collection(fork)
-        .map(entry -> waiter.awaitShards(entry, entry.shardIds(), limit))
+        .resolve(fork)
+        .map(entry ->
+            waiter.awaitShards(
+                entry, entry.shardIds().stream().filter(entry::hasActive).toList(), limit))
         .orElseGet(() -> CompletableFuture.completedStage(false));
   }
 
@@ -105,14 +110,7 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
                   + "`, and update the fork afterwards"));
     }
     var source = dependencies.catalog().state().require(sourceName);
-    requireLiveReplicas(source);
-    dependencies
-        .capacity()
-        .check(
-            source.config().params(),
-            source.shards().values().stream()
-                .map(replicas -> replicas.keySet().stream().map(PeerId::new).toList())
-                .toList());
+    check(source);
     return new CatalogCommand.StartFork(
         name,
         dependencies.ids().get(),
@@ -146,8 +144,15 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
                 null));
   }
 
-  /** Rejects a fork that could only wait for a peer. */
-  private void requireLiveReplicas(CollectionEntry source) {
+  /** Rejects a fork that does not fit in memory, or could only wait for a peer. */
+  void check(CollectionEntry source) {
+    dependencies
+        .capacity()
+        .check(
+            source.config().params(),
+            source.shards().values().stream()
+                .map(replicas -> replicas.keySet().stream().map(PeerId::new).toList())
+                .toList());
     var alive = dependencies.peers().allowing(PeerUse.WORK);
     for (var shard : source.shardIds()) {
       if (source.hasActive(shard)

@@ -11,7 +11,6 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ShardKey;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.UUID;
@@ -25,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates and deletes shard keys. If the replicas do not become Active in time, the caller gets a
- * timeout but the key still exists. Thread-safe.
+ * Creates shard keys. If the replicas do not become Active in time, the caller gets a timeout but
+ * the key still exists. Thread-safe.
  */
 record ShardKeyManager(
     Catalog catalog,
@@ -114,9 +113,5 @@ record ShardKeyManager(
               failure.toString());
           return null;
         });
-  }
-
-  CompletionStage<Boolean> delete(String collection, ShardKey key, @Nullable Duration timeout) {
-    return commands.execute(new CatalogCommand.DropShardKey(collection, key), timeout);
   }
 }

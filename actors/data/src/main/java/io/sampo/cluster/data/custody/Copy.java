@@ -25,7 +25,8 @@ record Copy(Path folder, Place place, @Nullable CopyRecord record) {
     REPLACED,
     SALVAGED,
     ORPHANS,
-    FORMER;
+    FORMER,
+    DELETED;
 
     Path in(ShardFolders folders) {
       return folders.storage().resolve(name().toLowerCase(Locale.ROOT));

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.custody;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.Deletion;
+import io.sampo.cluster.control.catalog.KeptDeletion;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.ShardContent;
 import io.sampo.cluster.control.metadata.Lineage;
@@ -16,6 +17,8 @@ import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -53,6 +56,11 @@ record CopyEvidence(
    * @param claimant the replica that needs the copy's folder now, if any
    */
   CopyFacts of(Copy copy, Health health, @Nullable ReplicaId claimant) {
+    if (copy.place() == Place.DELETED) {
+      var gone = hasCaughtUp() ? Shard.DELETED : Shard.UNKNOWN;
+      var shard = isKept(copy.parent()) ? Shard.RESTORABLE : gone;
+      return new CopyFacts(copy.place(), shard, Role.NONE, Fit.USABLE, Answer.UNKNOWN, false);
+    }
     var record = copy.record();
     if (record == null) {
       var role = claimant == null ? Role.NONE : roleOf(claimant, Health.DAMAGED);
@@ -60,7 +68,7 @@ record CopyEvidence(
       return new CopyFacts(copy.place(), Shard.UNKNOWN, given, Fit.FOREIGN, Answer.UNKNOWN, false);
     }
     var removal = removalOf(copy);
-    var shard = removal.map(CopyEvidence::shardAfter).orElseGet(() -> shardOf(record));
+    var shard = removal.map(one -> shardAfter(one, record)).orElseGet(() -> shardOf(record));
     var fit =
         isMisplaced(copy) ? Fit.FOREIGN : shard == Shard.EXISTS ? fitOf(copy, health) : Fit.USABLE;
     var role = claimant == null ? Role.NONE : Role.DISPLACED;
@@ -80,8 +88,31 @@ record CopyEvidence(
         copy.place(), shard, role, fit, isWitnessed ? Answer.COVERED : Answer.UNKNOWN, false);
   }
 
-  private static Shard shardAfter(Deletion removal) {
-    return removal.resharded() ? Shard.RESHARDED : Shard.DELETED;
+  private Shard shardAfter(Deletion removal, CopyRecord record) {
+    if (removal.resharded()) {
+      return Shard.RESHARDED;
+    }
+    return KeptDeletion.of(catalog, removal, record.incarnation()).isPresent()
+        ? Shard.RESTORABLE
+        : Shard.DELETED;
+  }
+
+  /** Returns a replica's folder in {@code deleted/}, while its deletion can be undone. */
+  Optional<Path> shelfOf(Copy copy) {
+    return removalOf(copy)
+        .flatMap(removal -> KeptDeletion.of(catalog, removal, copy.known().incarnation()))
+        .map(kept -> shelf(folders, kept, copy.known().id().shard()));
+  }
+
+  static Path shelf(ShardFolders folders, KeptDeletion kept, ShardId shard) {
+    return Place.DELETED.in(folders).resolve(kept.name()).resolve(shard.toString());
+  }
+
+  /**
+   * Returns true if the catalog has the deletion for which a folder in {@code deleted/} is named.
+   */
+  boolean isKept(Path parent) {
+    return KeptDeletion.names(catalog).contains(String.valueOf(parent.getFileName()));
   }
 
   private Shard shardOf(CopyRecord record) {
@@ -212,6 +243,13 @@ record CopyEvidence(
     return !catalog.hasShard(id)
         && Deletion.recordedIn(catalog, id.collection()).stream()
             .anyMatch(deletion -> deletion.covers(id) && !deletion.resharded());
+  }
+
+  /** As {@link #isDeleted}, unless its copy may still need the WAL to move to {@code deleted/}. */
+  boolean isPurged(ReplicaId id) {
+    return isDeleted(id)
+        && Deletion.recordedIn(catalog, id.collection()).stream()
+            .noneMatch(one -> one.covers(id) && KeptDeletion.of(catalog, one, 0).isPresent());
   }
 
   /** Returns the shards that must have the points of a copy from before a resharding. */

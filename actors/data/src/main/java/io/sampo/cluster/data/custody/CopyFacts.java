@@ -17,8 +17,10 @@ record CopyFacts(Place place, Shard shard, Role role, Fit fit, Answer answer, bo
     /** The copy has no record, or the catalog lacks the shard and may be behind. */
     UNKNOWN,
     EXISTS,
-    /** The user has deleted its collection or its shard key. */
+    /** The user has deleted its collection or its shard key, for good. */
     DELETED,
+    /** The user has deleted it, and may still undo that. */
+    RESTORABLE,
     /** A resharding has ended, and given all its points to other shards. */
     RESHARDED,
     /** The current catalog lacks it, and records no deletion. */

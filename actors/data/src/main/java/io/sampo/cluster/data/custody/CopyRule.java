@@ -20,9 +20,11 @@ enum CopyRule {
       Action.KEEP, "a snapshot of another peer's volume may be from before it had these points"),
   UNFIT(Action.KEEP, "it cannot serve, and nothing is about to replace it"),
   KEPT(Action.KEEP, "it may have points that the cluster lacks"),
+  RESTORABLE(Action.KEEP, "the user may undo its deletion"),
 
   REPAIRED(
       Action.TO_REPLACED, "it cannot serve, and its shard is in sync elsewhere or being restored"),
+  SHELVED(Action.TO_DELETED, "the user has deleted its collection or shard key, and may undo that"),
   UNMATCHED(Action.TO_SALVAGED, "it may have writes that the replica in its place lacks"),
   UNCLAIMED(Action.TO_ORPHANS, "the cluster's metadata have no place for it"),
   UNMERGED(Action.TO_ORPHANS, "it has writes that its shard lacks and cannot merge"),
@@ -51,13 +53,14 @@ enum CopyRule {
     TO_REPLACED,
     TO_SALVAGED,
     TO_ORPHANS,
+    TO_DELETED,
     DELETE;
 
     /** Returns true if the copy leaves its folder. */
     boolean vacates() {
       return switch (this) {
         case SERVE, ANNOUNCE, PROMOTE, REINSTALL, WAIT, ASK, KEEP -> false;
-        case TO_REPLACED, TO_SALVAGED, TO_ORPHANS, DELETE -> true;
+        case TO_REPLACED, TO_SALVAGED, TO_ORPHANS, TO_DELETED, DELETE -> true;
       };
     }
   }

@@ -10,6 +10,7 @@ import io.sampo.cluster.data.custody.CopyFacts.Shard;
 /// | The copy | Is deleted when | Otherwise |
 /// |---|---|---|
 /// | Any | The user has deleted its shard | The rows below apply |
+/// | A replica whose deletion can be undone | That has become final | It is kept in `deleted/` |
 /// | An assigned replica | It is superseded, and being filled | It serves, or makes way for a repair |
 /// | A moved or dropped one | It is superseded by a replica that responds, or covered and not retained | It is kept, or promoted |
 /// | One of a shard that a resharding has ended | Its heirs are confirmed | It becomes an orphan |
@@ -34,6 +35,13 @@ final class CopyRules {
     if (copy.shard() == Shard.DELETED) {
       return CopyRule.DELETED;
     }
+    if (copy.shard() == Shard.RESTORABLE) {
+      return switch (copy.place()) {
+        case COLLECTIONS -> CopyRule.SHELVED;
+        case DELETED -> CopyRule.RESTORABLE;
+        case RESHARDED, REPLACED, SALVAGED, ORPHANS, FORMER -> CopyRule.DELETED;
+      };
+    }
     if (copy.fit() == Fit.FOREIGN) {
       return foreign(copy);
     }
@@ -46,6 +54,7 @@ final class CopyRules {
               ? CopyRule.SUPERSEDED
               : CopyRule.KEPT;
       case ORPHANS, FORMER -> CopyRule.KEPT;
+      case DELETED -> CopyRule.UNDECIDED;
     };
   }
 
@@ -54,6 +63,7 @@ final class CopyRules {
     return switch (copy.place()) {
       case SALVAGED, ORPHANS, FORMER -> CopyRule.KEPT;
       case RESHARDED, REPLACED -> CopyRule.UNCLAIMED;
+      case DELETED -> CopyRule.UNDECIDED;
       case COLLECTIONS ->
           switch (copy.role()) {
             case NONE, SERVING, REWINDING, IDLE -> CopyRule.UNIDENTIFIED;
@@ -65,8 +75,7 @@ final class CopyRules {
 
   private static CopyRule inCollections(CopyFacts copy) {
     return switch (copy.shard()) {
-      case UNKNOWN -> CopyRule.UNDECIDED;
-      case DELETED -> CopyRule.DELETED;
+      case UNKNOWN, DELETED, RESTORABLE -> CopyRule.UNDECIDED;
       case ABSENT -> CopyRule.UNCLAIMED;
       case RESHARDED -> {
         var rule = copy.fit() == Fit.UNKNOWN ? CopyRule.UNDECIDED : byHeirs(copy);

@@ -138,12 +138,13 @@ final class CopyStore {
     return "collection-" + collection + (number == 0 ? "" : "-" + number);
   }
 
-  /** Moves an orphan back to the folder of its replica, which holds no copy. */
-  void moveBack(Copy orphan, Path folder) {
+  /** Moves a copy without its descriptions to a folder that holds no copy. */
+  void moveTo(Copy copy, Path folder) {
     synchronized (parents) {
       disk.createFolder(folder.resolveSibling(""));
-      ImmutableFileOperations.publish(orphan.folder(), folder);
-      deleteIfBare(orphan.parent());
+      ImmutableFileOperations.publish(copy.folder(), folder);
+      records.evict(copy.folder());
+      deleteIfBare(copy.parent());
     }
   }
 

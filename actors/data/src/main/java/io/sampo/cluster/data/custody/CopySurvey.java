@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the copies on the volume for the {@link Custodian}, and erases the WALs of deleted shards.
- * It runs after each start, deletion and restore, and again after any failure. Thread-safe.
+ * It runs after each start, deletion, purge and restore, and again after any failure. Thread-safe.
  */
 final class CopySurvey {
   private static final Logger LOG = LoggerFactory.getLogger(CopySurvey.class);
@@ -109,6 +109,11 @@ final class CopySurvey {
     } else if (place == Place.ORPHANS || place == Place.SALVAGED) {
       CopyRecords.foldersIn(root)
           .forEach(folder -> custodian.watch(folder, place)); // they are idle
+    } else if (place == Place.DELETED) {
+      ShardFolders.subfolders(root).stream()
+          .filter(parent -> !custodian.evidence().isKept(parent))
+          .flatMap(parent -> ShardFolders.shardsIn(parent).stream())
+          .forEach(folder -> custodian.watch(folder, place));
     }
   }
 
@@ -123,7 +128,7 @@ final class CopySurvey {
     var evidence = custodian.evidence();
     logged.stream()
         .flatMap(id -> ReplicaId.ofPersistenceId(id).stream())
-        .filter(id -> evidence.isDeleted(id) && dependencies.probe().replicas().find(id).isEmpty())
+        .filter(id -> evidence.isPurged(id) && dependencies.probe().replicas().find(id).isEmpty())
         .forEach(disposer::erase);
   }
 

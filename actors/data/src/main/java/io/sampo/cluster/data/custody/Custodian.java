@@ -295,14 +295,15 @@ final class Custodian {
       case SERVE -> CompletableFuture.completedFuture(true);
       case WAIT, ASK, KEEP ->
           CompletableFuture.completedFuture(
-              rule == CopyRule.UNFIT); // the manager asks when a transfer needs the folder
+              rule == CopyRule.UNFIT // the manager asks when a transfer needs the folder
+                  || rule == CopyRule.RESTORABLE); // the survey finds it after a purge
       case ANNOUNCE ->
           CompletableFuture.runAsync(
                   () -> repairs.announceLoss(copy.known().id()), dependencies.blocking())
               .thenApply(_ -> false);
       case PROMOTE -> repairs.promote(copy, rule).thenApply(_ -> false);
       case REINSTALL -> repairs.reinstall(copy, rule).thenApply(_ -> false);
-      case TO_REPLACED, TO_SALVAGED, TO_ORPHANS, DELETE ->
+      case TO_REPLACED, TO_SALVAGED, TO_ORPHANS, TO_DELETED, DELETE ->
           CompletableFuture.completedFuture(dismiss(copy, verdict));
     };
   }
@@ -415,7 +416,11 @@ final class Custodian {
     }
     boolean hasOwnWal = copy.place() == Place.COLLECTIONS && facts.fit() != Fit.FOREIGN;
     var owner = hasOwnWal ? copy.known().id() : copy.record() == null ? user : null;
-    disposer.dispose(copy, rule, owner).ifPresent(moved -> watch(moved.folder(), moved.place()));
+    var moved =
+        rule == CopyRule.SHELVED
+            ? disposer.shelve(copy, evidence().shelfOf(copy), owner)
+            : disposer.dispose(copy, rule, owner);
+    moved.ifPresent(found -> watch(found.folder(), found.place()));
     if (hasOwnWal && facts.shard() == Shard.RESHARDED) {
       records.forget(copy.known().id()); // a new shard with its number starts empty
     }

@@ -4,6 +4,8 @@ import io.sampo.cluster.api.monitoring.UnusedData;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionChange;
+import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.KeptDeletion;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.data.custody.Copy.Place;
@@ -24,6 +26,9 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.FreeDiskSpaceProvider;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import io.sampo.storage.model.ShardId;
 import io.sampo.storage.schema.OptimizersConfig;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +70,9 @@ public final class Custody {
 
   /** The last catalog whose changes of replicas are recorded. */
   private CatalogState followed;
+
+  /** The names of the kept deletions in the last catalog. */
+  private List<String> kept;
 
   /**
    * What this package uses.
@@ -132,6 +140,16 @@ public final class Custody {
     catalog.guardCollections(this::guard);
     catalog.listen(arrivals::follow);
     catalog.listenToCollections(this::follow);
+    kept = KeptDeletion.names(stored);
+    catalog.listen(this::followPurges);
+  }
+
+  private synchronized void followPurges(CatalogState next) {
+    var before = kept;
+    kept = KeptDeletion.names(next);
+    if (incarnations.isDone() && !kept.equals(before)) {
+      survey.request();
+    }
   }
 
   private boolean isSettled(LocalReplicaAssignment replica) {
@@ -230,6 +248,36 @@ public final class Custody {
 
   public ReplicaFolders folders() {
     return hosted;
+  }
+
+  /**
+   * Returns the folder of a deleted shard's files, or empty while they are still on their way
+   * there. Blocks.
+   *
+   * @param entry that of the deletion
+   * @throws RejectedException if this peer has no files from the moment of the deletion
+   */
+  public Optional<Path> findDeleted(KeptDeletion deletion, CollectionEntry entry, ShardId shard) {
+    var records = dependencies.records();
+    var self = dependencies.probe().self();
+    if (records
+        .peek(dependencies.folders().of(entry, shard))
+        .filter(record -> record.isCurrentIn(entry, self))
+        .isPresent()) {
+      return Optional.empty();
+    }
+    var folder = CopyEvidence.shelf(dependencies.folders(), deletion, shard);
+    if (records
+        .read(folder, Place.DELETED)
+        .map(Copy::record)
+        .filter(record -> record.isCurrentIn(entry, self) && records.hasShard(folder))
+        .isEmpty()) {
+      throw new RejectedException(
+          new Rejection.NotFound(
+              "Peer %s no longer has the files of shard %s of %s"
+                  .formatted(self, shard, entry.name())));
+    }
+    return Optional.of(folder);
   }
 
   public SalvageFiles salvageFiles() {

@@ -4,6 +4,7 @@ import io.sampo.cluster.data.custody.Copy.Place;
 import io.sampo.cluster.data.custody.CopyRecord.Reason;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaId;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,8 +34,8 @@ record Disposer(Custody.Dependencies dependencies, CopyStore store) {
 
   private Optional<Copy> carryOut(Copy copy, CopyRule rule, @Nullable ReplicaId owner) {
     return switch (rule.action()) {
-      case SERVE, ANNOUNCE, PROMOTE, REINSTALL, WAIT, ASK, KEEP ->
-          throw new IllegalArgumentException(rule + " keeps " + copy.folder());
+      case SERVE, ANNOUNCE, PROMOTE, REINSTALL, WAIT, ASK, KEEP, TO_DELETED ->
+          throw new IllegalArgumentException(rule + " does not dispose of " + copy.folder());
       case DELETE -> {
         LOG.info("Deleting {}, because {}", copy.folder(), rule.reason());
         if (owner != null) {
@@ -47,6 +48,22 @@ record Disposer(Custody.Dependencies dependencies, CopyStore store) {
       case TO_SALVAGED -> Optional.of(move(copy, rule, Place.SALVAGED, owner));
       case TO_ORPHANS -> Optional.of(move(copy, rule, Place.ORPHANS, owner));
     };
+  }
+
+  /**
+   * Moves a deleted replica to its folder in {@code deleted/}, or deletes it if it has none or is a
+   * duplicate. The caller holds its lock.
+   */
+  Optional<Copy> shelve(Copy copy, Optional<Path> shelf, @Nullable ReplicaId owner) {
+    var folder = shelf.filter(path -> !dependencies.records().disk().exists(path)).orElse(null);
+    if (folder == null) {
+      return carryOut(copy, CopyRule.DELETED, owner);
+    }
+    LOG.info("Moving {} to {}, because {}", copy.folder(), folder, CopyRule.SHELVED.reason());
+    dependencies.contents().saveWholeWal(copy.known().id(), copy.folder());
+    store.moveTo(copy, folder);
+    Optional.ofNullable(owner).ifPresent(this::erase);
+    return Optional.of(new Copy(folder, Place.DELETED, copy.record()));
   }
 
   /** Erases what a replica has outside its folder. */

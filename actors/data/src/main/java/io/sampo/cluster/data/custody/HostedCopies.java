@@ -94,7 +94,7 @@ final class HostedCopies implements ReplicaFolders {
         .filter(_ -> !records.disk().exists(folder))
         .flatMap(orphan -> {
           LOG.warn("Moving {} back to {}, because its collection is back", orphan.folder(), folder);
-          store.moveBack(orphan, folder);
+          store.moveTo(orphan, folder);
           return records.read(folder, Place.COLLECTIONS);
         });
   }

@@ -68,7 +68,7 @@ final class LegacyMarkers {
     var name = NumberedName.parse(PortableFileNames.name(folder.resolveSibling("")));
     return switch (place) {
       case COLLECTIONS -> fromMarkers(folder, place).map(this::withOutsideMarkers);
-      case ORPHANS, FORMER -> fromMarkers(folder, place);
+      case ORPHANS, FORMER, DELETED -> fromMarkers(folder, place);
       case RESHARDED ->
           name.map(found ->
               record(folder, place, found.id().collection(), 0)

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,16 +29,17 @@ record OperationBatches(Disk disk, Path copy) {
   /** Has the stamp of the last operation of a replica without a manifest, which dates its files. */
   private static final String LAST = "wal-last";
 
-  void write(WalRemains wal) {
+  void write(WalRemains wal, Predicate<ReplicaEvent.OperationLogged> isWanted) {
     var batch = new ByteArrayOutputStream();
-    wal.readUnflushed(
-        WalRemains.replicated(operation -> {
-          batch.writeBytes(encode(operation));
-          if (batch.size() >= BATCH_BYTES) {
-            store(file(count()), batch.toByteArray());
-            batch.reset();
-          }
-        }));
+    wal.readUnflushed(event -> {
+      if (event instanceof ReplicaEvent.OperationLogged operation && isWanted.test(operation)) {
+        batch.writeBytes(encode(operation));
+        if (batch.size() >= BATCH_BYTES) {
+          store(file(count()), batch.toByteArray());
+          batch.reset();
+        }
+      }
+    });
     if (batch.size() > 0) {
       store(file(count()), batch.toByteArray());
     }
@@ -66,6 +68,11 @@ record OperationBatches(Disk disk, Path copy) {
       operations.add((ReplicaEvent.OperationLogged) EVENTS.fromBinary(body, kind));
     }
     return operations;
+  }
+
+  /** Adds a batch that reads as a damaged one. */
+  void markIncomplete() {
+    store(file(count()), new byte[0]);
   }
 
   int count() {

@@ -4,6 +4,7 @@ import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.shard.handle.ReplicaHandle;
+import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaFsmState;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
@@ -12,13 +13,16 @@ import io.sampo.storage.io.FileLengthAndChecksums;
 import io.sampo.storage.io.ImmutableFileOperations;
 import io.sampo.storage.io.SectorChecksums;
 import io.sampo.storage.io.StorageException;
+import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.journal.JournalExtension;
+import io.sampo.storage.operation.SchemaOperations;
 import io.sampo.storage.salvage.Inventory;
 import io.sampo.storage.salvage.ShardBuilder;
 import io.sampo.storage.segment.SegmentFiles;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorSystem;
 
@@ -77,7 +81,34 @@ public final class ReplicaCopies {
 
   /** Writes a closed replica's unflushed operations into its folder, before that is set aside. */
   public void saveWal(ReplicaId id, Path folder) {
-    new OperationBatches(disk, folder).write(walOf(id, folder));
+    new OperationBatches(disk, folder)
+        .write(walOf(id, folder), logged -> !logged.stamp().isLocal());
+  }
+
+  /** Also writes the points that a transfer or a repair has brought to this replica alone. */
+  public void saveWholeWal(ReplicaId id, Path folder) {
+    var wal = walOf(id, folder);
+    var saved = new OperationBatches(disk, folder);
+    saved.write(wal, logged -> !SchemaOperations.changesSchema(logged.update()));
+    if (new WalScan(wal).hasLostRecords()) {
+      saved.markIncomplete();
+    }
+  }
+
+  /**
+   * Passes on the operations that a copy has beside its segments, and throws if any are damaged.
+   */
+  public static void readSavedWal(
+      Disk disk, Path shard, Consumer<List<ReplicaEvent.OperationLogged>> batches) {
+    var saved = new OperationBatches(disk, shard);
+    for (int index = 0, count = saved.count(); index < count; index++) {
+      var batch = OperationBatches.decode(saved.read(index));
+      if (batch.isEmpty()) {
+        throw new StorageException(
+            new StorageFailure.Corrupt(shard, 0, "some of its last writes cannot be read"));
+      }
+      batches.accept(batch);
+    }
   }
 
   /** Undoes {@link #saveWal} for a replica that serves again. */

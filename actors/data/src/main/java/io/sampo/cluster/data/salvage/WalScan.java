@@ -81,6 +81,10 @@ final class WalScan {
     return state;
   }
 
+  boolean hasLostRecords() {
+    return lostRecords > 0;
+  }
+
   /** Returns true if an event has emptied the replica, so that its files no longer count. */
   boolean hasReset() {
     return hasReset;

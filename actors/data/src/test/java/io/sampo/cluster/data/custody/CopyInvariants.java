@@ -2,6 +2,7 @@ package io.sampo.cluster.data.custody;
 
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.KeptDeletion;
 import io.sampo.cluster.data.custody.SimulatedCluster.Commit;
 import io.sampo.cluster.data.custody.SimulatedPeer.Status;
 import io.sampo.shard.model.ReplicaId;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 /// - A shard serves and merges only points of its collection and key, and none that a restore in
 ///   the cluster's history has replaced.
 /// - An automatic promotion takes a copy with all points of its shard that any volume has.
+/// - A copy in `deleted/` stays for as long as its deletion can be undone.
 /// - Once faults stop, all peers are members, no deleted shard has a copy, and a copy waits only
 ///   for a shard that needs the operator.
 final class CopyInvariants {
@@ -155,6 +157,13 @@ final class CopyInvariants {
     }
   }
 
+  void checkPurged(SimulatedCopy copy) {
+    var name = copy.asCopy().parent().getFileName().toString();
+    if (KeptDeletion.names(cluster.catalog()).contains(name)) {
+      throw new Violation("a copy is gone although its deletion can be undone: " + copy);
+    }
+  }
+
   void checkServed() {
     for (var peer : cluster.peers(Status.UP)) {
       for (var entry : peer.catalog().collections().values()) {
@@ -211,7 +220,15 @@ final class CopyInvariants {
             case SERVE -> true;
             case KEEP -> copy.rule != CopyRule.RETAINED;
             case ASK -> needsOperator(copy);
-            case WAIT, ANNOUNCE, PROMOTE, REINSTALL, TO_REPLACED, TO_SALVAGED, TO_ORPHANS, DELETE ->
+            case WAIT,
+                ANNOUNCE,
+                PROMOTE,
+                REINSTALL,
+                TO_REPLACED,
+                TO_SALVAGED,
+                TO_ORPHANS,
+                TO_DELETED,
+                DELETE ->
                 false;
           };
       if (!isDecided) {

@@ -68,6 +68,14 @@ class CopyRulesTest {
     return facts.shard() == Shard.EXISTS && facts.fit() != Fit.FOREIGN;
   }
 
+  /** Only a replica's own folder is kept for an undo. */
+  private static boolean isDeleted(CopyFacts facts) {
+    return facts.shard() == Shard.DELETED
+        || (facts.shard() == Shard.RESTORABLE
+            && facts.place() != Place.COLLECTIONS
+            && facts.place() != Place.DELETED);
+  }
+
   private static boolean isReplica(CopyFacts facts) {
     return facts.place() == Place.COLLECTIONS
         && facts.shard() == Shard.EXISTS
@@ -85,7 +93,7 @@ class CopyRulesTest {
     Map<CopyRule, Predicate<CopyFacts>> evidence =
         Map.of(
             CopyRule.DELETED,
-            facts -> facts.shard() == Shard.DELETED,
+            CopyRulesTest::isDeleted,
             CopyRule.SUPERSEDED,
             facts -> isOwn(facts) && facts.fit() == Fit.SUPERSEDED,
             CopyRule.COVERED,
@@ -104,15 +112,24 @@ class CopyRulesTest {
 
   @Test
   void everyCopyOfADeletedShardIsDeleted() {
-    assertAll(facts -> facts.shard() == Shard.DELETED, leadsTo(Action.DELETE));
+    assertAll(CopyRulesTest::isDeleted, leadsTo(Action.DELETE));
+  }
+
+  @Test
+  void aReplicaStaysOnTheDiskWhileItsDeletionCanBeUndone() {
+    assertAll(
+        facts -> facts.shard() == Shard.RESTORABLE && facts.place() == Place.COLLECTIONS,
+        leadsTo(Action.TO_DELETED));
+    assertAll(
+        facts -> facts.shard() != Shard.DELETED && facts.place() == Place.DELETED,
+        leadsTo(Action.KEEP, Action.WAIT));
   }
 
   @Test
   void onlyTheUserDeletesAnOrphanOrAFormerCopy() {
     assertAll(
         facts ->
-            (facts.place() == Place.ORPHANS || facts.place() == Place.FORMER)
-                && facts.shard() != Shard.DELETED,
+            (facts.place() == Place.ORPHANS || facts.place() == Place.FORMER) && !isDeleted(facts),
         leadsTo(Action.KEEP));
   }
 
@@ -154,7 +171,7 @@ class CopyRulesTest {
             facts.isRetained()
                 && (facts.isDropped() || facts.place() == Place.RESHARDED)
                 && actionOf(facts) == Action.DELETE,
-        facts -> facts.shard() == Shard.DELETED || facts.fit() == Fit.SUPERSEDED);
+        facts -> isDeleted(facts) || facts.fit() == Fit.SUPERSEDED);
   }
 
   @Test

@@ -219,6 +219,7 @@ public final class CopySimulation {
       take(() -> cluster.peers.forEach(SimulatedPeer::work));
       cluster.nowSeconds += 150;
       if (round == SETTLING_ROUNDS / 2) {
+        take(workload::purge);
         // A stuck resharding blocks a promotion, whose report asks the operator to abort it.
         cluster
             .catalog()

@@ -6,6 +6,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.ReviveShard;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.KeptDeletion;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.ReshardingStage;
@@ -104,10 +105,22 @@ final class CopyWorkload {
     var points =
         key.isPresent() ? invariants.pointsOf(entry, shard) : invariants.pointsOf(entry.uuid());
     invariants.excuse(points.stream(), Excuse.DELETION);
+    long keptFrom = cluster.nowSeconds % 2;
+    if (cluster.nowSeconds % 3 == 0) {
+      purge();
+    }
     cluster.commit(
         key.isPresent()
-            ? new CatalogCommand.DropShardKey(entry.name(), key.get())
-            : new CatalogCommand.DeleteCollection(entry.name()));
+            ? new CatalogCommand.DropShardKey(entry.name(), key.get(), keptFrom)
+            : new CatalogCommand.DeleteCollection(entry.name(), keptFrom));
+  }
+
+  /** Makes all deletions final. */
+  void purge() {
+    var kept = KeptDeletion.in(cluster.catalog()).stream().map(KeptDeletion::id).toList();
+    if (!kept.isEmpty()) {
+      cluster.commit(new CatalogCommand.PurgeDeleted(kept));
+    }
   }
 
   /** Returns the shards of a key without the running resharding, or with its result. */

@@ -480,7 +480,7 @@ final class SimulatedPeer {
       case ANNOUNCE -> announceLoss(copy);
       case PROMOTE -> promote(copy);
       case REINSTALL -> rewind(copy);
-      case TO_REPLACED, TO_SALVAGED, TO_ORPHANS, DELETE -> {
+      case TO_REPLACED, TO_SALVAGED, TO_ORPHANS, TO_DELETED, DELETE -> {
         if (!claimed.containsValue(copy)) {
           carryOut(copy, facts);
         }
@@ -504,6 +504,7 @@ final class SimulatedPeer {
     fire(rule, copy, facts);
     if (copy.place == Place.COLLECTIONS) {
       if (rule.action() == Action.DELETE
+          || rule.action() == Action.TO_DELETED
           || facts.shard() == Shard.RESHARDED
           || catalog().stateAt(self, copy.id()).isEmpty()) {
         twins.remove(copy.id());
@@ -517,6 +518,10 @@ final class SimulatedPeer {
     }
     if (rule.action() == Action.DELETE) {
       delete(copy, rule);
+    } else if (rule.action() == Action.TO_DELETED) {
+      copy.folder = evidence().shelfOf(copy.asCopy()).orElseThrow();
+      copy.place = Place.DELETED;
+      watch(copy);
     } else {
       copy.place =
           rule.action() == Action.TO_REPLACED
@@ -529,6 +534,9 @@ final class SimulatedPeer {
 
   private void delete(SimulatedCopy copy, CopyRule rule) {
     copies.remove(copy);
+    if (copy.place == Place.DELETED && cluster.head.since(commit).isPresent()) {
+      cluster.invariants.checkPurged(copy);
+    }
     cluster.invariants.checkLosses(rule + " in " + copy.place);
   }
 
