@@ -539,7 +539,7 @@ public final class LocalNode {
     loaded.whenComplete((_, _) -> {
       standby.start();
       backups.start(upkeep.issues());
-      apis.deletions().startPurging();
+      apis.deletions().startPurging(executors.chores());
       serving.complete(null);
     });
   }

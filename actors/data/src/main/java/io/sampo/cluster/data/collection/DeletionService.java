@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -147,7 +148,11 @@ public record DeletionService(
   }
 
   /** Starts purging what has expired, and all that this peer has files of while its disk is low. */
-  public void startPurging() {
+  public void startPurging(Executor executor) {
+    dependencies.scheduler().repeat(CHECK_INTERVAL, executor, this::purgeDue);
+  }
+
+  private void purgeDue() {
     var all = KeptDeletion.in(dependencies.catalog().state());
     boolean isLow = !all.isEmpty() && !hasRoom.getAsBoolean();
     var due =
@@ -157,8 +162,7 @@ public record DeletionService(
                     || (isLow && kept.peers().contains(dependencies.self().value())))
             .map(KeptDeletion::id)
             .toList();
-    purge(due, isLow ? "the disk is low" : "its time is over", null)
-        .whenComplete((_, _) -> dependencies.scheduler().later(CHECK_INTERVAL, this::startPurging));
+    var _ = purge(due, isLow ? "the disk is low" : "its time is over", null);
   }
 
   private CompletionStage<Boolean> execute(CatalogCommand command, @Nullable Duration timeout) {
