@@ -82,7 +82,7 @@ final class CommandLineParser {
         .customSynopsis("sampo [OPTIONS]", "       sampo COMMAND [OPTIONS]")
         .optionListHeading("%nWithout a command, Sampo starts a server:%n");
     return "%s%nCommands for a running cluster ('sampo help' for details):%n%s"
-        .formatted(line.getUsageMessage(), OperatorCommands.summary())
+        .formatted(line.getUsageMessage(), OperatorCommands.summary(ConfigCommand.class))
         .stripTrailing();
   }
 

@@ -33,7 +33,8 @@ public final class Main {
     JdkDefaults.replace();
     HttpProxy.allowTunnelAuthentication();
     switch (CommandLineParser.parse(arguments, System.getenv())) {
-      case CommandLineParser.Outcome.RunCommand() -> System.exit(OperatorCommands.run(arguments));
+      case CommandLineParser.Outcome.RunCommand() ->
+          System.exit(OperatorCommands.run(arguments, ConfigCommand.class));
       case CommandLineParser.Outcome.PrintAndExit(var text) -> System.out.println(text);
       case CommandLineParser.Outcome.UsageError(var reason) -> {
         System.err.println(reason);

@@ -199,6 +199,23 @@ class LoadCommandTest {
   }
 
   @Test
+  void aSearchShowsAndReranksAllOfTheText() throws Exception {
+    var filler = "and so on, ".repeat(30);
+    write(
+        "b.csv",
+        "title,text,n\nZoo,\"%sfed the zebra there\",1\nThe longer title,zebras,2\n"
+            .formatted(filler));
+    run("load @b.csv --collection c --text title,text").assertExit(0);
+
+    assertThat(run("search c zebras --filter", "n < 2").assertExit(0).out())
+        .contains("TITLE, TEXT", "...", "fed the zebra there")
+        .doesNotContain("longer");
+    assertThat(run("search c zoo").assertExit(0).out()).contains("Zoo | and so on");
+    assertThat(run("search c zebra --rerank p/short --json").json().findValuesAsText("n"))
+        .containsExactly("2", "1");
+  }
+
+  @Test
   void aSearchStaysWithinTheLimitOfStrictMode() throws Exception {
     write("b.csv", BOOKS);
     run("load @b.csv --collection c --text summary --model p/sea").assertExit(0);
@@ -293,7 +310,7 @@ class LoadCommandTest {
     assertThat(run("load @a.jsonl --collection c --rejects @r --json").assertExit(0).json())
         .isEqualTo(
             json(
-                "{'collection': 'c', 'created': true, 'rows': 6, 'points': 2, 'repeated': 0, 'loaded': 2, 'rejected': 4, 'resumed_at': 0}"));
+                "{'collection': 'c', 'created': true, 'rows': 6, 'points': 2, 'repeated': 0, 'loaded': 2, 'rejected': 4, 'resumed_at': 0, 'new': 2, 'changed': 0, 'unchanged': 0, 'removed': 0}"));
 
     assertThat(points("c").findValuesAsText("id")).containsExactly("0", "5");
     var rejects =

@@ -138,22 +138,21 @@ class LoadIntoCollectionTest {
   }
 
   @Test
-  void aShorterFileWithoutIdsNamesThePointsThatRemain() throws Exception {
+  void aShorterFileWithoutIdsWarnsOfThePointsThatRemain() throws Exception {
     load("text,n\na,1\nb,2\nc,3\n", "--text text");
     assertThat(load("text,n\nz,9\n", "--first-id 100").err()).doesNotContain("warning");
 
-    load("text,n\nc,3\n", "--yes")
-        .assertExit(0, "POST /collections/c/points/delete {\"points\": [1, 2]}");
+    load("text,n\nc,3\n", "--yes").assertExit(0, "--prune deletes them");
 
-    site.call("POST /collections/c/points/delete?wait=true", "{'points': [1, 2]}");
+    load("text,n\nc,3\n", "--yes --prune").assertExit(0, "3 removed");
     assertThat(load("text,n\nc,3\n", "--yes").err()).doesNotContain("warning");
   }
 
   @Test
-  void aShorterFileWithIdsCountsThePointsThatRemain() throws Exception {
+  void aShorterFileWithIdsWarnsOfThePointsThatRemain() throws Exception {
     load("id,text\n1,a\n2,b\n3,c\n", "--text text");
 
-    load("id,text\n1,a\n3,c\n4,d\n", "").assertExit(0, "1 of the collection's points remain");
+    load("id,text\n1,a\n3,c\n4,d\n", "").assertExit(0, "--prune deletes them");
 
     assertThat(load("id,text\n1,e\n5,f\n", "").err()).doesNotContain("warning");
   }

@@ -177,6 +177,24 @@ class TenantTokenTest {
         .containsExactlyInAnyOrder("acme", "rival", "rival", "rival");
   }
 
+  @Test
+  void aTokenForOneKeyPrunesOnlyThatKeyAndNeedsNoHashes(@TempDir Path files) throws Exception {
+    create("pruned", "'rival'", "'acme'");
+    upsert("pruned", "rival", 3);
+    upsert("pruned", "acme", 2);
+    var file = Files.writeString(files.resolve("rows.csv"), "id,text,tenant\n1,whale,acme\n");
+    var load = "load " + file + " --collection pruned ";
+    sampo(KEY, (load + "--text text --shard-key tenant").split(" ")).assertExit(0);
+    ok(KEY, "DELETE /collections/pruned/vectors/sampo_hash_bm25?wait=true", "");
+
+    sampo(token(entry("pruned", "krw", "'acme'")), (load + "--prune --yes").split(" "))
+        .assertExit(0, "'sampo_hash_bm25' cannot be added", "1 changed, 0 unchanged, 1 removed");
+
+    var points = ok(KEY, "POST /collections/pruned/points/scroll", "{}");
+    assertThat(points.findValuesAsText("shard_key"))
+        .containsExactlyInAnyOrder("acme", "rival", "rival", "rival");
+  }
+
   private static CommandRun load(String token, Path files, String row) throws Exception {
     var file = Files.writeString(files.resolve("rows.csv"), "id,vector,tenant\n" + row + "\n");
     return sampo(token, "load", file.toString(), "--collection", "loaded", "--shard-key", "tenant");

@@ -496,6 +496,8 @@ class InferenceContractTest {
           {'limit': 1001} | ranker       | {'field': 'text'} | at most 1000 candidates
           {}              | ranker       | {}                | needs the option `field`
           {}              | ranker       | {'field': 'a['}   | needs the option `field`
+          {}              | ranker       | {'field': []}     | needs the option `field`
+          {}              | ranker       | {'field': ['a',1]} | needs the option `field`
           {}              | ranker       | {'field': 'txet'} | no candidate has text in the field `txet`
           {}              | ranker-short | {'field': 'text'} | it has 1 results for 2 inputs
           """)

@@ -59,7 +59,10 @@ class OperationsExamplesTest {
     try (var cluster = LocalCluster.direct(directory, 3)) {
       cluster.start();
       new ExampleRunner(directory, cluster.leader().process().httpPort())
-          .runShell("docs/operations/clusters.md", "docs/operations/self-healing.md");
+          .runShell(
+              "docs/operations/daily-tasks.md",
+              "docs/operations/clusters.md",
+              "docs/operations/self-healing.md");
     }
   }
 

@@ -52,10 +52,12 @@ enum StatusAdvice {
       return true;
     }
   },
-  BALANCE("Send PUT (/cluster/plan) with (\\{.*?})") {
+  BALANCE("Run 'sampo (rebalance --apply)' to add them") {
     @Override
     boolean follow(Scene scene, Machine asked, MatchResult advice) {
-      return asked.send("PUT", advice.group(1), advice.group(2)).isOk();
+      var run = scene.cli().run(asked, advice.group(1) + " --mode on --yes --timeout 30s");
+      scene.journal().note("sampo %s: %s", advice.group(1), run);
+      return run.code() == 0;
     }
   },
   /** A rolled-back replica has nothing to salvage, so the operator takes the backup. */

@@ -9,10 +9,12 @@ import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Scores texts against one query with a provider's reranker. It retains the scores, because a
@@ -20,18 +22,19 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class RerankScorer implements TextScorer {
   private static final String FIELD = "field";
+  private static final int MAX_FIELDS = 64;
 
   /** The heap of a retained score, without the characters of its text. */
   private static final int SCORE_BYTES = 100;
 
   private final OpenAiProvider provider;
   private final InferenceInput query;
-  private final JsonPath field;
+  private final Object field;
   private final InferenceContext context;
   private final Map<String, Float> scores = new ConcurrentHashMap<>();
 
   private RerankScorer(
-      OpenAiProvider provider, InferenceInput query, JsonPath field, InferenceContext context) {
+      OpenAiProvider provider, InferenceInput query, Object field, InferenceContext context) {
     this.provider = provider;
     this.query = query;
     this.field = field;
@@ -39,23 +42,26 @@ final class RerankScorer implements TextScorer {
   }
 
   /**
-   * Returns the query that reranks by the payload field in the input's options.
+   * Returns the query that reranks by the payload fields in the input's options.
    *
    * @throws RejectedException if the input is invalid
    */
   static Query.Rerank bind(
       OpenAiProvider provider, InferenceInput input, InferenceContext context) {
-    var field =
-        (input.options().get(FIELD) instanceof String path
-                ? JsonPath.parse(path)
-                : Optional.<JsonPath>empty())
-            .orElseThrow(() ->
-                Provider.badInput(
-                    "Reranking with "
-                        + input.model()
-                        + " needs the option `field`: the path of the payload field with the text"));
+    var field = Objects.requireNonNullElse(input.options().get(FIELD), List.of());
+    var names = field instanceof List<?> list ? list : List.of(field);
+    var paths =
+        names.stream()
+            .flatMap(name ->
+                name instanceof String path ? JsonPath.parse(path).stream() : Stream.empty())
+            .toList();
+    if (paths.isEmpty() || paths.size() < names.size() || paths.size() > MAX_FIELDS) {
+      throw Provider.badInput(
+          "Reranking with %s needs the option `field`: the path of the payload field with the text, or a list of up to %s"
+              .formatted(input.model(), MAX_FIELDS));
+    }
     var query = provider.check(input.withoutOptions(FIELD::equals), context);
-    return new Query.Rerank(field, new RerankScorer(provider, query, field, context));
+    return new Query.Rerank(paths, new RerankScorer(provider, query, field, context));
   }
 
   @Override

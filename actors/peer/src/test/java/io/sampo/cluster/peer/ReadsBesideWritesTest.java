@@ -270,7 +270,7 @@ class ReadsBesideWritesTest {
           ranked.complete(null);
           return over.thenApply(_ -> new float[texts.size()]);
         };
-    var reranked = query(new Query.Rerank(JsonPath.of("owner"), waiting), query(NEAREST));
+    var reranked = query(new Query.Rerank(List.of(JsonPath.of("owner")), waiting), query(NEAREST));
     var hits = points().read("c", reranked, UNHURRIED);
     get(ranked);
     event.run();

@@ -2,6 +2,7 @@ package io.sampo.node.cli;
 
 import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
 
+import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSource;
 import io.sampo.node.cli.embed.Backfill;
 import io.sampo.node.cli.embed.EmbedOptions;
@@ -9,7 +10,6 @@ import io.sampo.node.cli.embed.EmbedReport;
 import io.sampo.node.cli.options.DistanceNames;
 import io.sampo.node.cli.options.FilterOption;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.LongOperationRunner;
@@ -80,26 +80,21 @@ final class EmbedCommand extends ClientCommand {
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, InterruptedException {
-    var options = options();
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    var options = options(session);
     var report =
         operation.awaitWithDisplay(
             session,
             "Checking the collection and the model",
             IF_UNFINISHED,
-            (poller, display) -> {
-              var warnings = session.warnings(display);
-              try {
-                return new Backfill(options, session.client(), poller, warnings).run();
-              } catch (DataException e) {
-                throw CommandFailure.usage(e.getMessage(), e.hint());
-              }
-            });
+            (poller, display) ->
+                new Backfill(options, session.client(), poller, session.warnings(display)).run());
     session.result(report, describe(report));
     return report.left() == 0 ? CommandExitCode.OK : CommandExitCode.INCOMPLETE;
   }
 
-  private EmbedOptions options() throws CommandFailure {
+  private EmbedOptions options(Session session)
+      throws CommandFailure, AdminException, InterruptedException {
     if (parallel < 1 || parallel > MAX_PARALLEL) {
       throw CommandFailure.usage(
           "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
@@ -113,7 +108,7 @@ final class EmbedCommand extends ClientCommand {
         model,
         vector,
         DistanceNames.parse(distance),
-        filter.parse(),
+        filter.parse(session, collection),
         parallel,
         keepHashes);
   }

@@ -1,10 +1,10 @@
 package io.sampo.node.cli;
 
+import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.export.ExportFile;
 import io.sampo.node.cli.export.Exporter;
 import io.sampo.node.cli.options.FilterOption;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
@@ -60,7 +60,7 @@ final class ExportCommand extends ClientCommand {
   private record Result(String collection, String file, long points) {}
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, InterruptedException {
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var chosen =
         Optional.ofNullable(format)
             .or(() -> ExportFile.formatOf(file))
@@ -68,7 +68,7 @@ final class ExportCommand extends ClientCommand {
                 CommandFailure.usage(
                     "The name '" + file + "' does not tell the format",
                     "End it with .parquet, .jsonl or .jsonl.gz, or pass --format."));
-    var condition = filter.parse();
+    var condition = filter.parse(session, collection);
     boolean toOutput = file.equals("-");
     if (toOutput && session.json()) {
       throw CommandFailure.usage(
@@ -88,8 +88,7 @@ final class ExportCommand extends ClientCommand {
                     new Exporter(session.client(), poller, collection, condition, shardKeys),
                     chosen,
                     file);
-              } catch (DataException e) {
-                throw CommandFailure.usage(e.getMessage(), e.hint());
+
               } catch (OutOfMemoryError e) {
                 throw CommandFailure.failed(
                     "The points are too large for the command's heap",

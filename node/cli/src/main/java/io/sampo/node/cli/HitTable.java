@@ -26,7 +26,9 @@ final class HitTable {
    * @param chosen the keys to show in full, or empty to choose them
    * @param terminalWidth 0 if it is unknown
    */
-  static List<String> lines(JsonNode hits, String textKey, List<String> chosen, int terminalWidth) {
+  static List<String> lines(
+      JsonNode hits, MatchedText text, List<String> chosen, int terminalWidth) {
+    var textKey = chosen.isEmpty() ? String.join(", ", text.names()) : "";
     var scores =
         hits.valueStream()
             .map(hit -> String.format(Locale.ROOT, "%.4f", hit.path("score").asDouble()))
@@ -41,7 +43,10 @@ final class HitTable {
               - width("ID", ids)
               - 2 * GAP;
       int textWidth =
-          textKey.isEmpty() ? 0 : Math.min(MIN_TEXT_WIDTH, width(textKey, cells(hits, textKey)));
+          textKey.isEmpty()
+              ? 0
+              : Math.min(
+                  MIN_TEXT_WIDTH, width(textKey, hits.valueStream().map(text::whole).toList()));
       room -= textWidth;
       if (!textKey.isEmpty()) {
         widths.put(textKey, textWidth);
@@ -55,7 +60,7 @@ final class HitTable {
         int width =
             Math.max(
                 width(key, List.of()), Math.min(MAX_FIELD_WIDTH, width(key, cells(hits, key))));
-        if (!key.equals(textKey) && width + GAP <= room) {
+        if (!text.names().contains(key) && width + GAP <= room) {
           widths.put(key, width);
           room -= width + GAP;
         }
@@ -72,14 +77,18 @@ final class HitTable {
     for (int i = 0; i < hits.size(); i++) {
       var hit = hits.get(i);
       var row = new ArrayList<>(List.of(scores.get(i), ids.get(i)));
-      widths.forEach((key, width) -> row.add(TerminalTextFormatter.shorten(cell(hit, key), width)));
+      widths.forEach((key, width) ->
+          row.add(
+              key.equals(textKey)
+                  ? text.excerpt(hit, width)
+                  : TerminalTextFormatter.shorten(cell(find(hit, key)), width)));
       table.add(row.toArray());
     }
     return table.lines();
   }
 
   private static List<String> cells(JsonNode hits, String key) {
-    return hits.valueStream().map(hit -> cell(hit, key)).toList();
+    return hits.valueStream().map(hit -> cell(find(hit, key))).toList();
   }
 
   /** Returns the value of a top-level key, or else of the nested key that has this path. */
@@ -88,8 +97,7 @@ final class HitTable {
     return payload.has(key) ? payload.path(key) : PayloadKey.parse(key).find(payload);
   }
 
-  private static String cell(JsonNode hit, String key) {
-    var value = find(hit, key);
+  static String cell(JsonNode value) {
     return TerminalTextFormatter.escape(
         (value.isContainerNode() ? value.toString() : value.asText("")).replaceAll("\\s+", " "));
   }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
       "Show a peer's cluster and the position of its metadata.",
       "Reads the storage folder, so the peer may be stopped. Changes nothing."
     })
-final class InspectCommand {
+final class InspectCommand implements LocalCommand {
   private static final String STORAGE_VARIABLE = "QDRANT__STORAGE__STORAGE_PATH";
 
   @Parameters(
@@ -37,7 +37,8 @@ final class InspectCommand {
   @Option(names = "--json", description = "Print the result as JSON.")
   private boolean json;
 
-  CommandExitCode execute(CommandContext context) throws CommandFailure {
+  @Override
+  public CommandExitCode execute(CommandContext context) throws CommandFailure {
     var storage =
         folder != null
             ? folder

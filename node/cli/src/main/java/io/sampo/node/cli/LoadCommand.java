@@ -1,8 +1,13 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.load.LoadPreview;
 import io.sampo.node.cli.load.Loader;
+import io.sampo.node.cli.load.Pruner;
+import io.sampo.node.cli.load.RowCounts;
+import io.sampo.node.cli.options.FilterOption;
 import io.sampo.node.cli.options.MappingOptions;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
 import io.sampo.node.cli.options.ReadingOptions;
@@ -22,6 +27,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -55,6 +61,17 @@ final class LoadCommand extends ClientCommand {
   @Option(names = "--merge", description = "Keep the payload keys of stored points that rows lack.")
   private boolean merge;
 
+  @Option(names = "--prune", description = "Then delete the points that the input lacks.")
+  private boolean prune;
+
+  @Mixin private FilterOption filter = new FilterOption();
+
+  @Option(
+      names = "--prune-key",
+      paramLabel = "KEY",
+      description = "Prune this shard key; can be repeated. Default: those of the rows")
+  private List<String> pruneKeys = new ArrayList<>();
+
   @Option(names = "--limit", paramLabel = "N", description = "Load only the first N rows.")
   private long limit = Long.MAX_VALUE;
 
@@ -83,7 +100,7 @@ final class LoadCommand extends ClientCommand {
   private ReadingOptions reading = new ReadingOptions();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, InterruptedException {
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     if (parallel < 1 || parallel > MAX_PARALLEL) {
       throw CommandFailure.usage(
           "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
@@ -97,6 +114,12 @@ final class LoadCommand extends ClientCommand {
     if (limit < 1) {
       throw CommandFailure.usage("--limit must be at least 1", "--dry-run loads nothing.");
     }
+    if (prune ? isGiven("--limit") : isGiven("--filter") || isGiven("--prune-key")) {
+      throw CommandFailure.usage(
+          prune ? "--prune needs the whole input" : "--filter and --prune-key only limit --prune",
+          prune ? "Leave out --limit." : "They select no rows. Add --prune, or leave them out.");
+    }
+    var scope = prune ? new Pruner.Scope(filter.parse(session, collection), pruneKeys) : null;
     if (dryRun && rejects != null) {
       session.warn("a dry run only counts the rows for --rejects");
     }
@@ -116,11 +139,11 @@ final class LoadCommand extends ClientCommand {
                 new Loader(
                     input,
                     options,
-                    new Loader.Settings(dryRun, restart, parallel, rejects, limit, temporary),
+                    new Loader.Settings(
+                        dryRun, restart, parallel, rejects, limit, scope, temporary),
                     new Loader.Context(session.client(), poller, session.ticker(), warnings));
             return load(loader, session, display);
-          } catch (DataException e) {
-            throw CommandFailure.usage(e.getMessage(), e.hint());
+
           } catch (OutOfMemoryError e) {
             throw CommandFailure.failed(
                 "A row, or a page of a Parquet file, is too large for the command's heap",
@@ -142,28 +165,31 @@ final class LoadCommand extends ClientCommand {
     var preview = loader.check();
     display.hide();
     if (dryRun) {
-      session.result(preview, describe(preview));
+      warnIfNotPruned(session, preview.rejected());
+      session.result(preview, describe(preview, loader.prunedIds()));
       return CommandExitCode.OK;
     }
     if (preview.creates()) {
       columns(preview).forEach(session.terminal()::note);
     }
+    var consequences = new ArrayList<>(describePruning(loader.prunedIds()));
     if (loader.mayOverwrite()) {
-      confirmation.require(
-          session,
+      consequences.addAll(
           List.of(
               "The rows have no ids, so they replace the points of '%s' with the ids 0 to %s."
                   .formatted(collection, preview.rows() - 1),
-              "Points with other ids remain, even if an earlier version of the file had them.",
+              "Points with other ids remain, unless --prune deletes them.",
               "To add them instead, pass --id COLUMN, or --first-id N with an unused range."));
+    }
+    if (!consequences.isEmpty()) {
+      confirmation.require(session, consequences);
     }
     var report = loader.run();
     display.hide();
+    warnIfNotPruned(session, report.rejected());
     var lines =
         new ArrayList<>(
-            List.of(
-                "Loaded %s into '%s'."
-                    .formatted(TerminalTextFormatter.count(report.points(), "point"), collection)));
+            List.of("Loaded %s into '%s'.".formatted(count(report.points(), "point"), collection)));
     if (report.points() != report.rows()) {
       lines.add(sum(report.rows(), report.repeated(), report.rejected()));
     }
@@ -171,7 +197,7 @@ final class LoadCommand extends ClientCommand {
       lines.add(
           "Rejected %s%s."
               .formatted(
-                  TerminalTextFormatter.count(report.rejected(), "row"),
+                  count(report.rejected(), "row"),
                   rejects == null ? " before the interruption" : "; see " + rejects));
     }
     session.result(report, lines);
@@ -179,16 +205,42 @@ final class LoadCommand extends ClientCommand {
       // Scripts expect a single line on standard output then.
       session.terminal().note(sum(report.rows(), 0, 0));
     }
+    session.terminal().note(describe(report.counts()));
     return CommandExitCode.OK;
+  }
+
+  private void warnIfNotPruned(Session session, long rejected) {
+    if (prune && rejected > 0) {
+      session.warn("nothing is pruned, because some rows are rejected");
+    }
+  }
+
+  private static List<String> describePruning(List<Object> ids) {
+
+    return ids.isEmpty()
+        ? List.of()
+        : List.of(
+            "--prune deletes %s that the input lacks: %s."
+                .formatted(count(ids.size(), "point"), TerminalTextFormatter.list(ids)));
+  }
+
+  private static String describe(RowCounts rows) {
+    return String.format(
+        Locale.ROOT,
+        "Rows: %,d new, %,d changed, %,d unchanged, %,d removed.",
+        rows.added(),
+        rows.changed(),
+        rows.unchanged(),
+        rows.removed());
   }
 
   private static String sum(long rows, long repeated, long rejected) {
     return "Read %s = %s + %s + %s."
         .formatted(
-            TerminalTextFormatter.count(rows, "row"),
-            TerminalTextFormatter.count(rows - repeated - rejected, "point"),
-            TerminalTextFormatter.count(repeated, "repeat"),
-            TerminalTextFormatter.count(rejected, "reject"));
+            count(rows, "row"),
+            count(rows - repeated - rejected, "point"),
+            count(repeated, "repeat"),
+            count(rejected, "reject"));
   }
 
   private static List<String> columns(LoadPreview preview) {
@@ -202,12 +254,12 @@ final class LoadCommand extends ClientCommand {
     return table.lines();
   }
 
-  private static List<String> describe(LoadPreview preview) {
+  private static List<String> describe(LoadPreview preview, List<Object> pruned) {
     var lines = new ArrayList<String>();
     lines.add(
         "Would load %s into the %s collection '%s'%s."
             .formatted(
-                TerminalTextFormatter.count(preview.rows() - preview.rejected(), "row"),
+                count(preview.rows() - preview.rejected(), "row"),
                 preview.creates() ? "new" : "existing",
                 preview.collection(),
                 preview.rejected() == 0
@@ -216,6 +268,8 @@ final class LoadCommand extends ClientCommand {
     if (preview.repeated() + preview.rejected() > 0) {
       lines.add(sum(preview.rows(), preview.repeated(), preview.rejected()));
     }
+    lines.add(describe(preview.counts()));
+    lines.addAll(describePruning(pruned));
     lines.add("");
     lines.addAll(columns(preview));
     lines.add("");

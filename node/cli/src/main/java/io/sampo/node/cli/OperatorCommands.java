@@ -25,9 +25,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
     subcommands = {
       StatusCommand.class,
       InspectCommand.class,
+      SlowCommand.class,
       DrainCommand.class,
+      RebalanceCommand.class,
       ReshardCommand.class,
       BackupCommands.class,
+      ArchiveCommand.class,
       RestoreCommand.class,
       ForkCommand.class,
       PromoteReplicaCommand.class,
@@ -58,16 +61,21 @@ public final class OperatorCommands {
 
   private OperatorCommands() {}
 
-  /** Runs a command with the streams and environment of the process, and returns its exit code. */
-  public static int run(String[] arguments) throws InterruptedException {
-    return run(arguments, new CommandContext(Terminal.system(), System.getenv(), Ticker.SYSTEM))
+  /**
+   * Runs a command with the streams and environment of the process, and returns its exit code.
+   *
+   * @param more the classes of the commands that other modules define
+   */
+  public static int run(String[] arguments, Class<?>... more) throws InterruptedException {
+    return run(
+            arguments, new CommandContext(Terminal.system(), System.getenv(), Ticker.SYSTEM), more)
         .code();
   }
 
-  static CommandExitCode run(String[] arguments, CommandContext context)
+  static CommandExitCode run(String[] arguments, CommandContext context, Class<?>... more)
       throws InterruptedException {
     var terminal = context.terminal();
-    var root = parser().setOut(terminal.out()).setErr(terminal.err());
+    var root = parser(more).setOut(terminal.out()).setErr(terminal.err());
     try {
       var parsed = root.parseArgs(expandHelp(arguments));
       if (CommandLine.printHelpIfRequested(parsed)) {
@@ -76,7 +84,7 @@ public final class OperatorCommands {
       var selected = parsed.asCommandLineList().getLast();
       return switch (selected.<Object>getCommand()) {
         case ClientCommand command -> command.execute(context);
-        case InspectCommand command -> command.execute(context);
+        case LocalCommand command -> command.execute(context);
         case CompletionCommand command -> command.execute(root, terminal);
         default -> throw new ParameterException(selected, "A command is missing");
       };
@@ -99,20 +107,20 @@ public final class OperatorCommands {
   /**
    * Returns the name and a short description of each CLI command, for the server's --help output.
    */
-  public static String summary() {
-    return parser()
+  public static String summary(Class<?>... more) {
+    return parser(more)
         .setColorScheme(CommandLine.Help.defaultColorScheme(CommandLine.Help.Ansi.OFF))
         .getHelp()
         .commandList();
   }
 
-  private static CommandLine parser() {
-    var root =
-        new CommandLine(new OperatorCommands())
-            .registerConverter(Duration.class, new DurationConverter())
-            .setCaseInsensitiveEnumValuesAllowed(true)
-            .setExpandAtFiles(false) // a collection's name may start with @
-            .setUsageHelpLongOptionsMaxWidth(OPTIONS_WIDTH);
+  private static CommandLine parser(Class<?>... more) {
+    var root = new CommandLine(new OperatorCommands());
+    Stream.of(more).forEach(root::addSubcommand);
+    root.registerConverter(Duration.class, new DurationConverter())
+        .setCaseInsensitiveEnumValuesAllowed(true)
+        .setExpandAtFiles(false) // a collection's name may start with @
+        .setUsageHelpLongOptionsMaxWidth(OPTIONS_WIDTH);
     var exits = new LinkedHashMap<String, String>();
     for (var exit : CommandExitCode.values()) {
       exits.put(Integer.toString(exit.code()), exit.meaning());

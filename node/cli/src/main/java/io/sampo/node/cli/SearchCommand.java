@@ -84,7 +84,7 @@ final class SearchCommand extends ClientCommand {
           text.isBlank() ? "The text is empty" : "--limit must be from 1 to " + MAX_LIMIT,
           "Run 'sampo search --help'.");
     }
-    var condition = filter.parse();
+    var condition = filter.parse(session, collection);
     var path = "/collections/" + RestClient.segment(collection);
     var config = config(session, path);
     var search = settings(TextSearch.of(config));
@@ -107,11 +107,16 @@ final class SearchCommand extends ClientCommand {
         hits,
         HitTable.lines(
             hits,
-            search.field().isEmpty() ? "" : String.join(".", search.mainKey().parts()),
+            MatchedText.of(search.field().isEmpty() ? List.of() : search.keys(), text),
             fields,
             session.terminal().columns()));
     if (hits.isEmpty()) {
-      session.terminal().note("No point matches.");
+      session
+          .terminal()
+          .note(
+              condition.isEmpty()
+                  ? "No point matches."
+                  : "No point matches. Check the keys and values of --filter; case matters.");
     }
     for (var field : fields) {
       if (!hits.isEmpty()

@@ -82,8 +82,8 @@ class ClusterCommandsTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "123 | 1:Active | {'auto': 'plan', 'steps': [{'collection': 'c', 'automatic': false}]} | Send PUT /cluster/plan",
-        "123 | 1:Active | {'auto': 'off'} | Send PUT /cluster/plan",
+        "123 | 1:Active | {'auto': 'plan', 'steps': [{'collection': 'c', 'automatic': false}]} | sampo rebalance --apply",
+        "123 | 1:Active | {'auto': 'off'} | sampo rebalance --apply",
         "123 | 1:Active | {'auto': 'plan', 'steps': [{'collection': 'c', 'automatic': true}]} | Replicas recover",
         "123 | 1:Active | {'auto': 'on'} | Replicas recover",
         "123 | 1:Active 2:Dead | {} | Replicas recover",
@@ -400,5 +400,93 @@ class ClusterCommandsTest {
         "{'peers': [{'peer_id': 2, 'voter': false}, {'peer_id': 3, 'voter': false}]}");
 
     assertThat(run("status").out()).contains("Cluster is degraded", "learner");
+  }
+
+  private static String plan(int transfers, Integer... shards) {
+    return Stream.of(shards)
+        .map(
+            "{'action': 'move_shard', 'collection': 'c', 'shard_id': %s, 'from_peer_id': 1, 'to_peer_id': 3, 'why': 'uneven', 'automatic': false}"
+                ::formatted)
+        .collect(
+            Collectors.joining(
+                ",",
+                "{'auto': 'plan', 'draining': [], 'transfers': " + transfers + ", 'steps': [",
+                "]}"));
+  }
+
+  @Test
+  void aWaitingPlanIsShownAndNeedsAConfirmation() throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.replace("GET /cluster/plan", plan(0, 4, 5));
+
+    assertThat(run("status").assertExit(0).out())
+        .contains("waits, with 2 steps", "'sampo rebalance'");
+    assertThat(run("rebalance").assertExit(0).out())
+        .containsPattern("move_shard +c +5 +1 +3 +no +uneven");
+    run("rebalance --apply").assertExit(6);
+    assertThat(server.writes()).isEmpty();
+  }
+
+  @Test
+  void rebalancingStartsAStepOnlyWhenNothingMoves() throws Exception {
+    server.results(
+        "GET /cluster/plan", plan(0, 4, 5), plan(0, 4, 5), plan(1, 6), plan(0, 5), plan(1));
+    server.results("GET /cluster/plan", plan(0));
+    server.results("GET /cluster", "{'status': 'enabled'}");
+    server.results("POST /collections/c/cluster", "true");
+
+    assertThat(run("rebalance --apply --yes").assertExit(0).out())
+        .startsWith("Carried out 2 steps");
+    assertThat(server.writes())
+        .map(write -> write.replaceAll(".*\"move_shard\".*\"shard_id\":(\\d).*", "$1"))
+        .containsExactly("4", "5");
+  }
+
+  @Test
+  void rebalancingGivesUpOnAStepThatKeepsReturning() throws Exception {
+    server.results("GET /cluster/plan", plan(0, 4));
+    server.results("GET /cluster", "{'status': 'enabled'}");
+    server.results("POST /collections/c/cluster", "true");
+
+    run("rebalance --apply --yes").assertExit(1, "move_shard of 'c' keeps failing");
+    assertThat(server.writes()).hasSize(3);
+  }
+
+  @Test
+  void slowListsTheRequestsOfACollectionWithTheirAdvice() throws Exception {
+    server.results(
+        "GET /profiler/slow_requests",
+        """
+        {'requests': [{'collection_name': 'other', 'duration': 9},
+          {'collection_name': 'c', 'duration': 1.5, 'request_name': 'query', 'approx_count': 2,
+           'request_body': {'limit': 7}, 'explain': {'advice': [{'message': 'Add an index'}]}}]}\
+        """);
+
+    assertThat(run("slow c --limit 1").assertExit(0).out())
+        .contains("1.500 s  query on 'c', 2 times", "{\"limit\":7}", "! Add an index")
+        .doesNotContain("other");
+    assertThat(run("slow --json").json()).hasSize(2);
+  }
+
+  @Test
+  void anArchiveIsAwaitedAndShortenedOnlyWithAConfirmation() throws Exception {
+    server.results("GET /aliases", "{'aliases': [{'alias_name': 'a', 'collection_name': 'c'}]}");
+    server.results(
+        "GET /collections/c", "{'config': {'metadata': {'sampo_changes': {'retain_sec': 7200}}}}");
+    server.results("PATCH /collections/c", "true");
+    server.results(
+        "GET /archives/status", "[{'collection': 'c', 'overdue': false, 'error': 'no bucket'}]");
+    server.results(
+        "GET /archives",
+        "[]",
+        "[{'collection': 'c', 'active': true, 'retain_sec': 1, 'ranges': [{}]}]");
+
+    run("archive a").assertExit(2, "either --keep or --off");
+    run("archive a --keep 1h").assertExit(6, "older moments");
+    run("archive a --off").assertExit(6, "change stream ends");
+    run("archive a --keep 7d").assertExit(0, "Retrying: no bucket");
+    assertThat(server.writes())
+        .containsExactly(
+            "PATCH /collections/c {\"metadata\":{\"sampo_changes\":{\"retain_sec\":604800}}}");
   }
 }

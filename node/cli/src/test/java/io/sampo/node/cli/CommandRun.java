@@ -24,9 +24,22 @@ public record CommandRun(int exit, String out, String err) {
     return typing(null, environment, arguments);
   }
 
+  /** Runs a command that another module defines. */
+  public static CommandRun of(
+      Class<?> command, Map<String, String> environment, String... arguments)
+      throws InterruptedException {
+    return run(null, environment, arguments, command);
+  }
+
   /** Runs a command with the given terminal input, or without a terminal if that is null. */
   static CommandRun typing(
       @Nullable String input, Map<String, String> environment, String... arguments)
+      throws InterruptedException {
+    return run(input, environment, arguments);
+  }
+
+  private static CommandRun run(
+      @Nullable String input, Map<String, String> environment, String[] arguments, Class<?>... more)
       throws InterruptedException {
     assertThat(environment).as("tests must not reach the default address").containsKey("SAMPO_URL");
     var out = new StringWriter();
@@ -35,7 +48,7 @@ public record CommandRun(int exit, String out, String err) {
     var terminal = new Terminal(in, new PrintWriter(out), new PrintWriter(err), input != null, 0);
     var exit =
         OperatorCommands.run(
-            arguments, new CommandContext(terminal, environment, new VirtualTicker()));
+            arguments, new CommandContext(terminal, environment, new VirtualTicker()), more);
     return new CommandRun(exit.code(), out.toString(), err.toString());
   }
 

@@ -53,8 +53,8 @@ public sealed interface Query {
 
   record Sample() implements Query {}
 
-  /** Reranking of the prefetch results by a model's score for their text in a payload field. */
-  record Rerank(JsonPath field, TextScorer scorer) implements Query {}
+  /** Reranking of the prefetch results by a model's score for their text in payload fields. */
+  record Rerank(List<JsonPath> fields, TextScorer scorer) implements Query {}
 
   /**
    * Relevance feedback search: close to the target, adjusted by scored examples. {@code a}, {@code

@@ -158,9 +158,9 @@ public final class QueryPlan {
       case null -> asking(asked, inner);
       case Query.Nearest(_, var mmr) -> nearest(asked, inner, mmr);
       case Query.Formula formula -> computed(asked, inner, formula);
-      case Query.Rerank(var field, var scorer) ->
+      case Query.Rerank(var fields, var scorer) ->
           new QueryStage.Rerank(
-              inner, new TextReranker(field, scorer, asked.scoreThreshold()), limit);
+              inner, new TextReranker(fields, scorer, asked.scoreThreshold()), limit);
       case Query.Recommend _,
           Query.Discover _,
           Query.Context _,

@@ -18,8 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Orders the hits of prefetches by a model's score for their text in a payload field. */
-public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float scoreThreshold) {
+/** Orders the hits of prefetches by a model's score for their text in payload fields. */
+public record TextReranker(
+    List<JsonPath> fields, TextScorer scorer, @Nullable Float scoreThreshold) {
   /** Returns the distinct points of the prefetches. */
   public List<ScoredPoint> candidates(List<List<ScoredPoint>> lists, Deadline deadline) {
     return MergedPrefetchHits.of(lists, deadline).stream()
@@ -27,9 +28,9 @@ public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float sc
         .toList();
   }
 
-  /** Selects the whole top-level field, because selecting a nested path can change its shape. */
+  /** Selects the whole top-level fields, because selecting a nested path can change its shape. */
   public PayloadSelector payload() {
-    return new PayloadSelector.Include(List.of(field.rootPath()));
+    return new PayloadSelector.Include(fields.stream().map(JsonPath::rootPath).distinct().toList());
   }
 
   /**
@@ -37,12 +38,14 @@ public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float sc
    */
   public CompletionStage<List<ScoredPoint>> choose(
       List<ScoredPoint> candidates, int limit, Deadline deadline) {
-    var path = new PayloadPathEvaluator(field);
+    var paths = fields.stream().map(PayloadPathEvaluator::new).toList();
     var texts = new ArrayList<String>(candidates.size());
     for (var hit : candidates) {
       var payload = Objects.requireNonNullElse(hit.payload(), Payload.EMPTY);
-      deadline.memory().grow((long) Character.BYTES * payload.cbor().length);
-      texts.add(text(path, payload));
+      deadline.memory().grow((long) Character.BYTES * payload.cbor().length * paths.size());
+      var lines = new StringJoiner("\n");
+      paths.forEach(path -> addLines(path, payload, lines));
+      texts.add(lines.toString());
     }
     deadline.check();
     return scorer
@@ -62,9 +65,8 @@ public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float sc
     return new ScoredPoint(hit.id(), hit.version(), score, null, null, hit.shardKey(), null);
   }
 
-  /** Returns the strings at the path, one a line. */
-  private static String text(PayloadPathEvaluator path, Payload payload) {
-    var lines = new StringJoiner("\n");
+  /** Adds the strings at the path. */
+  private static void addLines(PayloadPathEvaluator path, Payload payload, StringJoiner lines) {
     path.visit(
         payload.cbor(),
         0,
@@ -79,6 +81,5 @@ public record TextReranker(JsonPath field, TextScorer scorer, @Nullable Float sc
           }
           return false;
         });
-    return lines.toString();
   }
 }

@@ -324,7 +324,7 @@ final class ClusterHealthRules {
             "Collection '%s' lacks replicas for %s of %s shards"
                 .formatted(name, affected.size(), layout.shardCount()),
             needsOperator
-                ? "Send PUT /cluster/plan with {\"auto\": \"on\"} to add them, or use replicate_shard for each, or lower replication_factor"
+                ? "Run 'sampo rebalance --apply' to add them, or use replicate_shard for each, or lower replication_factor"
                 : "Replicas recover when their peers are up and have room. See 'sampo status --replicas'"));
   }
 

@@ -115,6 +115,21 @@ public final class ClusterInspector {
     peers.sort(Comparator.comparing(ClusterReport.Peer::uri));
     problems.addAll(0, ClusterHealthRules.formerPeers(cluster, collections));
     problems.addAll(0, ClusterHealthRules.ofCluster(cluster, peers, faults));
+    long waiting =
+        plan.path("steps")
+            .valueStream()
+            .filter(step ->
+                !step.path("automatic").asBoolean()
+                    && isShown(step.path("collection").textValue(), named))
+            .count();
+    if (waiting > 0) {
+      problems.add(
+          new Problem(
+              Health.HEALTHY,
+              "A plan to rebalance the cluster waits, with %s step%s"
+                  .formatted(waiting, waiting == 1 ? "" : "s"),
+              "'sampo rebalance' shows it, and --apply carries it out"));
+    }
     var standby = StandbyReport.read(client).map(report -> report.about(named));
     standby.ifPresent(report -> problems.addAll(report.problems()));
     var archives =

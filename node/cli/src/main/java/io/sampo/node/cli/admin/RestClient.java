@@ -170,6 +170,11 @@ public final class RestClient implements AutoCloseable {
     return send("PUT", path, body, timeout);
   }
 
+  public JsonNode patch(String path, Map<String, ?> body)
+      throws AdminException, InterruptedException {
+    return send("PATCH", path, body, requestTimeout);
+  }
+
   private JsonNode send(String method, String path, Map<String, ?> body, Duration timeout)
       throws AdminException, InterruptedException {
     var json = BodyPublishers.ofString(JsonMappers.PLAIN.valueToTree(body).toString());

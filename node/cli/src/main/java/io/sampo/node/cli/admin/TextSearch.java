@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.rows.ColumnShape;
 import java.text.Normalizer;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,10 @@ public record TextSearch(
     String field, Map<String, JsonNode> vectors, Map<String, TextSource> sources) {
   public static final String METADATA_KEY = "text_search";
 
-  /** Starts the name of a vector in which {@code sampo embed} keeps the hashes of texts. */
+  /** The name of the BM25 vector that a load adds. */
+  public static final String BM25_VECTOR = "bm25";
+
+  /** Starts the name of a vector that holds the {@link TextHash} of another one. */
   public static final String HASH_PREFIX = "sampo_hash_";
 
   /**
@@ -79,12 +81,12 @@ public record TextSearch(
     return sources.getOrDefault(vector, new TextSource(List.of(PayloadKey.of(field))));
   }
 
-  /** Returns the key that hits show, and that a reranker reads. */
-  public PayloadKey mainKey() {
+  /** Returns the keys that hits show, and that a reranker reads: those of all vectors. */
+  public List<PayloadKey> keys() {
     return vectors.keySet().stream()
-        .map(vector -> source(vector).keys().getFirst())
-        .min(Comparator.comparing(key -> !key.root().equals(field)))
-        .orElse(PayloadKey.of(field));
+        .flatMap(vector -> source(vector).keys().stream())
+        .distinct()
+        .toList();
   }
 
   /** Adds a vector, or replaces the one of that name. */
@@ -146,12 +148,14 @@ public record TextSearch(
     }
     if (reranker.isPresent()) {
       query = JSON.objectNode().set("prefetch", query);
+      var paths = JSON.arrayNode();
+      keys().forEach(key -> paths.add(key.path()));
       query
           .putObject("query")
           .put("text", text)
           .put("model", reranker.get())
           .putObject("options")
-          .put("field", mainKey().path());
+          .set("field", paths.size() == 1 ? paths.get(0) : paths);
     }
     return query.put("limit", limit);
   }

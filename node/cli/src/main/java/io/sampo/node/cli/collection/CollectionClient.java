@@ -3,9 +3,12 @@ package io.sampo.node.cli.collection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.rows.ColumnShape;
+import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
@@ -27,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 public record CollectionClient(
     RestClient server, Poller poller, String name, String query, boolean retries) {
   private static final int MAX_ACKNOWLEDGEMENT_BYTES = 1 << 20;
+  private static final int MAX_LOOKUP_BYTES = 64 << 20;
 
   public CollectionClient(RestClient server, Poller poller, String name) {
     this(server, poller, name, "", true);
@@ -41,6 +45,11 @@ public record CollectionClient(
   public CollectionClient withParameter(String parameter) {
     var longer = query + (query.isEmpty() ? "?" : "&") + parameter;
     return new CollectionClient(server, poller, name, longer, retries);
+  }
+
+  /** Returns a client whose retrievals get a hash in place of the vectors, except from Qdrant. */
+  public CollectionClient hashingVectors() {
+    return withParameter("hash_vectors=true");
   }
 
   /** Returns a copy of a request with a shard key, unless that is a JSON null. */
@@ -88,6 +97,19 @@ public record CollectionClient(
     return read("/points", request, maxBytes, decoder).points();
   }
 
+  /**
+   * Reads the points of a shard key that exist.
+   *
+   * @param vectors true for all, or a list of names
+   */
+  public List<StoredPoint> lookUp(JsonNode shardKey, List<?> ids, boolean payload, Object vectors)
+      throws AdminException, InterruptedException {
+    var request = Map.of("ids", ids, "with_payload", payload, "with_vector", vectors);
+    return ids.isEmpty()
+        ? List.of()
+        : retrieve(withShardKey(shardKey, request), MAX_LOOKUP_BYTES, StoredPoint.DECODER);
+  }
+
   private <T> PointPage<T> read(
       String resource, Map<String, ?> request, int maxBytes, PointPage.Decoder<T> decoder)
       throws AdminException, InterruptedException {
@@ -119,6 +141,28 @@ public record CollectionClient(
   public JsonNode update(String method, String resource, Map<String, ?> request)
       throws AdminException, InterruptedException {
     return send(method, resource + "?wait=true", JsonValues.toBytes(request));
+  }
+
+  /**
+   * Returns the shape of a model's vectors, which the server finds by embedding a short text. It
+   * retries only after a rate limit, so that a wrong model is reported at once, with the hint.
+   */
+  public ColumnShape describeModel(String model, String hint)
+      throws AdminException, DataException, InterruptedException {
+    var body = Map.of("model", model);
+    Poller.Request<ModelShape> request =
+        () -> server.post("/inference/describe", body, server.requestTimeout(), ModelShape.class);
+    try {
+      return ColumnShape.ofModel(request.send());
+    } catch (AdminException e) {
+      if (e.kind() == AdminException.Kind.THROTTLED) {
+        return ColumnShape.ofModel(poller.retry(request));
+      } else if (e.kind() == AdminException.Kind.REJECTED
+          || e.kind() == AdminException.Kind.UNAVAILABLE) {
+        throw new DataException("Cannot embed with '" + model + "': " + e.getMessage(), hint);
+      }
+      throw e;
+    }
   }
 
   /** Sets keys of the metadata, and deletes those with a JSON null. */

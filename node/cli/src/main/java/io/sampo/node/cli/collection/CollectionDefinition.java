@@ -7,14 +7,18 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.CollectionReplicaPlacement;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.rows.DataException;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.vector.DenseVectorEncoding;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The settings, indexes and shard keys of a collection. Settings are kept as raw JSON, so that
@@ -106,6 +110,24 @@ public record CollectionDefinition(
         : List.of(NullNode.getInstance());
   }
 
+  /** Returns the shard keys that options name, by their text or their JSON. */
+  public List<JsonNode> findShardKeys(List<String> texts) throws DataException {
+    var found = new ArrayList<JsonNode>();
+    for (var text : texts) {
+      var keys =
+          shardKeys.keySet().stream()
+              .filter(key -> key.asText().equals(text) || key.toString().equals(text));
+      if (!found.addAll(keys.toList())) {
+        throw new DataException(
+            "Collection '%s' has no shard key %s".formatted(name, text),
+            shardKeys.isEmpty()
+                ? "Leave out that option."
+                : "Its first keys are " + shardKeys.keySet().stream().limit(10).toList() + ".");
+      }
+    }
+    return found;
+  }
+
   /** Returns the parameters of the dense vectors. The unnamed one has the empty name. */
   public Map<String, JsonNode> denseVectors() {
     var vectors = config.at("/params/vectors");
@@ -122,14 +144,20 @@ public record CollectionDefinition(
     var encodings = new TreeMap<String, DenseVectorEncoding>();
     denseVectors()
         .forEach((vector, params) -> {
-          for (var datatype : Datatype.values()) {
-            if (params.path("distance").asText().equals("Cosine")
-                && datatype.name().equalsIgnoreCase(params.path("datatype").asText("float32"))) {
-              encodings.put(vector, DenseVectorEncoding.of(datatype));
-            }
+          if (params.path("distance").asText().equals("Cosine")) {
+            encoding(params).ifPresent(encoding -> encodings.put(vector, encoding));
           }
         });
     return encodings;
+  }
+
+  /** Returns the encoding for a dense vector's parameters, unless its datatype is unknown. */
+  public static Optional<DenseVectorEncoding> encoding(JsonNode params) {
+    return Stream.of(Datatype.values())
+        .filter(
+            datatype -> datatype.name().equalsIgnoreCase(params.path("datatype").asText("float32")))
+        .map(DenseVectorEncoding::of)
+        .findFirst();
   }
 
   /** Returns the named strict mode limit, or a JSON MissingNode if strict mode is off. */
@@ -141,6 +169,11 @@ public record CollectionDefinition(
   /** Returns how many of the wanted points strict mode allows in one read. */
   public int pagePoints(int wanted) {
     return Math.clamp(strictLimit("max_query_limit").asLong(wanted), 1, wanted);
+  }
+
+  /** Likewise for a retrieval, which is never admitted if it costs over a minute's rate limit. */
+  public int lookupPoints(int wanted) {
+    return pagePoints(Math.clamp(strictLimit("read_rate_limit").asLong(wanted), 1, wanted));
   }
 
   /** Returns how many of the wanted points strict mode allows in one write. */

@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
  * load} parses rows, so that all commands turn a payload value into the same text.
  *
  * @param vectors by name, which is empty for the unnamed vector
+ * @param vectorHash what {@link CollectionClient#hashingVectors} gets in their place
  */
 public record StoredPoint(
-    Object id, Map<String, @Nullable Object> vectors, Map<String, @Nullable Object> payload) {
+    Object id,
+    Map<String, @Nullable Object> vectors,
+    Map<String, @Nullable Object> payload,
+    @Nullable Object vectorHash) {
   public static final PointPage.Decoder<StoredPoint> DECODER =
       (parser, _) -> {
         var point = JsonValues.asObject(JsonValues.read(parser));
@@ -30,7 +34,8 @@ public record StoredPoint(
         return new StoredPoint(
             id,
             named == null ? Collections.singletonMap("", point.get("vector")) : named,
-            payload == null ? new HashMap<>() : payload);
+            payload == null ? new HashMap<>() : payload,
+            point.get("vector_hash"));
       };
 
   /** Returns the text, or empty if it is missing or its value is not a text. */

@@ -12,7 +12,6 @@ import io.sampo.node.cli.admin.TextHash;
 import io.sampo.node.cli.collection.BatchPool;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
-import io.sampo.node.cli.collection.Percentage;
 import io.sampo.node.cli.collection.PointPager;
 import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.rows.BadValueException;
@@ -97,8 +96,8 @@ public final class Backfill {
     expected = target.tryCount(lacking).orElse(collection.points());
     long embedded = 0;
     // A run with a filter always keeps the hashes. It does not look at the other points, whose
-    // edits a later run must still be able to find.
-    boolean keepHashes = options.keepHashes() || options.filter().isPresent();
+    // edits a later run must still be able to find. The next load needs them too.
+    boolean keepHashes = options.keepHashes() || options.filter().isPresent() || setup.isLoaded();
     for (int number = 1; ; number++) {
       var pass = new Pass();
       poller.report(
@@ -203,7 +202,7 @@ public final class Backfill {
     }
     pass.lacking += page.size();
     if (pass.lacking < expected) {
-      poller.report(Percentage.of(pass.lacking, expected, "Embedded %d%% of %,d points"));
+      poller.report(Progress.percent(pass.lacking, expected, "Embedded %d%% of %,d points"));
     }
   }
 
@@ -220,7 +219,7 @@ public final class Backfill {
         batches.submit(() -> writer.write(shardKey, batch));
       }
       while (!batches.isEmpty()) {
-        var outcome = batches.take(AdminException.class);
+        var outcome = batches.take(AdminException.class, DataException.class);
         pass.stored += outcome.stored;
         pass.changed += outcome.changed;
         failures.addAll(outcome.failures);

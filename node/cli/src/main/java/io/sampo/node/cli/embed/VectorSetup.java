@@ -4,9 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.admin.TextSource;
@@ -63,7 +61,8 @@ final class VectorSetup {
     recipe =
         recorded.orElse(
             new Recipe(JSON.objectNode().put("model", options.model()), options.source()));
-    shape = describe();
+    shape =
+        target.describeModel(options.model(), "Check --model and the server's inference settings.");
     requireFit();
   }
 
@@ -102,35 +101,6 @@ final class VectorSetup {
           "The vector '%s' embeds %s with '%s'"
               .formatted(options.vector(), recorded.source(), recorded.model()),
           "Pass the same --text and --model to continue, or name a new --vector.");
-    }
-  }
-
-  private ColumnShape describe() throws AdminException, DataException, InterruptedException {
-    try {
-      return ColumnShape.ofModel(requestShape());
-    } catch (AdminException e) {
-      if (e.kind() == AdminException.Kind.REJECTED || e.kind() == AdminException.Kind.UNAVAILABLE) {
-        throw new DataException(
-            "Cannot embed with '" + options.model() + "': " + e.getMessage(),
-            "Check --model and the server's inference settings.");
-      }
-      throw e;
-    }
-  }
-
-  /** Retries only after a rate limit, so that a wrong model is reported at once. */
-  private ModelShape requestShape() throws AdminException, InterruptedException {
-    var server = target.server();
-    var body = Map.of("model", options.model());
-    Poller.Request<ModelShape> request =
-        () -> server.post("/inference/describe", body, server.requestTimeout(), ModelShape.class);
-    try {
-      return request.send();
-    } catch (AdminException e) {
-      if (e.kind() != AdminException.Kind.THROTTLED) {
-        throw e;
-      }
-      return target.poller().retry(request);
     }
   }
 
@@ -197,6 +167,11 @@ final class VectorSetup {
       warnings.accept(
           "responses now list a point's vectors by name, and the name of the old one is \"\"");
     }
+  }
+
+  /** Returns true if {@code sampo load --text} has filled the collection. */
+  boolean isLoaded() {
+    return present.containsKey(TextSearch.HASH_PREFIX + TextSearch.BM25_VECTOR);
   }
 
   boolean hasHashes() {

@@ -3,10 +3,10 @@ package io.sampo.node.cli.export;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.Progress;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
-import io.sampo.node.cli.collection.Percentage;
 import io.sampo.node.cli.collection.PointPager;
 import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.rows.DataException;
@@ -62,27 +62,13 @@ public final class Exporter {
     filter.ifPresent(condition -> selection.put("filter", condition));
     var whole = CollectionDefinition.readVisible(server, name);
     var chosen = new LinkedHashMap<>(whole.shardKeys());
-    for (var key : shardKeys) {
-      if (chosen.keySet().stream().noneMatch(present -> matches(present, key))) {
-        throw new DataException(
-            "Collection '%s' has no shard key %s".formatted(name, key),
-            chosen.isEmpty()
-                ? "Leave out --shard-key."
-                : "Its first keys are " + chosen.keySet().stream().limit(10).toList() + ".");
-      }
+    if (!shardKeys.isEmpty()) {
+      chosen.keySet().retainAll(whole.findShardKeys(shardKeys));
     }
-    chosen
-        .keySet()
-        .removeIf(present ->
-            !shardKeys.isEmpty() && shardKeys.stream().noneMatch(key -> matches(present, key)));
     collection =
         new CollectionDefinition(
             name, whole.config(), whole.indexes(), chosen, whole.points(), 0, false);
     expected = filter.isEmpty() && shardKeys.isEmpty() ? whole.points() : count(chosen.keySet());
-  }
-
-  private static boolean matches(JsonNode key, String text) {
-    return key.asText().equals(text) || key.toString().equals(text);
   }
 
   private long count(Set<JsonNode> keys) throws AdminException, InterruptedException {
@@ -139,7 +125,9 @@ public final class Exporter {
     }
     written += page.size();
     if (written < expected && written >= MAX_PAGE_POINTS) {
-      client.poller().report(Percentage.of(written, expected, "Exported %d%% of about %,d points"));
+      client
+          .poller()
+          .report(Progress.percent(written, expected, "Exported %d%% of about %,d points"));
     }
   }
 }

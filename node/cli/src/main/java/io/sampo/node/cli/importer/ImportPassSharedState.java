@@ -1,7 +1,7 @@
 package io.sampo.node.cli.importer;
 
 import io.sampo.node.cli.admin.Poller;
-import io.sampo.node.cli.collection.Percentage;
+import io.sampo.node.cli.admin.Progress;
 import java.util.concurrent.Semaphore;
 
 /** The state shared by all collections during one import pass over the source. Thread-safe. */
@@ -29,6 +29,6 @@ final class ImportPassSharedState {
 
   synchronized void advance(int count) {
     points += count;
-    poller.report(Percentage.of(points, expectedPoints, title + ": %d%% of %,d points"));
+    poller.report(Progress.percent(points, expectedPoints, title + ": %d%% of %,d points"));
   }
 }

@@ -54,7 +54,7 @@ record RemotePointsClient(
   Map<PointId, RawJsonPoint> fetchCopies(List<RawJsonPoint> originals, int maxBytes)
       throws ImportException, InterruptedException {
     var copies = new HashMap<PointId, RawJsonPoint>();
-    var hashing = client.withParameter("hash_vectors=true");
+    var hashing = client.hashingVectors();
     fetchPages(originals.stream().map(RawJsonPoint::id).toList(), hashing, maxBytes)
         .forEach(copy -> copies.put(copy.id(), copy));
     var unresolved = new ArrayList<PointId>();

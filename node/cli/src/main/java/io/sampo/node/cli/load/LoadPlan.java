@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,7 @@ record LoadPlan(
    * @param columns by payload key of the source, the input's column, if it has one
    * @param isExported true if the input is an export with this vector. A row that lacks it is then
    *     embedded only if it changes the text of a stored point.
-   * @param hasHashes true if {@code sampo embed} keeps the hashes of this vector's texts
+   * @param hasHashes true if the collection keeps the hashes of this vector's texts
    */
   record Text(
       String vector,
@@ -85,6 +86,24 @@ record LoadPlan(
   /** Returns the names of the vectors that the collection had before the load. */
   Set<String> presentVectors() {
     return present.map(found -> ColumnShape.ofCollection(found.config()).keySet()).orElse(Set.of());
+  }
+
+  /** Returns the vectors without those of hashes, which no input is expected to have. */
+  static Set<String> withoutHashes(Set<String> vectors) {
+    var others = new TreeSet<>(vectors);
+    others.removeIf(name -> name.startsWith(TextSearch.HASH_PREFIX));
+    return others;
+  }
+
+  /**
+   * Returns the text vectors for which every row's text goes to a model, unless it is unchanged.
+   */
+  List<Text> modelTexts() {
+    return texts.stream()
+        .filter(text -> text.needsModel() && !text.isExported())
+        .filter(text ->
+            vectors.values().stream().noneMatch(column -> column.name().equals(text.vector())))
+        .toList();
   }
 
   /** Returns the source of each of the collection's text vectors. */

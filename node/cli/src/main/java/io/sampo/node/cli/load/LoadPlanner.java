@@ -129,7 +129,8 @@ record LoadPlanner(
       ObjectNode config, Set<String> payload, boolean hasModel) throws DataException {
     var defined = ColumnShape.ofCollection(config);
     var fromText = TextSearch.of(config).map(search -> search.vectors().keySet()).orElse(Set.of());
-    boolean isOpen = present.isEmpty() || fromText.containsAll(defined.keySet());
+    boolean isOpen =
+        present.isEmpty() || fromText.containsAll(LoadPlan.withoutHashes(defined.keySet()));
     var vectors =
         new VectorPlanner(survey, stored, defined, fromText, isOpen, warnings)
             .plan(options.vectors(), payload, hasModel || present.isPresent());

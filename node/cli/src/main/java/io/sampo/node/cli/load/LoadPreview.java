@@ -1,5 +1,6 @@
 package io.sampo.node.cli.load;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 
@@ -9,6 +10,7 @@ import java.util.List;
  * @param creates true if the collection does not exist yet
  * @param rejected the rows that cannot be loaded, among those that were checked
  * @param repeated the rows with the id of an earlier one, which only a dry run counts
+ * @param counts complete only for a dry run
  * @param sample the first points, as in an upsert
  */
 public record LoadPreview(
@@ -17,6 +19,7 @@ public record LoadPreview(
     long rows,
     long rejected,
     long repeated,
+    @JsonUnwrapped RowCounts counts,
     List<Column> columns,
     List<JsonNode> sample) {
   /** A column of the input, and what becomes of it. */

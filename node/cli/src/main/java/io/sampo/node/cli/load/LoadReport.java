@@ -1,13 +1,15 @@
 package io.sampo.node.cli.load;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+
 /**
  * The outcome of a load, including the part that an interrupted run had done.
  *
  * @param rows the rows that were read: the sum of {@code points}, {@code repeated} and {@code
  *     rejected}
- * @param points the points that were written
+ * @param points the points of the rows, including those that needed no write
  * @param repeated the rows that were written over an earlier row with the same id
- * @param loaded the rows that were written: the sum of {@code points} and {@code repeated}
+ * @param loaded the sum of {@code points} and {@code repeated}
  * @param resumedAt the rows that this run did not have to send
  */
 public record LoadReport(
@@ -18,4 +20,5 @@ public record LoadReport(
     long repeated,
     long loaded,
     long rejected,
-    long resumedAt) {}
+    long resumedAt,
+    @JsonUnwrapped RowCounts counts) {}

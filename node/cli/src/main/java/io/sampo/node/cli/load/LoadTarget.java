@@ -3,7 +3,6 @@ package io.sampo.node.cli.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.sampo.cluster.api.points.InferenceApi;
-import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AccessToken;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
@@ -11,29 +10,24 @@ import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
-import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.importer.CollectionConfigRequestBuilder;
 import io.sampo.node.cli.importer.CollectionSchemaUpdateRequest;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.node.cli.rows.DataException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds and prepares the collection of a load. The first request is not retried, so that a wrong
  * address fails at once. Most later ones are. Thread-safe.
  */
 final class LoadTarget {
-  private static final int MAX_PAYLOADS_BYTES = 32 << 20;
 
   private final RestClient server;
   private final Poller poller;
   private final CollectionClient collection;
+  private final Consumer<String> warnings;
   private boolean offline;
 
   /**
@@ -45,6 +39,7 @@ final class LoadTarget {
       throws AdminException, InterruptedException {
     this.server = server;
     this.poller = poller;
+    this.warnings = warnings;
     this.collection = new CollectionClient(server, poller, name);
     try {
       server.get(collection.path() + "/exists");
@@ -93,29 +88,16 @@ final class LoadTarget {
     }
   }
 
-  /**
-   * Returns the shape of a model's vectors, which the server finds by embedding a short text. This
-   * is not retried, so that a wrong model or provider is reported at once.
-   */
   ColumnShape describeModel(String model)
       throws AdminException, DataException, InterruptedException {
     try {
-      return ColumnShape.ofModel(
-          server.post(
-              "/inference/describe",
-              Map.of("model", model),
-              server.requestTimeout(),
-              ModelShape.class));
+      return collection.describeModel(
+          model, "Check --model and the server's inference settings, or pass --model none.");
     } catch (AdminException e) {
       if (isUnknownRoute(e)) {
         throw new DataException(
             "The server does not report the size of the vectors of '" + model + "'",
             "Pass it with --dimensions.");
-      } else if (e.kind() == AdminException.Kind.REJECTED
-          || e.kind() == AdminException.Kind.UNAVAILABLE) {
-        throw new DataException(
-            "Cannot embed with '" + model + "': " + e.getMessage(),
-            "Check --model and the server's inference settings, or pass --model none.");
       }
       throw e;
     }
@@ -165,11 +147,21 @@ final class LoadTarget {
     for (var vector : missing.entrySet()) {
       boolean isSparse = vector.getValue().equals(ColumnShape.SPARSE);
       var settings = wanted.config().at(isSparse ? "/params/sparse_vectors" : "/params/vectors");
-      create(
-          "/vectors/" + RestClient.segment(vector.getKey()) + "?wait=true",
-          JsonNodeFactory.instance
-              .objectNode()
-              .set(isSparse ? "sparse" : "dense", settings.path(vector.getKey())));
+      try {
+        create(
+            "/vectors/" + RestClient.segment(vector.getKey()) + "?wait=true",
+            JsonNodeFactory.instance
+                .objectNode()
+                .set(isSparse ? "sparse" : "dense", settings.path(vector.getKey())));
+      } catch (AdminException e) {
+        // A token for points can load without the hashes.
+        if (e.kind().isTransient() || !vector.getKey().startsWith(TextSearch.HASH_PREFIX)) {
+          throw e;
+        }
+        warnings.accept(
+            "every text is embedded, because the vector '%s' cannot be added: %s"
+                .formatted(vector.getKey(), e.getMessage()));
+      }
     }
     return !missing.isEmpty();
   }
@@ -203,36 +195,5 @@ final class LoadTarget {
         throw e;
       }
     }
-  }
-
-  /**
-   * Reads some top-level payload keys of those points that exist. The result is keyed by the text
-   * of each id.
-   */
-  Map<String, Map<String, @Nullable Object>> retrieve(List<LoadPoint> points, Set<String> keys)
-      throws AdminException, InterruptedException {
-    var payloads = new HashMap<String, Map<String, @Nullable Object>>();
-    if (!points.isEmpty()) {
-      var ids = points.stream().map(LoadPoint::id).toList();
-      var request =
-          CollectionClient.withShardKey(
-              points.getFirst().shardKey(), Map.of("ids", ids, "with_payload", selection(keys)));
-      for (var point : collection.retrieve(request, MAX_PAYLOADS_BYTES, StoredPoint.DECODER)) {
-        payloads.put(point.id().toString(), point.payload());
-      }
-    }
-    return payloads;
-  }
-
-  /**
-   * Returns the {@code with_payload} that selects these top-level keys. It selects the whole
-   * payload if a key cannot be written as a path.
-   */
-  private static Object selection(Set<String> keys) {
-    if (keys.isEmpty()
-        || keys.stream().anyMatch(key -> key.isEmpty() || key.matches("(?s).*[\"\\\\].*"))) {
-      return !keys.isEmpty();
-    }
-    return keys.stream().map(TextSearch::path).toList();
   }
 }

@@ -6,9 +6,7 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.collection.CollectionDefinition;
-import io.sampo.node.cli.collection.Percentage;
 import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.JsonValues;
@@ -26,7 +24,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -46,11 +43,8 @@ public final class Loader {
   private static final int SAMPLE_POINTS = 3;
   private static final int MAX_BATCH_ROWS = 1000;
 
-  /**
-   * The most rows in a batch whose texts a model embeds. Even a model on a CPU embeds several such
-   * batches within a request's default timeout.
-   */
-  private static final int MAX_MODEL_BATCH_ROWS = 32;
+  /** The most rows in a batch that is compared first, and may then need a model for each. */
+  private static final int MAX_COMPARED_MODEL_ROWS = 256;
 
   private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
 
@@ -66,6 +60,7 @@ public final class Loader {
    *
    * @param restart ignores the checkpoint
    * @param limit the number of leading rows to load
+   * @param prune null to delete no points
    */
   public record Settings(
       boolean dryRun,
@@ -73,6 +68,7 @@ public final class Loader {
       int parallel,
       @Nullable Path rejects,
       long limit,
+      Pruner.@Nullable Scope prune,
       Path temporaryFolder) {}
 
   private final Input input;
@@ -94,6 +90,7 @@ public final class Loader {
    */
   private final boolean isTrial;
 
+  private final @Nullable Pruner pruner;
   private LoadCheckpoint reached;
   private long savedNanos;
   private boolean saved;
@@ -122,6 +119,10 @@ public final class Loader {
             .run(context.warnings());
     plan = LoadPlanner.plan(survey, options, target, context.warnings());
     mapper = new PointMapper(plan);
+    pruner =
+        settings.prune() == null
+            ? null
+            : new Pruner(plan, settings.prune(), target.client(), context.warnings());
     total = Math.min(survey.rows(), settings.limit());
     isTrial = total < survey.rows();
     start = LoadCheckpoint.start(input.identity() + options.identity());
@@ -130,22 +131,34 @@ public final class Loader {
   }
 
   /**
-   * Converts the first rows, or all for a dry run, without sending them. A bad row is an error
-   * unless rejects are collected.
+   * Converts the first rows without sending them. A bad row is an error unless rejects are
+   * collected. A dry run converts all rows, and compares them with the stored points. A load that
+   * prunes converts all rows too, and lists the other points.
    */
-  public LoadPreview check() throws DataException, AdminException {
-    long maxRows = settings.dryRun() ? total : Math.min(total, CHECKED_ROWS);
+  public LoadPreview check() throws DataException, AdminException, InterruptedException {
+    long maxRows = settings.dryRun() || pruner != null ? total : Math.min(total, CHECKED_ROWS);
+    var present = plan.present().orElse(plan.collection());
+    var updater = new PointUpdater(plan, mapper, target, present, true);
     var sample = new ArrayList<JsonNode>();
     var dropped = new DroppedKeys(plan);
     long rejected = 0;
     try (var cursor = input.read();
+        var comparison = newUploader(updater, List.of(), present, (_, _) -> {});
         var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
       for (long position = 0; position < maxRows; position++) {
         try {
           var point = mapper.map(next(cursor), position);
           dropped.add(point.payload());
+          if (pruner != null) {
+            pruner.add(point);
+          }
           if (settings.dryRun()) {
             count(point, repeats);
+            if (plan.hasPoints()
+                && (point.shardKey().isNull()
+                    || present.shardKeys().containsKey(point.shardKey()))) {
+              comparison.add(point);
+            }
           }
           if (sample.size() < SAMPLE_POINTS) {
             sample.add(toTree(point));
@@ -161,13 +174,18 @@ public final class Loader {
         }
         context.poller().checkTimeout();
       }
+      comparison.flush();
       dropped.report(context.warnings());
+      if (pruner != null && rejected == 0) {
+        pruner.list();
+      }
       return new LoadPreview(
           options.collection(),
           plan.present().isEmpty(),
           total,
           rejected,
           reportRepeats(repeats),
+          updater.counts(total - rejected, prunedIds().size()),
           plan.describe(),
           sample);
     }
@@ -234,6 +252,11 @@ public final class Loader {
         && plan.present().filter(collection -> collection.points() > 0).isPresent();
   }
 
+  /** Returns the ids that {@link #check} has listed for deletion. */
+  public List<Object> prunedIds() {
+    return pruner == null ? List.of() : pruner.listed();
+  }
+
   public LoadReport run() throws DataException, AdminException, InterruptedException {
     long resumedAt = reached.rows();
     if (resumedAt > 0) {
@@ -243,7 +266,8 @@ public final class Loader {
               Progress.indeterminate(
                   String.format(Locale.ROOT, "Resuming after row %,d", resumedAt)));
     }
-    var updater = new PointUpdater(plan, mapper, target);
+    long loadedBefore = resumedAt - reached.rejected();
+    PointUpdater updater;
     long repeated;
     try (var rejects =
             settings.rejects() == null
@@ -251,24 +275,27 @@ public final class Loader {
                 : new RejectsFile(settings.rejects(), reached.rejectsBytes());
         var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
       var collection = target.prepare(plan);
+      updater = new PointUpdater(plan, mapper, target, collection, false);
       savedNanos = context.ticker().nanoTime();
-      if (isTrial
-          ? plan.idColumn() == null && stored.isEmpty()
-          : plan.idColumn() == null || stored.isPresent()) {
+      // Numbered rows need a checkpoint from the start. An earlier one is replaced, unless it is
+      // that.
+      if (stored.isEmpty()
+          ? plan.idColumn() == null
+          : !isTrial && (plan.idColumn() != null || !stored.get().equals(start))) {
         save(reached.toJson());
       }
       maySave &= !isTrial;
       try (var uploader =
-          new Uploader(
-              target,
+          newUploader(
               updater,
-              collection.shardKeys().keySet(),
-              settings.parallel(),
-              batchRows(collection),
-              rejects != null,
+              plan.modelTexts(),
+              collection,
               (written, rejected) -> {
                 written.forEach(point -> count(point, repeats));
                 advance(written.size() + rejected.size(), rejected, rejects);
+                if (updater.hasWritten()) {
+                  saveIfDue();
+                }
               })) {
         upload(uploader, resumedAt, repeats);
       } catch (DataException e) {
@@ -287,7 +314,7 @@ public final class Loader {
     }
     long loaded = reached.rows() - reached.rejected();
     warnOfMissingVectors(updater, loaded - repeated - resumedAt);
-    if (!isTrial) {
+    if (!isTrial && pruner == null) {
       new RemainingPoints(plan, target, context.warnings()).report(reached.rows() - repeated);
     }
     return new LoadReport(
@@ -298,19 +325,32 @@ public final class Loader {
         repeated,
         loaded,
         reached.rejected(),
-        resumedAt);
+        resumedAt,
+        updater.counts(loaded - loadedBefore, prune()));
+  }
+
+  private long prune() throws AdminException, InterruptedException {
+    if (pruner == null || reached.rejected() > 0) {
+      return 0;
+    }
+    long removed = pruner.delete();
+    long spared = prunedIds().size() - removed;
+    if (spared > 0) {
+      warn(spared, "of the points to prune were changed or deleted meanwhile, and are left alone");
+    }
+    return removed;
   }
 
   private void warnOfMissingVectors(PointUpdater updater, long written)
       throws InterruptedException {
-    var kept = withoutHashes(updater.keptVectors());
+    var kept = LoadPlan.withoutHashes(updater.keptVectors());
     if (!plan.merge() && !kept.isEmpty()) {
       warn(
           updater.updated(),
           "of the points keep %s that the input lacks; their payloads are replaced, which --merge avoids"
               .formatted(describe(kept)));
     }
-    var absent = withoutHashes(plan.presentVectors());
+    var absent = LoadPlan.withoutHashes(plan.presentVectors());
     absent.removeAll(plan.filledVectors());
     if (!absent.isEmpty() && written > updater.updated()) {
       warn(
@@ -332,28 +372,32 @@ public final class Loader {
     }
   }
 
-  /**
-   * Returns the vectors without those in which {@code sampo embed} keeps its hashes. No input is
-   * expected to have them, so their absence needs no warning.
-   */
-  private static Set<String> withoutHashes(Set<String> vectors) {
-    var others = new TreeSet<>(vectors);
-    others.removeIf(name -> name.startsWith(TextSearch.HASH_PREFIX));
-    return others;
-  }
-
   private static String describe(Set<String> vectors) {
     return vectors.stream()
         .map(name -> name.isEmpty() ? "the unnamed vector" : "the vector '" + name + "'")
         .collect(Collectors.joining(" and "));
   }
 
-  private int batchRows(CollectionDefinition collection) {
-    int usual =
-        plan.texts().stream().anyMatch(text -> text.needsModel() && !text.isExported())
-            ? MAX_MODEL_BATCH_ROWS
-            : MAX_BATCH_ROWS;
-    return collection.batchPoints(usual);
+  private Uploader newUploader(
+      PointUpdater updater,
+      List<LoadPlan.Text> models,
+      CollectionDefinition collection,
+      Uploader.Listener listener) {
+    int rows = models.isEmpty() ? MAX_BATCH_ROWS : PointUpdater.MAX_MODEL_ROWS;
+    if (plan.hasPoints()) {
+      // Larger batches make the comparison cheaper, but a small input must still fill all threads.
+      long share = total / (4L * settings.parallel());
+      rows = collection.lookupPoints(Math.max(rows, Math.clamp(share, 1, MAX_COMPARED_MODEL_ROWS)));
+    }
+    return new Uploader(
+        target,
+        updater,
+        models,
+        collection.shardKeys().keySet(),
+        settings.parallel(),
+        collection.batchPoints(rows),
+        settings.rejects() != null,
+        listener);
   }
 
   private void upload(Uploader uploader, long skipped, RepeatCounter repeats)
@@ -399,7 +443,7 @@ public final class Loader {
   }
 
   private void advance(int rows, List<Row> rejected, @Nullable RejectsFile rejects)
-      throws DataException, InterruptedException {
+      throws DataException {
     for (var row : rejected) {
       Objects.requireNonNull(rejects).add(row);
     }
@@ -410,10 +454,14 @@ public final class Loader {
             reached.rejected() + rejected.size(),
             rejects == null ? reached.rejectsBytes() : rejects.size());
     if (reached.rows() < total) {
-      context.poller().report(Percentage.of(reached.rows(), total, "Loaded %d%% of %,d rows"));
-      if (context.ticker().nanoTime() - savedNanos >= CHECKPOINT_INTERVAL.toNanos()) {
-        save(reached.toJson());
-      }
+      context.poller().report(Progress.percent(reached.rows(), total, "Loaded %d%% of %,d rows"));
+    }
+  }
+
+  private void saveIfDue() throws InterruptedException {
+    if (reached.rows() < total
+        && context.ticker().nanoTime() - savedNanos >= CHECKPOINT_INTERVAL.toNanos()) {
+      save(reached.toJson());
     }
   }
 

@@ -217,7 +217,7 @@ final class PointMapper {
         : value;
   }
 
-  private static PointId toId(@Nullable Object value) throws BadValueException {
+  static PointId toId(@Nullable Object value) throws BadValueException {
     if (value instanceof Long number && number >= 0) {
       return PointId.num(number);
     }

@@ -30,38 +30,18 @@ record PointMerger(
    *
    * @param point the vectors and payload to write
    * @param emptied the vectors to delete, because their text is now blank
+   * @param setsPayload false if the stored point has the payload already
    */
-  record Change(LoadPoint point, Set<String> emptied) {}
-
-  /**
-   * Returns the top-level payload keys that must be read from the stored points to combine these
-   * rows with them.
-   */
-  Set<String> neededKeys(List<LoadPoint> rows) {
-    var keys = new TreeSet<String>();
-    plan.texts().stream()
-        .filter(text -> text.isExported() || (plan.merge() && text.source().keys().size() > 1))
-        .forEach(text -> text.source().keys().forEach(key -> keys.add(key.root())));
-    if (plan.merge()) {
-      rows.stream()
-          .flatMap(row -> row.payload().entrySet().stream())
-          .filter(member -> member.getValue() instanceof Map)
-          .forEach(member -> keys.add(member.getKey()));
-    } else {
-      sources.forEach((vector, source) -> {
-        if (!embeds(vector) && rows.stream().anyMatch(row -> lacksText(row, vector, source))) {
-          source.keys().forEach(key -> keys.add(key.root()));
-        }
-      });
+  record Change(LoadPoint point, Set<String> emptied, boolean setsPayload) {
+    boolean isEmpty() {
+      return !setsPayload && emptied.isEmpty() && point.vectors().isEmpty();
     }
-    return keys;
   }
 
   /**
    * Combines the rows of one id, in order.
    *
-   * @param stored the stored point's values of the {@link #neededKeys}, or null if the point is
-   *     upserted as a whole
+   * @param stored the stored point's payload, or null if there is no such point
    */
   Change combine(List<LoadPoint> rows, @Nullable Map<String, @Nullable Object> stored)
       throws BadValueException {
@@ -74,7 +54,7 @@ record PointMerger(
             new LinkedHashMap<>(),
             new LinkedHashMap<>(),
             new HashMap<>());
-    var change = new Change(sum, new TreeSet<>());
+    var change = new Change(sum, new TreeSet<>(), true);
     Map<String, @Nullable Object> kept = stored != null && plan.merge() ? stored : Map.of();
     for (var row : rows) {
       if (!plan.merge()) {

@@ -3,8 +3,10 @@ package io.sampo.node.cli.load;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.collection.CollectionClient;
+import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.rows.BadValueException;
 import io.sampo.node.cli.rows.ColumnShape;
+import io.sampo.storage.model.PointId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -16,12 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes points without erasing what their rows lack. An upsert replaces a whole point. So if a
- * stored point has vectors or payload keys to keep, its vectors and payload are updated instead.
- * Thread-safe, as long as concurrent calls have different ids.
+ * Writes the points that differ from the stored ones, without erasing what their rows lack. An
+ * upsert replaces a whole point. So if a stored point has vectors or payload keys to keep, its
+ * vectors and payload are updated instead. Thread-safe, as long as concurrent calls have different
+ * ids.
  */
 final class PointUpdater {
   /**
@@ -36,29 +40,73 @@ final class PointUpdater {
    */
   private static final int MAX_ATTEMPTS = 3;
 
+  /**
+   * The most rows in a request whose texts a model embeds. Even a model on a CPU embeds several
+   * such requests within their default timeout.
+   */
+  static final int MAX_MODEL_ROWS = 32;
+
+  /** What a load does to a point. */
+  enum Effect {
+    NEW,
+    CHANGED,
+    UNCHANGED
+  }
+
   private final LoadPlan plan;
+  private final boolean isDryRun;
+  private final PointComparer comparer;
   private final PointMerger merger;
   private final LoadTarget target;
   private final Set<String> allVectors;
   private final Set<String> storedVectors;
   private final SeenIds seen;
 
-  /** The vectors of hashes that {@code sampo embed} has deleted since the load began. */
-  private final Set<String> deletedHashes = ConcurrentHashMap.newKeySet();
+  /** The vectors that the collection has now. {@code sampo embed} may delete those of hashes. */
+  private final Set<String> presentVectors = ConcurrentHashMap.newKeySet();
 
+  private volatile boolean hasWritten;
+  private final AtomicLong changedRows = new AtomicLong();
+  private final AtomicLong unchangedRows = new AtomicLong();
   private final AtomicLong updated = new AtomicLong();
   private final Set<String> keptVectors = ConcurrentHashMap.newKeySet();
 
-  PointUpdater(LoadPlan plan, PointMapper mapper, LoadTarget target) {
+  PointUpdater(
+      LoadPlan plan,
+      PointMapper mapper,
+      LoadTarget target,
+      CollectionDefinition now,
+      boolean isDryRun) {
     this.plan = plan;
     this.target = target;
+    this.isDryRun = isDryRun;
+    presentVectors.addAll(ColumnShape.ofCollection(now.config()).keySet());
+    var recorded =
+        plan.present()
+            .flatMap(before -> TextSearch.of(before.config()))
+            .map(search -> search.vectors().keySet());
+    comparer =
+        new PointComparer(plan, target.client().once(), presentVectors, recorded.orElse(Set.of()));
     allVectors = ColumnShape.ofCollection(plan.collection().config()).keySet();
     merger = new PointMerger(plan, mapper, allVectors);
     storedVectors = plan.hasPoints() ? plan.presentVectors() : Set.of();
     seen = new SeenIds(plan.idColumn() == null ? 0 : plan.survey().rows());
   }
 
-  /** Returns the number of rows that updated a stored point. */
+  boolean hasWritten() {
+    return hasWritten;
+  }
+
+  /** Returns the counts for this number of rows, of which those that were not compared are new. */
+  RowCounts counts(long rows, long removed) {
+    return new RowCounts(
+        rows - changedRows.get() - unchangedRows.get(),
+        changedRows.get(),
+        unchangedRows.get(),
+        removed);
+  }
+
+  /** Returns the number of stored points whose rows lacked some part of them. */
   long updated() {
     return updated.get();
   }
@@ -70,22 +118,28 @@ final class PointUpdater {
     return new TreeSet<>(keptVectors);
   }
 
-  /** Writes points that share a shard key, as if one after the other. */
-  void write(List<LoadPoint> points) throws AdminException, InterruptedException {
-    var partial = new ArrayList<LoadPoint>();
+  /**
+   * Writes points that share a shard key, as if one after the other. It repeats no request after a
+   * transient failure.
+   *
+   * @param effects what earlier, failed calls have found, since they may have written some points
+   */
+  void write(List<LoadPoint> points, Map<PointId, Effect> effects)
+      throws AdminException, InterruptedException {
+    var partial = new HashSet<PointId>();
     for (var point : points) {
       boolean mayRepeat = plan.idColumn() != null && seen.add(point.id());
       if (plan.merge()
           || !point.vectors().keySet().containsAll(mayRepeat ? allVectors : storedVectors)) {
-        partial.add(point);
+        partial.add(point.id());
       }
     }
     for (int attempt = 1; ; attempt++) {
       try {
-        if (partial.isEmpty()) {
+        if (partial.isEmpty() && !plan.hasPoints()) {
           upsert(points);
         } else {
-          update(points, partial);
+          update(points, partial, effects);
         }
         return;
       } catch (AdminException e) {
@@ -107,66 +161,113 @@ final class PointUpdater {
         || !failure.getMessage().contains(TextSearch.HASH_PREFIX)) {
       return false;
     }
-    var left = target.find().map(now -> ColumnShape.ofCollection(now.config())).orElse(Map.of());
-    plan.texts().stream()
-        .filter(text -> text.hasHashes() && !left.containsKey(text.hashVector()))
-        .forEach(text -> deletedHashes.add(text.hashVector()));
-    return !deletedHashes.isEmpty();
+    var now = target.find();
+    now.ifPresent(
+        found -> presentVectors.retainAll(ColumnShape.ofCollection(found.config()).keySet()));
+    return !presentVectors.containsAll(allVectors);
+  }
+
+  private void dropMissingHashes(Set<String> names) {
+    names.removeIf(
+        name -> name.startsWith(TextSearch.HASH_PREFIX) && !presentVectors.contains(name));
+  }
+
+  /** Splits what is to be written into the parts that one request may have. */
+  private <T> List<List<T>> split(List<T> items) {
+    int size = plan.modelTexts().isEmpty() ? Math.max(1, items.size()) : MAX_MODEL_ROWS;
+    return isDryRun ? List.of() : items.stream().gather(Gatherers.windowFixed(size)).toList();
+  }
+
+  private void send(String method, String resource, Map<String, ?> request)
+      throws AdminException, InterruptedException {
+    hasWritten = true;
+    target.client().once().update(method, resource, request);
   }
 
   private void upsert(List<LoadPoint> points) throws AdminException, InterruptedException {
-    deletedHashes.forEach(name -> points.forEach(point -> point.vectors().remove(name)));
-    var request = Map.of("points", points.stream().map(LoadPoint::json).toList());
-    target
-        .client()
-        .update(
-            "PUT", "/points", CollectionClient.withShardKey(points.getFirst().shardKey(), request));
+    points.forEach(point -> dropMissingHashes(point.vectors().keySet()));
+    for (var part : split(points)) {
+      var request = Map.of("points", part.stream().map(LoadPoint::json).toList());
+      send("PUT", "/points", CollectionClient.withShardKey(part.getFirst().shardKey(), request));
+    }
   }
 
   /**
-   * Looks up the {@code partial} points, whose rows may lack something that a stored point has. It
-   * updates those that exist, and upserts all others.
+   * Looks the points up, and writes those that differ.
+   *
+   * @param partial the ids whose rows may lack something that a stored point has
    */
-  private void update(List<LoadPoint> points, List<LoadPoint> partial)
+  private void update(List<LoadPoint> points, Set<PointId> partial, Map<PointId, Effect> effects)
       throws AdminException, InterruptedException {
-    var stored = target.retrieve(partial, merger.neededKeys(partial));
+    var stored =
+        comparer.find(
+            points.stream()
+                .filter(point -> plan.hasPoints() || partial.contains(point.id()))
+                .toList());
     var byId =
         points.stream()
             .collect(Collectors.groupingBy(LoadPoint::id, LinkedHashMap::new, Collectors.toList()));
     var whole = new ArrayList<LoadPoint>();
     var changes = new ArrayList<PointMerger.Change>();
     for (var rows : byId.values()) {
-      var payload = stored.get(rows.getFirst().id().toString());
-      var change = combine(rows, payload);
-      if (payload == null) {
+      var old = stored.get(rows.getFirst().id().toString());
+      var change = combine(rows, old == null ? null : old.payload());
+      if (old == null) {
+        effects.putIfAbsent(change.point().id(), Effect.NEW);
         whole.add(change.point());
       } else {
         changes.add(change);
       }
     }
-    if (!whole.isEmpty()) {
-      upsert(whole);
+    var differences = comparer.reduce(changes, stored);
+    var updates = new ArrayList<PointMerger.Change>();
+    for (int i = 0; i < changes.size(); i++) {
+      var point = changes.get(i).point();
+      var difference = differences.get(i);
+      effects.putIfAbsent(point.id(), difference.isEmpty() ? Effect.UNCHANGED : Effect.CHANGED);
+      if (partial.contains(point.id()) || difference.isEmpty() || sparesModel(point, difference)) {
+        updates.add(difference);
+      } else {
+        whole.add(point);
+      }
     }
-    var operations = toOperations(changes);
-    for (int i = 0; i < operations.size(); i += MAX_OPERATIONS) {
-      var part = operations.subList(i, Math.min(operations.size(), i + MAX_OPERATIONS));
-      target.client().update("POST", "/points/batch", Map.of("operations", part));
+    updates.removeIf(PointMerger.Change::isEmpty);
+    upsert(whole);
+    for (var part : split(updates)) {
+      for (var operations :
+          toOperations(part).stream().gather(Gatherers.windowFixed(MAX_OPERATIONS)).toList()) {
+        send("POST", "/points/batch", Map.of("operations", operations));
+      }
     }
-    for (var change : changes) {
-      var kept = new HashSet<>(plan.hasPoints() ? storedVectors : allVectors);
-      kept.removeAll(change.point().vectors().keySet());
-      kept.removeAll(change.emptied());
-      keptVectors.addAll(kept);
-    }
-    updated.addAndGet(changes.size());
+    changes.stream()
+        .filter(change -> partial.contains(change.point().id()))
+        .forEach(this::noteKeptVectors);
+    changedRows.addAndGet(
+        points.stream().filter(row -> effects.get(row.id()) == Effect.CHANGED).count());
+    unchangedRows.addAndGet(
+        points.stream().filter(row -> effects.get(row.id()) == Effect.UNCHANGED).count());
+  }
+
+  /** Returns true if an upsert of the point would send an unchanged text to a model. */
+  private boolean sparesModel(LoadPoint point, PointMerger.Change difference) {
+    return plan.texts().stream()
+        .filter(text -> text.needsModel() && point.vectors().get(text.vector()) instanceof Map)
+        .anyMatch(text -> !difference.point().vectors().containsKey(text.vector()));
+  }
+
+  private void noteKeptVectors(PointMerger.Change change) {
+    var kept = new HashSet<>(plan.hasPoints() ? storedVectors : allVectors);
+    kept.removeAll(change.point().vectors().keySet());
+    kept.removeAll(change.emptied());
+    keptVectors.addAll(kept);
+    updated.incrementAndGet();
   }
 
   private PointMerger.Change combine(
       List<LoadPoint> rows, @Nullable Map<String, @Nullable Object> stored) throws AdminException {
     try {
       var change = merger.combine(rows, stored);
-      change.point().vectors().keySet().removeAll(deletedHashes);
-      change.emptied().removeAll(deletedHashes);
+      dropMissingHashes(change.point().vectors().keySet());
       return change;
     } catch (BadValueException e) {
       throw new AdminException(AdminException.Kind.REJECTED, "its stored value " + e.getMessage());
@@ -191,7 +292,7 @@ final class PointUpdater {
             .computeIfAbsent(List.copyOf(change.emptied()), _ -> new ArrayList<>())
             .add(point.id());
       }
-      if (!plan.merge() || !point.payload().isEmpty()) {
+      if (change.setsPayload()) {
         payloads.computeIfAbsent(point.payload(), _ -> new ArrayList<>()).add(point.id());
       }
     }

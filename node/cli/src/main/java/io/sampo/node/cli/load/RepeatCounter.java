@@ -47,6 +47,15 @@ final class RepeatCounter implements AutoCloseable {
   }
 
   void add(PointId id, JsonNode shardKey) {
+    if (size == runIds) {
+      spill();
+    } else if (size == hashes.length) {
+      hashes = Arrays.copyOf(hashes, Math.min(runIds, 2 * size));
+    }
+    hashes[size++] = hash(id, shardKey);
+  }
+
+  static long hash(PointId id, JsonNode shardKey) {
     long hash = hash(id);
     if (!shardKey.isNull()) {
       var key = shardKey.asText();
@@ -55,12 +64,7 @@ final class RepeatCounter implements AutoCloseable {
         hash = SplitMix64.mix(hash) + key.charAt(i);
       }
     }
-    if (size == runIds) {
-      spill();
-    } else if (size == hashes.length) {
-      hashes = Arrays.copyOf(hashes, Math.min(runIds, 2 * size));
-    }
-    hashes[size++] = hash;
+    return hash;
   }
 
   static long hash(PointId id) {

@@ -1,5 +1,7 @@
 package io.sampo.node.cli.load;
 
+import static io.sampo.node.cli.admin.TextSearch.BM25_VECTOR;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -27,7 +29,7 @@ import java.util.function.Consumer;
 record TextPlanner(
     Survey survey, LoadOptions options, LoadTarget target, Consumer<String> warnings) {
   private static final String BM25_MODEL = "qdrant/bm25";
-  private static final String BM25_VECTOR = "bm25";
+
   private static final String MODEL_VECTOR = "dense";
   private static final String MULTILINGUAL = "multilingual";
   private static final Set<String> UNSPACED_LANGUAGES =
@@ -209,10 +211,10 @@ record TextPlanner(
   }
 
   /**
-   * Returns the text vectors for which the input has a text, and warns if their settings will make
-   * a search miss words.
+   * Returns the text vectors for which the input has a text, and adds the vectors of their hashes
+   * to the {@code config}. It warns if their settings will make a search miss words.
    */
-  List<LoadPlan.Text> plan(TextSearch search, JsonNode config, boolean hasPoints) {
+  List<LoadPlan.Text> plan(TextSearch search, ObjectNode config, boolean hasPoints) {
     var defined = ColumnShape.ofCollection(config).keySet();
     var exported =
         survey
@@ -235,7 +237,11 @@ record TextPlanner(
           if ((!columns.isEmpty() || mayMergeOver(source))
               && defined.contains(vector)
               && (hasPoints || !isExported)) {
-            boolean hasHashes = defined.contains(TextSearch.HASH_PREFIX + vector);
+            var hashes = new LoadPlan.Vector(TextSearch.HASH_PREFIX + vector, ColumnShape.SPARSE);
+            if (!isExported) {
+              VectorPlanner.define(config, hashes, "");
+            }
+            boolean hasHashes = !isExported || defined.contains(hashes.name());
             texts.add(new LoadPlan.Text(vector, document, source, columns, isExported, hasHashes));
           }
         });

@@ -1,8 +1,10 @@
 package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.collection.BatchPool;
+import io.sampo.node.cli.collection.BatchSender;
 import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
@@ -11,9 +13,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
@@ -51,6 +55,7 @@ final class Uploader implements AutoCloseable {
 
   private final LoadTarget target;
   private final PointUpdater updater;
+  private final BatchSender<LoadPoint> sender;
   private final int parallel;
   private final int maxRows;
   private final boolean collectsRejects;
@@ -64,6 +69,7 @@ final class Uploader implements AutoCloseable {
   Uploader(
       LoadTarget target,
       PointUpdater updater,
+      List<LoadPlan.Text> models,
       Set<JsonNode> shardKeys,
       int parallel,
       int maxRows,
@@ -71,12 +77,25 @@ final class Uploader implements AutoCloseable {
       Listener listener) {
     this.target = target;
     this.updater = updater;
+    this.sender =
+        new BatchSender<>(
+            target.client(),
+            LoadPoint::id,
+            models.isEmpty() ? null : text -> documents(models, text));
     this.shardKeys = new HashSet<>(shardKeys);
     this.parallel = parallel;
     this.maxRows = maxRows;
     this.collectsRejects = collectsRejects;
     this.listener = listener;
     this.pool = new BatchPool<>("load", parallel);
+  }
+
+  private static Map<String, ?> documents(List<LoadPlan.Text> models, String text) {
+    return models.stream()
+        .collect(
+            Collectors.toMap(
+                LoadPlan.Text::vector,
+                model -> model.document().<ObjectNode>deepCopy().put("text", text)));
   }
 
   void add(LoadPoint point) throws DataException, AdminException, InterruptedException {
@@ -140,41 +159,32 @@ final class Uploader implements AutoCloseable {
                 Collectors.groupingBy(
                     LoadPoint::shardKey, LinkedHashMap::new, Collectors.toList()));
     for (var points : byKey.values()) {
-      send(points, full);
+      var effects = new HashMap<PointId, PointUpdater.Effect>();
+      sender.send(
+          points.getFirst().shardKey(),
+          points,
+          part -> {
+            updater.write(part, effects);
+            full.written.addAll(part);
+          },
+          (point, reason) -> full.rejected.add(toReject(point, reason)));
     }
     return full;
   }
 
-  /**
-   * Sends points. If the server rejects them, halves them until it has found the rows that cause
-   * it.
-   */
-  private void send(List<LoadPoint> points, Batch from)
-      throws DataException, AdminException, InterruptedException {
-    try {
-      updater.write(points);
-      from.written.addAll(points);
-    } catch (AdminException e) {
-      if (e.kind() != AdminException.Kind.REJECTED && e.kind() != AdminException.Kind.TOO_LARGE) {
-        throw e;
-      } else if (points.size() > 1) {
-        send(points.subList(0, points.size() / 2), from);
-        send(points.subList(points.size() / 2, points.size()), from);
-        return;
-      }
-      var row =
-          points.getFirst().row().withFault(null, "the server rejected the row: " + e.getMessage());
-      if (!collectsRejects) {
-        throw row.error();
-      } else if (serverRejections.incrementAndGet() > MAX_SERVER_REJECTIONS) {
-        throw new DataException(
-            row.error().getMessage(),
-            "The server has rejected more than "
-                + MAX_SERVER_REJECTIONS
-                + " rows. Remove the cause, and run the command again.");
-      }
-      from.rejected.add(row);
+  /** Returns a row that the server has rejected, or throws if the load cannot go on without it. */
+  private Row toReject(LoadPoint point, String reason) throws DataException {
+    var row = point.row().withFault(null, "the server rejected the row: " + reason);
+    if (!collectsRejects) {
+      throw row.error();
+    } else if (serverRejections.incrementAndGet() > MAX_SERVER_REJECTIONS) {
+      throw new DataException(
+          row.error().getMessage(),
+          "The server has rejected more than "
+              + MAX_SERVER_REJECTIONS
+              + " rows. Remove the cause, and run the command again.");
     }
+    return row;
   }
 
   private void awaitOldest() throws DataException, AdminException, InterruptedException {

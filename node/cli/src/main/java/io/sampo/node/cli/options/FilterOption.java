@@ -4,7 +4,11 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.session.Session;
 import io.sampo.runtime.JsonMappers;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -14,29 +18,44 @@ import picocli.CommandLine.Option;
 public final class FilterOption {
   @Option(
       names = "--filter",
-      paramLabel = "JSON",
-      description = "Only points that match this filter of the REST API.")
+      paramLabel = "FILTER",
+      description = "Only points that match, as in 'city:Oulu year>=2020', or the API's JSON.")
   private @Nullable String filter;
 
-  public Optional<JsonNode> parse() throws CommandFailure {
+  /** Returns the filter. For the short form, it reads the collection's indexes. */
+  public Optional<JsonNode> parse(Session session, String collection)
+      throws CommandFailure, AdminException, InterruptedException {
     if (filter == null) {
       return Optional.empty();
+    } else if (!filter.strip().startsWith("{")) {
+      return Optional.of(ShortFilter.parse(filter, indexes(session, collection)));
     }
-    var hint =
-        "Write it as in the API: --filter '{\"must\": [{\"key\": \"city\", \"match\": {\"value\": \"Oulu\"}}]}'";
     try {
-      var json =
+      return Optional.of(
           JsonMappers.PLAIN
               .reader()
               .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
               .with(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
-              .readTree(filter);
-      if (!json.isObject()) {
-        throw CommandFailure.usage("--filter is not a JSON object", hint);
-      }
-      return Optional.of(json);
+              .readTree(filter));
     } catch (JsonProcessingException e) {
-      throw CommandFailure.usage("--filter is not valid JSON: " + e.getOriginalMessage(), hint);
+      throw CommandFailure.usage(
+          "--filter is not valid JSON: " + e.getOriginalMessage(), ShortFilter.HINT);
+    }
+  }
+
+  private static JsonNode indexes(Session session, String collection)
+      throws AdminException, InterruptedException {
+    try {
+      return session
+          .client()
+          .get("/collections/" + RestClient.segment(collection))
+          .path("payload_schema");
+    } catch (AdminException e) {
+      // A load creates its collection, and the other commands report its absence themselves.
+      if (e.kind() != AdminException.Kind.NOT_FOUND) {
+        throw e;
+      }
+      return MissingNode.getInstance();
     }
   }
 }

@@ -3,6 +3,7 @@ package io.sampo.node.cli.session;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
+import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.terminal.ProgressDisplay;
 import java.time.Duration;
 import picocli.CommandLine.Option;
@@ -20,13 +21,13 @@ public final class LongOperationRunner {
 
   @FunctionalInterface
   public interface Work<T> {
-    T run(Poller poller) throws CommandFailure, AdminException, InterruptedException;
+    T run(Poller poller) throws CommandFailure, AdminException, DataException, InterruptedException;
   }
 
   @FunctionalInterface
   public interface InteractiveWork<T> {
     T run(Poller poller, ProgressDisplay display)
-        throws CommandFailure, AdminException, InterruptedException;
+        throws CommandFailure, AdminException, DataException, InterruptedException;
   }
 
   @FunctionalInterface
@@ -94,6 +95,8 @@ public final class LongOperationRunner {
       return work.run(new Poller(session.ticker(), timeout, display::show), display);
     } catch (AdminException e) {
       throw CommandFailure.of(e, ifUnfinished);
+    } catch (DataException e) {
+      throw CommandFailure.usage(e.getMessage(), e.hint());
     } finally {
       Runtime.getRuntime().removeShutdownHook(onSignal);
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shows progress on standard error. On a terminal, it redraws a progress bar. Otherwise, it prints
- * one line per change. Thread-safe.
+ * one line per change of the summary. Both show the rate and the time left. Thread-safe.
  */
 public final class ProgressDisplay implements AutoCloseable {
   private static final String ERASE_TO_END = "\033[K";
@@ -26,6 +26,12 @@ public final class ProgressDisplay implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private @Nullable Progress current;
   private boolean started;
+  private Progress last = Progress.indeterminate("");
+
+  /** The first progress of the current count, and its time. The rate is measured from there. */
+  private Progress first = last;
+
+  private long firstNanos;
 
   public ProgressDisplay(Terminal terminal, Ticker ticker) {
     this.terminal = terminal;
@@ -34,8 +40,16 @@ public final class ProgressDisplay implements AutoCloseable {
   }
 
   public synchronized void show(Progress progress) {
+    if (progress.total() != last.total() || progress.done() < last.done()) {
+      first = progress;
+      firstNanos = ticker.nanoTime();
+    }
+    boolean isNew = !progress.summary().equals(last.summary());
+    last = progress;
     if (terminal.columns() == 0) {
-      terminal.note(progress.summary());
+      if (isNew) {
+        terminal.note(describe(progress));
+      }
     } else if (!timer.isShutdown()) {
       if (!started) {
         started = true;
@@ -59,19 +73,39 @@ public final class ProgressDisplay implements AutoCloseable {
       var line =
           String.format(
               Locale.ROOT,
-              "[%-" + BAR_WIDTH + "s] %d:%02d %s",
+              "[%-" + BAR_WIDTH + "s] %s %s",
               bar(current, elapsed),
-              elapsed.toMinutes(),
-              elapsed.toSecondsPart(),
-              TerminalTextFormatter.escape(current.summary()));
+              clock(elapsed.toSeconds()),
+              TerminalTextFormatter.escape(describe(current)));
       // Truncate to the terminal's width, because a line that wraps cannot be redrawn in place.
       replaceLine(TerminalTextFormatter.truncate(line, terminal.columns() - 1));
     }
   }
 
+  private String describe(Progress progress) {
+    double seconds = (ticker.nanoTime() - firstNanos) / 1e9;
+    if (seconds < 1 || progress.done() == first.done() || progress.done() >= progress.total()) {
+      return progress.summary();
+    }
+    double rate = (progress.done() - first.done()) / seconds;
+    var perTime =
+        rate >= 1
+            ? String.format(Locale.ROOT, "%,.0f/s", rate)
+            : String.format(Locale.ROOT, "%.2g/min", 60 * rate);
+    return "%s (%s, %s left)"
+        .formatted(
+            progress.summary(),
+            perTime,
+            clock(Math.round((progress.total() - progress.done()) / rate)));
+  }
+
+  private static String clock(long seconds) {
+    return String.format(Locale.ROOT, "%d:%02d", seconds / 60, seconds % 60);
+  }
+
   private static String bar(Progress progress, Duration elapsed) {
     if (progress.total() > 0) {
-      return "#".repeat(BAR_WIDTH * progress.done() / progress.total());
+      return "#".repeat((int) (BAR_WIDTH * progress.done() / progress.total()));
     }
     int range = BAR_WIDTH - SLIDER.length();
     int phase = Math.floorMod(elapsed.toMillis() / FRAME_MILLIS, 2 * range);

@@ -32,7 +32,7 @@ class TextSourceTest {
 
     var read = TextSearch.of(config).orElseThrow();
     assertThat(List.of(read.source("a"), read.source("b"))).containsExactly(SOURCE, plain);
-    assertThat(read.mainKey().path()).isEqualTo("page.body");
+    assertThat(read.keys()).extracting(PayloadKey::path).contains("page.body");
     assertThat(TextSearch.of("b", document, plain).toMetadata().has("sources")).isFalse();
   }
 }

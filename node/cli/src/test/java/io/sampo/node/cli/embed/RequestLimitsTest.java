@@ -31,7 +31,7 @@ class RequestLimitsTest {
     var limits =
         RequestLimits.of(new CollectionDefinition("c", config, Map.of(), Map.of(), 0, 0, false), 4);
     var text = "x".repeat(chars);
-    var point = new StoredPoint(1L, Map.of(), Map.of("t", text));
+    var point = new StoredPoint(1L, Map.of(), Map.of("t", text), null);
     var update = VectorUpdate.of(point, text, TextSource.parse(List.of("t")));
 
     var batches = limits.split(Collections.nCopies(2 * batch + 1, update));

@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TerminalOutputTest {
@@ -45,5 +46,21 @@ class TerminalOutputTest {
   @Test
   void progressIsPlainLinesWithoutATerminal() {
     assertThat(progress(0)).isEqualTo("Moving replicas\n");
+  }
+
+  @Test
+  void aLogGetsTheRateAndTheTimeLeftWithEachNewSummary() {
+    var text = new StringWriter();
+    var writer = new PrintWriter(text);
+    var terminal = new Terminal(new BufferedReader(Reader.nullReader()), writer, writer, false, 0);
+    var ticker = new VirtualTicker();
+    try (var display = new ProgressDisplay(terminal, ticker)) {
+      for (long done : List.of(50_000, 51_000, 60_000)) {
+        display.show(Progress.percent(done, 100_000, "%d%% of %,d"));
+        ticker.sleep(Duration.ofSeconds(10));
+      }
+    }
+    assertThat(text.toString().lines())
+        .containsExactly("50% of 100,000", "60% of 100,000 (500/s, 1:20 left)");
   }
 }

@@ -1,0 +1,101 @@
+package io.sampo.node.cli;
+
+import io.sampo.cluster.api.cluster.BalanceMode;
+import io.sampo.cluster.api.cluster.BalanceReport;
+import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.admin.Membership;
+import io.sampo.node.cli.admin.Rebalancer;
+import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.session.Confirmation;
+import io.sampo.node.cli.session.LongOperationRunner;
+import io.sampo.node.cli.session.Session;
+import io.sampo.node.cli.terminal.Table;
+import io.sampo.node.cli.terminal.TerminalTextFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The {@code sampo rebalance} command, which shows the balancer's plan or carries it out. */
+@Command(
+    name = "rebalance",
+    description = "Show the plan that evens out the peers, or carry it out.")
+final class RebalanceCommand extends AdminCommand {
+  @Option(names = "--apply", description = "Carry out the plan, and wait until it is done.")
+  private boolean apply;
+
+  @Option(
+      names = "--mode",
+      paramLabel = "MODE",
+      description = "First set the balancer to on, plan or off, for good.")
+  private @Nullable BalanceMode mode;
+
+  @Mixin private Confirmation confirmation = new Confirmation();
+  @Mixin private LongOperationRunner operation = new LongOperationRunner();
+
+  @Override
+  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+    var client = session.client();
+    if (!Membership.read(client).enabled()) {
+      throw CommandFailure.failed(
+          "A standalone node has nothing to rebalance", "Name a peer of a cluster with --url.");
+    }
+    if (mode != null) {
+      client.put(Rebalancer.PLAN, Map.of("auto", mode.label()), client.requestTimeout());
+    }
+    var json = client.get(Rebalancer.PLAN);
+    var plan = client.bind(json, BalanceReport.class);
+    if (!apply) {
+      session.result(json, describe(plan));
+      return CommandExitCode.OK;
+    } else if (plan.auto() == BalanceMode.OFF) {
+      throw CommandFailure.failed("The balancer is off, so it plans nothing", "Add --mode plan.");
+    } else if (Rebalancer.waiting(plan) > 0) {
+      confirmation.require(session, steps(plan));
+    }
+    int steps =
+        operation.await(
+            session,
+            "Rebalancing",
+            "The running step continues. Run the command again for the others.",
+            poller -> new Rebalancer(client, poller).run());
+    return session.succeed(
+        Map.of("steps", steps),
+        "Carried out %s. Nothing is left to do."
+            .formatted(TerminalTextFormatter.count(steps, "step")));
+  }
+
+  private static List<String> describe(BalanceReport plan) {
+    var lines = new ArrayList<>(steps(plan));
+    lines.add(
+        "The balancer's mode is '%s', with %s and %s running.%s"
+            .formatted(
+                plan.auto().label(),
+                TerminalTextFormatter.count(plan.steps().size(), "planned step"),
+                TerminalTextFormatter.count(plan.transfers(), "transfer"),
+                Rebalancer.waiting(plan) > 0 ? " --apply carries out the plan." : ""));
+    return lines;
+  }
+
+  private static List<String> steps(BalanceReport plan) {
+    var table = new Table("ACTION", "COLLECTION", "SHARD", "FROM", "TO", "AUTOMATIC", "WHY");
+    for (var step : plan.steps()) {
+      var cells =
+          Stream.of(
+              step.action(),
+              step.collection(),
+              step.shardId(),
+              step.peerId() == null ? step.fromPeerId() : step.peerId(),
+              step.toPeerId(),
+              step.automatic() ? "yes" : "no",
+              step.reason());
+      table.add(cells.map(cell -> cell == null ? "-" : cell).toArray());
+    }
+    return table.lines();
+  }
+}

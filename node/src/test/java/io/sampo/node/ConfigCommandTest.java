@@ -1,0 +1,44 @@
+package io.sampo.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.node.cli.CommandRun;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ConfigCommandTest {
+  @TempDir Path folder;
+
+  private static CommandRun run(String line) throws InterruptedException {
+    return CommandRun.of(ConfigCommand.class, Map.of("SAMPO_URL", ""), line.split(" "));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "service: {http_prot: 1}         | 0 | warning: ",
+        "service: {http_port: many}      | 2 | service.http_port",
+        "service: {apikey: secret}       | 2 | service.apikey",
+        "service: {enable_tls: true}     | 2 | tls.cert",
+        "service: [                      | 2 | c.yaml"
+      })
+  void reportsWhatAStartWould(String yaml, int exit, String text) throws Exception {
+    var line = "config check --config-path " + Files.writeString(folder.resolve("c.yaml"), yaml);
+
+    assertThat(run(line).assertExit(exit, text).err()).doesNotContain("secret");
+    assertThat(run(line + " --json").assertExit(exit).json().path("valid").asBoolean())
+        .isEqualTo(exit == 0);
+  }
+
+  @Test
+  void hasCompletion() throws Exception {
+    assertThat(run("completion").assertExit(0).out())
+        .contains("sampo_config_check", "--config-path");
+  }
+}

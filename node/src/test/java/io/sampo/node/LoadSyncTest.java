@@ -1,0 +1,274 @@
+package io.sampo.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.sampo.node.cli.CommandRun;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Keeps a collection equal to a changing file. In JSON, ' stands for a double quote. */
+@Timeout(120)
+class LoadSyncTest {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final String TEXTS = "--text text --model p/m";
+  private static final String PAGES = "id,text,n\n1,one,1\n2,two,2\n3,three,3\n4,four,4\n";
+  private static final Queue<String> embedded = new ConcurrentLinkedQueue<>();
+
+  /** What other clients do when the model first gets a text. */
+  private static final Map<String, Runnable> races = new ConcurrentHashMap<>();
+
+  @TempDir static Path folder = Path.of(".");
+  private static TestSite site = new TestSite(folder, 0);
+  private static HttpServer provider;
+
+  @BeforeAll
+  static void start() throws Exception {
+    provider = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    provider.createContext("/", LoadSyncTest::infer);
+    provider.start();
+    site = new TestSite(folder.resolve("site"), 1);
+    site.enableCluster();
+    site.set("INFERENCE__PROVIDERS__P__URL", "http://127.0.0.1:" + provider.getAddress().getPort());
+    site.start();
+  }
+
+  /** Plays a model that fails with 500 on the text "NaN", as Ollama does. */
+  private static void infer(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      var texts =
+          JSON.readTree(exchange.getRequestBody())
+              .path("input")
+              .valueStream()
+              .map(JsonNode::asText)
+              .toList();
+      var response = JSON.createObjectNode();
+      var data = response.putArray("data");
+      for (var text : texts) {
+        embedded.add(text);
+        races.getOrDefault(text, () -> {}).run();
+        data.addObject()
+            .put("index", data.size() - 1)
+            .putArray("embedding")
+            .add(text.length())
+            .add(1);
+      }
+      exchange.getResponseHeaders().add("Connection", "close");
+      exchange.sendResponseHeaders(texts.contains("NaN") ? 500 : 200, 0);
+      exchange.getResponseBody().write(JSON.writeValueAsBytes(response));
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    site.close();
+    provider.stop(0);
+  }
+
+  @AfterEach
+  void reset() {
+    races.clear();
+    site.call("DELETE /collections/c", "");
+  }
+
+  private static CommandRun load(String content, String options) throws Exception {
+    embedded.clear();
+    Files.writeString(folder.resolve("data"), content.replace('\'', '"'));
+    return site.sampo(
+        ("load @data --collection c " + options).replace("@", folder + "/").split(" "));
+  }
+
+  /** Loads, and asserts the numbers of new, changed, unchanged and removed rows. */
+  private static void assertCounts(String content, String options, Integer... expected)
+      throws Exception {
+    var report = load(content, (options + " --json").strip()).assertExit(0).json();
+    assertThat(List.of("new", "changed", "unchanged", "removed"))
+        .map(key -> report.path(key).intValue())
+        .containsExactly(expected);
+  }
+
+  private static JsonNode call(String route, String body) {
+    return site.call(route.replaceFirst(" ", " /collections/c") + "?wait=true", body);
+  }
+
+  private static List<String> ids() {
+    return site.points("c").valueStream().map(point -> point.path("id").asText()).toList();
+  }
+
+  /** Makes a write that changes nothing, and returns its number in the shard's log. */
+  private static long nextOperation() {
+    return call("POST /points/delete", "{'points': [999999]}").path("operation_id").asLong();
+  }
+
+  @Test
+  void embedsOnlyChangedTextsAndWritesOnlyPointsThatDiffer() throws Exception {
+    assertCounts(PAGES, TEXTS, 4, 0, 0, 0);
+    long before = nextOperation();
+    assertCounts(PAGES, "", 0, 0, 4, 0);
+    assertThat(embedded).isEmpty();
+    assertThat(nextOperation()).isEqualTo(before + 1);
+
+    var edited = "id,text,n\n1,one,1\n2,edited,2\n3,three,30\n5,five,5\n";
+    assertCounts(edited, "--prune --dry-run", 1, 2, 1, 1);
+    load(edited, "--prune").assertExit(6, "deletes 1 point that the input lacks: 4");
+    assertThat(embedded).isEmpty();
+    assertThat(nextOperation()).isEqualTo(before + 2);
+
+    assertCounts(edited, "--prune --yes", 1, 2, 1, 1);
+    assertThat(embedded).containsExactlyInAnyOrder("edited", "five");
+    var synced = site.points("c");
+    reset();
+    load(edited, TEXTS).assertExit(0);
+    assertThat(synced).isEqualTo(site.points("c"));
+  }
+
+  @Test
+  void embedsAgainWhatAnotherClientHasOutdatedOrDeleted() throws Exception {
+    load(PAGES, TEXTS).assertExit(0);
+    call("POST /points/payload", "{'points': [1], 'payload': {'text': 'fixed'}}");
+    call("POST /points/vectors/delete", "{'points': [2], 'vector': ['dense']}");
+    call("POST /points/payload", "{'points': [3], 'payload': {'text': 'undone'}}");
+    call("PUT /points/vectors", "{'points': [{'id': 3, 'vector': {'dense': [0, 1]}}]}");
+
+    assertCounts(PAGES.replace("one", "fixed"), "", 0, 3, 1, 0);
+
+    assertThat(embedded).containsExactlyInAnyOrder("fixed", "two", "three");
+    assertThat(site.points("c").findValuesAsText("text"))
+        .containsExactly("fixed", "two", "three", "four");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--skip text", "--merge", "--first-id 0", "--shard-key n"})
+  void anUnchangedFileIsUnchangedWithAnyOptions(String options) throws Exception {
+    var pages = PAGES + "5,,5\n";
+    load(pages, TEXTS + " " + options).assertExit(0);
+
+    assertCounts(pages, options, 0, 0, 5, 0);
+    assertThat(embedded).isEmpty();
+  }
+
+  @Test
+  void aVectorOfEmbedNeedsNoSecondCallAndALostHashOnlyOne() throws Exception {
+    load(PAGES, "--text text").assertExit(0);
+    site.sampo("embed c --text text --model p/m --vector v".split(" ")).assertExit(0);
+    assertCounts(PAGES, "", 0, 0, 4, 0);
+
+    call("DELETE /vectors/sampo_hash_v", "");
+    assertCounts(PAGES, "--dry-run", 0, 4, 0, 0);
+    assertCounts(PAGES, "", 0, 4, 0, 0);
+    assertCounts(PAGES, "", 0, 0, 4, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"float32", "float16", "uint8", "turbo4"})
+  void comparesVectorsAsTheyAreStored(String datatype) throws Exception {
+    var dense = "{'size': 3, 'datatype': '" + datatype + "', 'distance': '%s'%s}";
+    call(
+        "PUT ",
+        "{'vectors': {'': %s, 'dot': %s, 'many': %s}, 'sparse_vectors': {'s': {}}}"
+            .formatted(
+                dense.formatted("Cosine", ""),
+                dense.formatted("Dot", ""),
+                dense.formatted("Cosine", ", 'multivector_config': {'comparator': 'max_sim'}")));
+    var row =
+        "{'id': 1, 'vector': {'': [1.1, 2.7, 30], 'dot': [0.3, 5, 7.9], 'many': [[1, 2, 3], [4, 5, 6.5]],"
+            + " 's': {'indices': [4294967295, 2], 'values': [0.1, 0]}}, 'payload': {'f': 0.1, 'w': 2.0, 'z': null, 'o': {'a': [1]}}}";
+    load(row, "").assertExit(0);
+
+    assertCounts(row, "", 0, 0, 1, 0);
+    for (var edit : List.of("30=9", "7.9=70", "6.5=60", "[0.1=[0.2", "2.0=2", "'z'='y'")) {
+      row = row.replace(edit.split("=")[0], edit.split("=")[1]);
+      assertCounts(row, "", 0, 1, 0, 0);
+    }
+  }
+
+  @Test
+  void pruningSparesWhatOtherClientsWriteMeanwhile() throws Exception {
+    load(PAGES, TEXTS).assertExit(0);
+    races.put(
+        "racing",
+        () -> {
+          call("POST /points/payload", "{'points': [2], 'payload': {'seen': true}}");
+          call("PUT /points/vectors", "{'points': [{'id': 3, 'vector': {'dense': [0, 1]}}]}");
+          call("PUT /points", "{'points': [{'id': 9, 'vector': {}}]}");
+        });
+
+    load("id,text,n\n1,racing,1\n", "--prune --yes")
+        .assertExit(0, "1 removed", "2 of the points to prune were changed");
+
+    assertThat(ids()).containsExactly("1", "2", "3", "9");
+  }
+
+  @Test
+  void pruningStaysWithinTheFilterAndTheShardKeys() throws Exception {
+    load("id,shop,n\n1,a,1\nx,a,2\n3,a,3\n1,7,1\n2,7,2\n", "--shard-key shop").assertExit(0);
+    var one = "id,shop,n\n1,a,1\n";
+
+    assertCounts(one, "--shard-key shop --prune --yes --filter n<3", 0, 0, 1, 1);
+    load(one, "--shard-key shop --prune --yes").assertExit(0, "1 removed", "--prune-key");
+    load(one, "--shard-key shop --prune --yes --prune-key typo").assertExit(2, "no shard key typo");
+    assertCounts(one + "1,new,1\n", "--shard-key shop --prune --prune-key 7 --dry-run", 1, 0, 1, 2);
+    assertCounts(one, "--shard-key shop --prune --yes --prune-key 7", 0, 0, 1, 2);
+    assertThat(ids()).containsExactly("1");
+  }
+
+  @Test
+  void anIncompleteLoadPrunesNothing() throws Exception {
+    load(PAGES, TEXTS).assertExit(0);
+
+    load("id,text\n", "--prune --yes").assertExit(2, "no rows");
+    load("id,text\n1,a\n", "--prune --yes --limit 1").assertExit(2, "whole input");
+    load("id,text\n1,a\n", "--filter n:1").assertExit(2, "only limit --prune");
+    load("id,text\n1,a\n,b\n", "--prune --yes --rejects @r").assertExit(0, "nothing is pruned");
+
+    assertThat(ids()).hasSize(4);
+  }
+
+  /** The server pauses before it repeats a call that has failed. */
+  @Test
+  @Tag("extended")
+  void findsTheTextOnWhichTheModelFailsAndThenPrunesNothing() throws Exception {
+    load(PAGES, TEXTS).assertExit(0);
+    var rows =
+        IntStream.range(10, 13)
+            .mapToObj(id -> id + "," + (id == 11 ? "NaN" : "text") + "\n")
+            .collect(Collectors.joining("", "id,text\n", ""));
+
+    assertCounts(rows, "--prune --yes --rejects @r", 2, 0, 0, 0);
+
+    assertThat(folder.resolve("r")).content().contains("NaN");
+    assertThat(ids()).containsExactly("1", "2", "3", "4", "10", "12");
+  }
+
+  @Test
+  void aLoadStaysWithinStrictMode() throws Exception {
+    load(PAGES, TEXTS).assertExit(0);
+    call(
+        "PATCH ",
+        "{'strict_mode_config': {'enabled': true, 'max_query_limit': 2, 'unindexed_filtering_update': false}}");
+
+    assertCounts("id,text,n\n1,one,1\n", "--prune --yes", 0, 0, 1, 3);
+  }
+}
