@@ -30,7 +30,8 @@ class LifetimeFaultTest {
           Step.MOMENT,
           Step.RESTORE,
           Step.ROLL_BACK_SHARDS,
-          Step.ABORT_FORK);
+          Step.ABORT_FORK,
+          Step.UNDELETE);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder = Path.of(".");
@@ -52,6 +53,20 @@ class LifetimeFaultTest {
         EnumSet.range(Route.CREATE_COLLECTION, Route.QUERY).stream()
             .filter(route -> !route.method().equals("GET"));
     assertThat(run(options, plans)).containsAll(changes.toList());
+  }
+
+  @Test
+  void restoredDeletionsEqualTheirModels() {
+    var options =
+        Options.parse(
+            "--seeds", "4", "--steps", "12", "--shrink", "0", "--without", "expire_while_idle");
+    var steps =
+        List.of(
+            Step.UPSERT, Step.UNDELETE, Step.UPSERT, Step.UNDROP_KEY, Step.UPSERT, Step.UNDELETE);
+    var plans = options.plans().stream().map(plan -> append(plan, steps)).toList();
+
+    assertThat(plans).anyMatch(plan -> plan.traits().keyed());
+    run(options, plans);
   }
 
   private static Plan append(Plan plan, List<Step> steps) {

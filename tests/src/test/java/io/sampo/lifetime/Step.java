@@ -96,7 +96,7 @@ enum Step {
 
   boolean fits(Traits traits) {
     return switch (this) {
-      case CREATE_KEY, DROP_KEY, PREPARE_MOVE, MOVE_TENANT -> traits.keyed();
+      case CREATE_KEY, DROP_KEY, UNDROP_KEY, PREPARE_MOVE, MOVE_TENANT -> traits.keyed();
       case MOVE_REPLICA -> traits.peers() > 1;
       case RESTORE_RENUMBERED -> traits.keyed() && traits.peers() > 1;
       case RESTORE_FROM_LISTENER -> traits.listener();
