@@ -36,9 +36,19 @@ x-peer: &peer
 services:
   sampo-1:
     <<: *peer
-    command: ./entrypoint.sh --uri http://sampo-1:6335
+    # It founds the cluster only if no other peer has been in one, whether or not they are up.
+    command: >-
+      bash -c 'if [ -e /peers/2/members ];
+      then exec ./entrypoint.sh --uri http://sampo-1:6335 --bootstrap http://sampo-2:6335;
+      elif [ -e /peers/3/members ];
+      then exec ./entrypoint.sh --uri http://sampo-1:6335 --bootstrap http://sampo-3:6335;
+      else exec ./entrypoint.sh --uri http://sampo-1:6335; fi'
     ports: ["127.0.0.1:6333:6333", "127.0.0.1:6334:6334"]
-    volumes: ["storage-1:/qdrant/storage", "snapshots-1:/qdrant/snapshots"]
+    volumes:
+      - storage-1:/qdrant/storage
+      - snapshots-1:/qdrant/snapshots
+      - storage-2:/peers/2:ro
+      - storage-3:/peers/3:ro
   sampo-2:
     <<: *peer
     command: ./entrypoint.sh --uri http://sampo-2:6335 --bootstrap http://sampo-1:6335

@@ -168,7 +168,7 @@ class ClusterRoutesTest {
                     "remove_peer", null, null, null, null, null, null, two, "it is empty", true),
                 new BalanceReport.Step(
                     "start_resharding", "c", null, 8, null, null, null, null, "too large", false)),
-            List.of(new BalanceReport.Drain(two, 3)));
+            List.of(new BalanceReport.Drain(two, 3, null)));
 
     assertThat(get("/cluster/plan"))
         .isEqualTo(

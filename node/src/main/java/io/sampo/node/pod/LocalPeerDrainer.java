@@ -1,9 +1,9 @@
 package io.sampo.node.pod;
 
-import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,12 +32,12 @@ public record LocalPeerDrainer(ClusterApi cluster, Runnable closeClientPorts)
     if (await(cluster.drainPeer(self, PROGRESS_INTERVAL))) {
       return true;
     }
-    int left =
-        await(cluster.plan()).draining().stream()
-            .filter(drain -> drain.peerId() == self.value())
-            .mapToInt(BalanceReport.Drain::replicasLeft)
-            .sum();
-    LOG.info("Replicas left to move: {}", left);
+    for (var drain : await(cluster.plan()).draining()) {
+      if (drain.peerId() == self.value()) {
+        LOG.info("Replicas left to move: {}", drain.replicasLeft());
+        Optional.ofNullable(drain.error()).ifPresent(LOG::warn);
+      }
+    }
     return false;
   }
 

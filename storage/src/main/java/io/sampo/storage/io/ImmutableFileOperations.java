@@ -197,6 +197,10 @@ public final class ImmutableFileOperations {
     return FileCalls.get(file, () -> Files.getLastModifiedTime(file).toInstant());
   }
 
+  public static void setModified(Path file, Instant time) {
+    FileCalls.run(file, () -> Files.setLastModifiedTime(file, FileTime.from(time)));
+  }
+
   /**
    * Returns when a file was last written, linked or renamed. A new hard link has an old {@link
    * #modified} time.

@@ -8,6 +8,7 @@ import io.sampo.cluster.backup.incremental.BackupRepository;
 import io.sampo.cluster.backup.incremental.BackupService;
 import io.sampo.cluster.backup.incremental.LocalBackups;
 import io.sampo.cluster.backup.incremental.ScheduledBackups;
+import io.sampo.cluster.backup.incremental.StoreCopier;
 import io.sampo.cluster.backup.restore.CatalogRestoresApi;
 import io.sampo.cluster.backup.restore.LocalForkReplicas;
 import io.sampo.cluster.backup.restore.PeerRestoreClient;
@@ -18,6 +19,7 @@ import io.sampo.cluster.backup.restore.RestoreSource;
 import io.sampo.cluster.backup.restore.SoleReplicaFiles;
 import io.sampo.cluster.backup.restore.StagedSnapshots;
 import io.sampo.cluster.backup.schedule.BackupScheduler;
+import io.sampo.cluster.backup.schedule.LastBackupMonitor;
 import io.sampo.cluster.backup.snapshot.ListenerCatchUp;
 import io.sampo.cluster.backup.snapshot.ReplicaFilePinner;
 import io.sampo.cluster.backup.snapshot.ShardCapture;
@@ -25,6 +27,7 @@ import io.sampo.cluster.backup.snapshot.SnapshotCreator;
 import io.sampo.cluster.backup.snapshot.SnapshotSelector;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.job.CollectionJob;
+import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.data.custody.Custody;
 import io.sampo.cluster.data.feed.OperationFeed;
 import io.sampo.cluster.data.upkeep.IssueRegistry;
@@ -32,23 +35,29 @@ import io.sampo.cluster.data.write.StampedWriter;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.transfer.files.LocalReplicaFileStore;
 import io.sampo.transfer.files.RemoteFileDownloader;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds the backup feature on its {@link BackupFoundation}, each part on the earlier ones: this
  * peer's backups, archives, restores, and then the APIs of backups and snapshots.
  */
 public final class BackupAssembly {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupAssembly.class);
+
   /**
    * What the feature needs of the data plane.
    *
@@ -88,6 +97,7 @@ public final class BackupAssembly {
   private final RestoreService restores;
   private final BackupService backups;
   private final SnapshotService snapshots;
+  private final StoreCopier copier;
 
   private BackupAssembly(BackupFoundation foundation, Dependencies dependencies) {
     this.foundation = foundation;
@@ -119,6 +129,11 @@ public final class BackupAssembly {
     var ofBackups = backupDependencies();
     var captures = newCaptures(pinner);
     local = new LocalBackups(ofBackups, captures);
+    copier =
+        new StoreCopier(
+            foundation.settings().folder().toAbsolutePath().normalize(),
+            foundation.temporary(),
+            foundation.peers());
     archives = new ArchiveService(archiveContext(local), foundation.archiverClient());
     restoreClient =
         new PeerRestoreClient(
@@ -224,7 +239,7 @@ public final class BackupAssembly {
 
   private void serve() {
     var tasks = dependencies.shortTasks();
-    local.serve(replicaFiles);
+    local.serve(replicaFiles, copier);
     foundation.archiveReader().serve(tasks);
     archives.serve(restores, this::vacuum);
     restores.serve(
@@ -246,13 +261,43 @@ public final class BackupAssembly {
     return snapshots;
   }
 
-  /** Starts running steps of restores, archiving, and the check for linked backups. */
+  /** Starts running steps of restores, archiving, and the checks of the store and schedules. */
   public void start(IssueRegistry issues) {
     restores.start();
     if (services.opensShards()) {
       archives.start();
       local.replaceLinks(issues);
     }
+    var folder = Optional.of(copier).filter(_ -> foundation.settings().bucket().isEmpty());
+    var drainer =
+        new StoreDrainer(
+            services.catalog(), services.commands(), foundation.peers(), folder, local, archives);
+    repeat(Duration.ofSeconds(1), "hand over the backups", drainer::advance);
+    var monitor = new LastBackupMonitor(backups.schedules(), local::exists);
+    repeat(
+        LastBackupMonitor.INTERVAL,
+        "look for the schedules' backups",
+        () -> {
+          if (services
+              .self()
+              .equals(
+                  foundation.peers().candidates().stream().min(ReplicaSet.BY_ID).orElse(null))) {
+            monitor.check();
+          }
+        });
+  }
+
+  private void repeat(Duration interval, String action, Runnable work) {
+    var scheduler = services.scheduler();
+    var task =
+        new RepeatedTask(
+            scheduler::nanoTime,
+            dependencies.shortTasks(),
+            interval,
+            interval.multipliedBy(2),
+            work,
+            error -> LOG.warn("Cannot {} now: {}", action, error));
+    scheduler.repeat(interval, dependencies.shortTasks(), task::wake);
   }
 
   /** Creates the job that drives restores. */

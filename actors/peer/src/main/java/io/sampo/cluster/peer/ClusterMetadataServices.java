@@ -47,6 +47,7 @@ import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
@@ -156,6 +157,7 @@ final class ClusterMetadataServices implements MetadataServices {
         parts.liveness(),
         peers,
         demand,
+        () -> commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_7),
         command -> commands().execute(command, PROPOSAL_TIMEOUT),
         peer -> status.hasStarted(peer, PROPOSAL_TIMEOUT),
         () -> status.replicaLoads(PROPOSAL_TIMEOUT),

@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -52,6 +53,7 @@ final class RecoveryAndBalancerWiring {
       PeerLivenessTracker liveness,
       ClusterMembershipView peers,
       RecoveryDemand demand,
+      BooleanSupplier reportStores,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Function<PeerId, CompletionStage<Boolean>> hasStarted,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
@@ -76,6 +78,7 @@ final class RecoveryAndBalancerWiring {
                 hasStarted,
                 this::voters,
                 peers::isRemoved,
+                reportStores,
                 new CommandBatcher(propose)::submit,
                 uses,
                 disks,

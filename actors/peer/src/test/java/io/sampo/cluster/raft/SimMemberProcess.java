@@ -148,6 +148,7 @@ final class SimMemberProcess {
             _ -> CompletableFuture.completedStage(true),
             this::voters,
             () -> hasLeft,
+            () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(List.of()),
             Map::of,

@@ -162,6 +162,10 @@ final class DrainCommand extends AdminCommand {
         "Peer %s (%s) will give up %s and leave the cluster."
             .formatted(
                 peer.id(), peer.uri(), TerminalTextFormatter.count(peer.replicas(), "replica")));
+    lines.add(
+        peer.up()
+            ? "Another peer takes over the backups, archives and snapshots on its disk."
+            : "It is down, so the backups, archives and snapshots that are only on its disk will be lost.");
     if (!check.losingReplicas().isEmpty()) {
       lines.add(
           "With %s left, these collections will have fewer replicas: %s"

@@ -31,6 +31,6 @@ public record BalanceReport(
       @JsonProperty("why") String reason,
       boolean automatic) {}
 
-  /** A peer that is being drained. */
-  public record Drain(long peerId, int replicasLeft) {}
+  /** A peer that is being drained, and the {@code error} that keeps it from leaving. */
+  public record Drain(long peerId, int replicasLeft, @Nullable String error) {}
 }

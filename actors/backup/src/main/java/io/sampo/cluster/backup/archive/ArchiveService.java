@@ -10,6 +10,7 @@ import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
@@ -110,6 +111,11 @@ public final class ArchiveService implements ArchivesApi, BackupService.Archives
         .scheduler()
         .within(ArchiverClient.LAST_CHUNK_TIMEOUT, archivers.stop())
         .exceptionally(_ -> null);
+  }
+
+  /** Has another peer continue this one's archives, after {@code copy} has sent them. Blocks. */
+  public void handOver(PeerId heir, Runnable copy) {
+    archivers.handOver(heir, copy);
   }
 
   /** Opens the source of a running restore that this peer takes over. Blocks. */

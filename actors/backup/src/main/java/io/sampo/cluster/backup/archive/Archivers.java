@@ -98,6 +98,32 @@ final class Archivers {
                     .whenComplete((_, _) -> archiver.close())));
   }
 
+  /**
+   * Pauses this peer's archivers while {@code copy} brings their chains to the heir, which then
+   * continues them. Their originals are deleted, since they would fall behind. Blocks.
+   */
+  void handOver(PeerId heir, Runnable copy) {
+    var own = claims.keySet().stream().filter(collection -> find(collection).isPresent()).toList();
+    try {
+      for (var collection : own) {
+        var archiver = find(collection);
+        archiver.ifPresent(CollectionArchiver::flush);
+        assign(collection, Optional.of(heir));
+        archiver.ifPresent(CollectionArchiver::flush); // waits for a round that has begun
+      }
+      copy.run();
+      for (var collection : own) {
+        context.commit(ArchiveClaims.set(collection, heir));
+        context.repository().chainsOf(collection).stream()
+            .filter(chain -> !context.isForeign(chain) && !context.isBeingRestored(collection))
+            .forEach(new ChainExpirer(context)::remove);
+      }
+    } finally {
+      own.forEach(collection ->
+          assign(collection, ArchiveClaims.holder(context.catalog().state(), collection)));
+    }
+  }
+
   Optional<CollectionArchiver> find(UUID collection) {
     return job.find(collection);
   }
@@ -163,7 +189,7 @@ final class Archivers {
         .toList();
   }
 
-  private void assign(UUID collection, Optional<PeerId> peer) {
+  private synchronized void assign(UUID collection, Optional<PeerId> peer) {
     if (peer.equals(Optional.of(context.self()))) {
       job.acquire(
           collection,

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.backup.task.Warnings;
 import io.sampo.cluster.wire.PeerCall;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.storage.engine.ShardSnapshotFileEntry;
 import io.sampo.storage.engine.ShardSnapshotFileEntry.Keys;
 import io.sampo.storage.model.PeerId;
@@ -144,6 +145,25 @@ final class BackupCalls {
 
   static final PeerCall<Install, Boolean> INSTALL =
       PeerTasks.call("install", Install.class, Boolean.class);
+
+  /** A file of a draining peer, by its path below {@code snapshots_path}. */
+  record FileOffer(PeerId sender, String path, long sizeBytes, long modifiedMillis) {}
+
+  /** Asks which of the files the peer lacks, and how much room it has. */
+  record Offer(List<FileOffer> files) {}
+
+  record Wanted(List<FileOffer> files, long roomBytes) {}
+
+  static final PeerCall<Offer, Wanted> OFFER =
+      PeerTasks.call("offer", Offer.class, Wanted.class).since(PeerProtocolVersions.RELEASE_0_7);
+
+  /** The next bytes of a file that the peer lacks, with the content of its checksum file. */
+  @SuppressWarnings("ArrayRecordComponent") // only serialized
+  record Piece(
+      FileOffer file, long offsetBytes, byte[] bytes, boolean last, byte @Nullable [] checksum) {}
+
+  static final PeerCall<Piece, Boolean> PIECE =
+      PeerTasks.call("piece", Piece.class, Boolean.class).since(PeerProtocolVersions.RELEASE_0_7);
 
   /** Deletes the shards that were staged for a restore. */
   record Discard(UUID operation) {}

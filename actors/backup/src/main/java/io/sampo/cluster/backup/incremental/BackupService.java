@@ -192,8 +192,12 @@ public final class BackupService implements BackupsApi {
   @Override
   public CompletionStage<Boolean> delete(String backup) {
     return FailureLog.watch(
-        "delete backup " + backup,
-        route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup)));
+            "delete backup " + backup,
+            route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup)))
+        // A drained peer that has returned has a second copy.
+        .thenCompose(_ ->
+            route(backup, BackupCalls.DELETE, new BackupCalls.Delete(backup))
+                .exceptionally(_ -> true));
   }
 
   private Warnings restoreHere(BackupCalls.Restore request) {

@@ -84,6 +84,8 @@ public final class LocalBackups {
   /** A repeated step of a restore may ask for a shard whose download is still running. */
   private final PerKeyTaskQueue<Path> downloads = new PerKeyTaskQueue<>();
 
+  private volatile boolean isRetired;
+
   public LocalBackups(Dependencies dependencies, ShardCapture captures) {
     this.dependencies = dependencies;
     repository = dependencies.repository();
@@ -124,7 +126,7 @@ public final class LocalBackups {
   }
 
   /** Starts serving the calls that concern only this peer's store and replicas. */
-  public void serve(SoleReplicaFiles files) {
+  public void serve(SoleReplicaFiles files, StoreCopier copier) {
     var shortTasks = dependencies.shortTasks();
     peers.serve(
         BackupCalls.LIST,
@@ -150,6 +152,13 @@ public final class LocalBackups {
     peers
         .client()
         .serve(BackupCalls.EXPIRE, expire -> runExclusively(() -> expire(expire.backup())));
+    // In turn with the sweeps, which delete the data files whose descriptors have not arrived yet.
+    peers
+        .client()
+        .serve(
+            BackupCalls.OFFER,
+            offer -> exclusively(() -> copier.select(offer, repository.isLocal())));
+    peers.serveAction(BackupCalls.PIECE, dependencies.fileTasks(), copier::receive);
     peers.client().serve(BackupCalls.STAGE, this::stage);
     peers.client().serve(BackupCalls.INSTALL, install -> install(install, files));
   }
@@ -175,7 +184,19 @@ public final class LocalBackups {
 
   CompletionStage<StoredBackup> create(
       List<String> collections, Optional<BackupCreator.ScheduledRun> run) {
-    return exclusively(() -> creator.create(collections, run));
+    return exclusively(() -> {
+      if (isRetired) {
+        throw new RejectedException(
+            new Rejection.ShardUnavailable(
+                "peer " + peers.self() + " is leaving; take the backup on another"));
+      }
+      return creator.create(collections, run);
+    });
+  }
+
+  /** Waits for the running backups. Later ones are rejected while this peer is retired. */
+  public void setRetired(boolean retired) {
+    Futures.join(exclusively(() -> isRetired = retired));
   }
 
   /**
@@ -309,6 +330,16 @@ public final class LocalBackups {
     return CompletableFuture.supplyAsync(
             () -> Optional.of(locate(backup)), dependencies.shortTasks())
         .exceptionally(_ -> Optional.empty());
+  }
+
+  /** Tells whether any store has the backup; empty if a silent peer may have it. Blocks. */
+  public Optional<Boolean> exists(String backup) {
+    if (repository.find(backup).isPresent()) {
+      return Optional.of(true);
+    }
+    var responses = peers.askOthers(BackupCalls.HAS, new BackupCalls.Has(backup));
+    return Optional.of(responses.byPeer().containsValue(true))
+        .filter(found -> found || responses.missing().isEmpty());
   }
 
   /** Returns a peer whose store has the backup, preferably this one. Blocks. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public record StoredBackupSchedule(String name, Definition definition, Optional<LastRun> lastRun) {
   private static final String DEFINITIONS = CatalogState.BACKUP_SCHEDULES_PREFIX;
   private static final String RUNS = "sampo/backups/runs/";
-  private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+  static final Duration RETRY_DELAY = Duration.ofMinutes(1);
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
   /**

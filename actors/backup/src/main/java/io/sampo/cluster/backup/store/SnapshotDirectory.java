@@ -24,7 +24,7 @@ public record SnapshotDirectory(SnapshotStore store, String folder) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDirectory.class);
 
   /** Suffix of the sidecar file that holds a snapshot's SHA-256. */
-  private static final String CHECKSUM = ".checksum";
+  public static final String CHECKSUM = ".checksum";
 
   public List<SnapshotEntry> list() {
     var files = store.list(folder);

@@ -15,7 +15,7 @@ import java.util.UUID;
  *     id
  */
 public record SnapshotNames(PeerId self, boolean shared) {
-  static final String SUFFIX = ".snapshot";
+  public static final String SUFFIX = ".snapshot";
 
   /** Maximum length of a collection name within a file name. A longer name is hashed. */
   private static final int MAX_NAME_BYTES = 200;

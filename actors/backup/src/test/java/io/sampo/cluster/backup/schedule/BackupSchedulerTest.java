@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -102,6 +103,32 @@ class BackupSchedulerTest implements BackupScheduler.Steps {
     assertThat(runs).hasSize(1);
     next.startDue(COLLECTION_ID);
     assertThat(runs).hasSize(2);
+  }
+
+  @Test
+  void aScheduleWhoseLastBackupIsGoneSaysSoAndRunsAtOnce() {
+    runs.getLast().complete("a");
+    new LastBackupMonitor(schedules, _ -> Optional.of(true)).check();
+    assertThat(poll()).isEqualTo(1);
+
+    new LastBackupMonitor(schedules, _ -> Optional.of(false)).check();
+    assertThat(status().lastError()).isEqualTo("Its last backup a is gone");
+    assertThat(status().lastBackup()).isNull();
+    assertThat(poll()).isEqualTo(2);
+    runs.getLast().complete("b");
+    assertThat(status().lastError()).isNull();
+  }
+
+  @Test
+  void aBackupOnASilentPeerCountsAsGoneAfterFiveMinutes() {
+    runs.getLast().complete("a");
+    var monitor = new LastBackupMonitor(schedules, _ -> Optional.empty());
+    for (long i = Duration.ofMinutes(5).dividedBy(LastBackupMonitor.INTERVAL); i > 0; i--) {
+      monitor.check();
+    }
+    assertThat(poll()).isEqualTo(1);
+    monitor.check();
+    assertThat(poll()).isEqualTo(2);
   }
 
   @Test

@@ -181,6 +181,10 @@ public record BalancerState(
                 .toString());
   }
 
+  public static boolean isDraining(CatalogState catalog, PeerId peer) {
+    return "true".equals(catalog.keys().get(DRAINING + peer));
+  }
+
   public static SetKey drain(PeerId peer, boolean drains) {
     return new SetKey(DRAINING + peer, drains ? "true" : null);
   }

@@ -12,6 +12,7 @@ import io.sampo.cluster.control.catalog.ShardTransferSettings;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.DiskSpaceReport;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
+import io.sampo.cluster.control.membership.StoreHandover;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.placement.balance.core.BalancePlanner;
 import io.sampo.cluster.placement.balance.core.BalanceStep;
@@ -93,6 +94,7 @@ public final class Balancer {
    * @param hasStarted asks a peer whether it has been ready since its last start
    * @param removed true once this peer has left the cluster, even if its metadata does not show
    *     that
+   * @param reportStores true if all peers run a release that reports a {@link StoreHandover}
    * @param propose submits a command to the coordinator; completes once the local catalog has
    *     applied it
    * @param uses fetches replica sizes and search load from all peers
@@ -108,6 +110,7 @@ public final class Balancer {
       Function<PeerId, CompletionStage<Boolean>> hasStarted,
       Supplier<RaftVoterLiveness> voters,
       BooleanSupplier removed,
+      BooleanSupplier reportStores,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
       Supplier<Map<PeerId, DiskSpaceReport>> disks,
@@ -277,13 +280,33 @@ public final class Balancer {
           agenda.plan(now, spreads, nowNanos);
         }
       }
-      plan = agenda.next(now);
+      plan = agenda.next(now).stream().filter(step -> !awaitsHandover(step, now)).toList();
     }
     if (!orders.isEmpty()) {
       return Futures.all(orders.stream().map(order -> propose(order, "update replica targets")));
     }
 
     return plan.isEmpty() ? CompletableFuture.completedStage(null) : startSteps(plan, now);
+  }
+
+  /** A peer that is down and has reported nothing has no files, or was down before its drain. */
+  private boolean awaitsHandover(BalanceStep step, BalancerClusterSnapshot now) {
+    return step instanceof BalanceStep.Remove(var peer, _)
+        && StoreHandover.of(now.catalog(), peer)
+            .map(handover -> !handover.done())
+            .orElseGet(() ->
+                dependencies.isAvailable().test(peer)
+                    && dependencies.reportStores().getAsBoolean());
+  }
+
+  /** Returns why the drain cannot end, if that is because of the peer's backups. */
+  private @Nullable String describeHandover(CatalogState catalog, PeerId peer) {
+    return StoreHandover.of(catalog, peer)
+        .filter(handover -> !handover.done())
+        .map(handover -> dependencies.isAvailable().test(peer) ? handover.error() : "it is down")
+        .map(cause ->
+            "Peer " + peer + " cannot hand over its backups, archives and snapshots: " + cause)
+        .orElse(null);
   }
 
   /**
@@ -318,6 +341,10 @@ public final class Balancer {
   /** Returns commands that persist target replica counts, so they survive a failover. */
   private List<CatalogCommand> replicaTargetCommands(BalancerClusterSnapshot now) {
     var commands = new ArrayList<CatalogCommand>(now.balancerState().staleKeys(now.known()));
+    now.balancerState().draining().stream()
+        .filter(peer ->
+            !now.known().contains(peer) && StoreHandover.of(now.catalog(), peer).isPresent())
+        .forEach(peer -> commands.add(StoreHandover.set(peer, null)));
     now.completedTargets().forEach(name -> commands.add(BalancerState.order(name, Map.of())));
     for (var peer : now.gone()) {
       replacement(now, peer).ifPresent(commands::add);
@@ -446,7 +473,9 @@ public final class Balancer {
         now.balancerState().draining().stream()
             .filter(now.known()::contains)
             .sorted(ReplicaSet.BY_ID)
-            .map(peer -> new BalanceReport.Drain(peer.value(), now.countReplicas(peer)))
+            .map(peer ->
+                new BalanceReport.Drain(
+                    peer.value(), now.countReplicas(peer), describeHandover(now.catalog(), peer)))
             .toList();
     return new BalanceReport(auto, now.transfers().size(), steps, draining);
   }

@@ -162,6 +162,7 @@ class BalancerTest {
             peer -> CompletableFuture.completedStage(!starting.contains(peer)),
             () -> new RaftVoterLiveness(members(), here),
             () -> false,
+            () -> false,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
             () -> Map.copyOf(disks),
@@ -783,7 +784,7 @@ class BalancerTest {
     log(new RaftLogOperation.Append(1, CLUSTER, 0, List.of(started.change(LIFE))));
 
     assertThat(balancer.report().toCompletableFuture().join().draining())
-        .containsExactly(new BalanceReport.Drain(2, 0));
+        .containsExactly(new BalanceReport.Drain(2, 0, null));
     assertThatThrownBy(() -> balancer.cancelDrain(new PeerId(2)).toCompletableFuture().join())
         .hasMessageContaining("peer 2 is already leaving");
     look(balancer, 3);

@@ -2,8 +2,7 @@ package io.sampo.node.cli.admin;
 
 import io.sampo.cluster.api.cluster.BalanceReport;
 import io.sampo.node.cli.admin.AdminException.Kind;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Optional;
 
 /**
  * Moves all replicas off a peer and removes it from the cluster. The cluster does the work, so it
@@ -18,6 +17,9 @@ public final class PeerDrainClient {
    */
   private static final int MAX_UNLISTED_POLLS = 5;
 
+  /** Lets the server repeat a failed handover of the peer's backups a few times. */
+  private static final int MAX_STOPPED_POLLS = 10;
+
   private final RestClient client;
   private final Poller poller;
 
@@ -26,14 +28,11 @@ public final class PeerDrainClient {
     this.poller = poller;
   }
 
-  /** Returns the number of replicas left on each peer that is being drained. */
-  private static Map<Long, Integer> running(RestClient client)
+  private Optional<BalanceReport.Drain> find(long peer)
       throws AdminException, InterruptedException {
-    var left = new HashMap<Long, Integer>();
-    for (var drain : client.get("/cluster/plan", BalanceReport.class).draining()) {
-      left.put(drain.peerId(), drain.replicasLeft());
-    }
-    return left;
+    return client.get("/cluster/plan", BalanceReport.class).draining().stream()
+        .filter(drain -> drain.peerId() == peer)
+        .findAny();
   }
 
   /**
@@ -56,6 +55,7 @@ public final class PeerDrainClient {
     start(peer);
     int total = 0;
     int unlisted = 0;
+    int stopped = 0;
     while (true) {
       var cluster = poller.retry(() -> Membership.read(client));
       boolean member = cluster.peers().containsKey(peer);
@@ -64,8 +64,16 @@ public final class PeerDrainClient {
       if (peer == cluster.self() ? cluster.stopped() && start(peer) : !member) {
         return;
       }
-      var left = poller.retry(() -> running(client)).get(peer);
-      if (left != null) {
+      var drain = poller.retry(() -> find(peer)).orElse(null);
+      if (drain != null) {
+        if (drain.error() != null && ++stopped > MAX_STOPPED_POLLS) {
+          throw new AdminException(
+              Kind.ABORTED,
+              drain.error()
+                  + ". The drain goes on once that is resolved. To give them up, call DELETE /cluster/peer/"
+                  + peer);
+        }
+        int left = drain.replicasLeft();
         unlisted = 0;
         total = Math.max(total, left);
         var summary = "Draining peer %s, replicas left: %s".formatted(peer, left);

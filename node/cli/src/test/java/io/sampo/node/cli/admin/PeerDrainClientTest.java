@@ -46,6 +46,15 @@ class PeerDrainClientTest {
   }
 
   @Test
+  void saysWhyADrainHasStopped() {
+    server.results(START, "false");
+    server.results("GET /cluster", BOTH);
+    server.results("GET /cluster/plan", "{'draining': [{'peer_id': 2, 'error': 'No room'}]}");
+
+    assertThatThrownBy(() -> drain(100)).hasMessageStartingWith("No room. The drain goes on");
+  }
+
+  @Test
   void doesNotRestartADrainThatWasCancelled() {
     server.results(START, "false");
     server.results("GET /cluster", BOTH);
