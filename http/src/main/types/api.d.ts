@@ -280,13 +280,22 @@ declare namespace Api {
 
   interface Restore {
     collection: string;
-    source: "backup" | "snapshot" | "collection";
+    source: "backup" | "snapshot" | "collection" | "archive" | "deleted";
     name?: string;
     stage: string;
     shards_done: number;
     shards_total: number;
     creates_collection: boolean;
     error?: string;
+    missing_shards?: number[];
+  }
+
+  interface Deleted {
+    id: number;
+    collection: string;
+    shard_key?: Id;
+    deleted_at: string;
+    expires_at: string;
   }
 
   interface Verification {

@@ -1,12 +1,21 @@
 // What the lists of backups and snapshots have in common.
-import { path, request } from "../api/client.js";
+import { ApiError, path, request } from "../api/client.js";
 import { ask } from "../ui/dialog.js";
 import { bytes } from "../ui/format.js";
-import { loaded, useGet } from "../ui/resource.js";
+import { loaded, useResource } from "../ui/resource.js";
 import { table, usePages } from "../ui/table.js";
 import { age, button, empty } from "../ui/widgets.js";
 /** @import { Resource } from "../ui/resource.js" */
 /** @import { Column } from "../ui/table.js" */
+
+/**
+ * A collection that neither exists nor has left snapshots gives 404.
+ * @param {unknown} thrown
+ */
+function noneIfNotFound(thrown) {
+  if (thrown instanceof ApiError && thrown.status === 404) return [];
+  throw thrown;
+}
 
 /**
  * Returns a function that renders the archives at `target`, newest first.
@@ -17,7 +26,12 @@ import { age, button, empty } from "../ui/widgets.js";
  */
 export function useArchives(target, kind) {
   /** @type {Resource<T[]>} */
-  const resource = useGet(target, 15_000);
+  const resource = useResource(
+    (signal) =>
+      /** @type {Promise<T[]>} */ (request("GET", target, undefined, signal)).catch(noneIfNotFound),
+    [target],
+    15_000,
+  );
   const sorted = (resource.data ?? []).toSorted((a, b) =>
     (b.creation_time ?? "").localeCompare(a.creation_time ?? ""),
   );

@@ -1,7 +1,7 @@
 import { can } from "../api/access.js";
 import { path, request } from "../api/client.js";
 import { ask, toast } from "../ui/dialog.js";
-import { requiredSelect, select } from "../ui/fields.js";
+import { input, requiredSelect, select } from "../ui/fields.js";
 import { bytes, names, plural } from "../ui/format.js";
 import { button, card } from "../ui/widgets.js";
 import { deleteArchiveButton, useArchives } from "./archives.js";
@@ -84,10 +84,22 @@ function restore({ name, collections }, existing) {
   ask({
     title: "Restore backup",
     text: `“${name}” holds ${names(collections, 20)}. Restoring replaces all points of the selected collections, so later changes are lost.`,
-    fields: field("Collections", "collection", choices),
+    fields: [
+      field("Collections", "collection", choices),
+      input(
+        "Restore as",
+        "as",
+        { required: false },
+        "With a new name, one collection is copied and nothing is replaced.",
+      ),
+    ],
     verb: "Restore",
     destructive: true,
-    run: (value) => request("POST", path`/backups/${name}/restore`, scopeBody(value("collection"))),
+    run: (value) =>
+      request("POST", path`/backups/${name}/restore`, {
+        ...scopeBody(value("collection")),
+        as: value("as") || undefined,
+      }),
     done: "The backup was restored.",
   });
 }

@@ -1,20 +1,12 @@
-import { can } from "../api/access.js";
-import { request } from "../api/client.js";
 import { duration } from "../ui/format.js";
-import { caveats, useResource } from "../ui/resource.js";
+import { caveats, useGlobalList } from "../ui/resource.js";
 import { table, usePages } from "../ui/table.js";
 import { badge, card } from "../ui/widgets.js";
 /** @import { Problem } from "../health/problems.js" */
 /** @import { Resource } from "../ui/resource.js" */
 
 /** @returns {Resource<Api.ArchiveStatus[]>} */
-export const useArchives = () =>
-  useResource(
-    (signal) =>
-      can.readAll() ? request("GET", "/archives/status", undefined, signal) : Promise.resolve([]),
-    [],
-    5000,
-  );
+export const useArchives = () => useGlobalList("/archives/status", 5000);
 
 /**
  * @param {Api.ArchiveStatus[]} archives

@@ -5,7 +5,7 @@ import { ask } from "../ui/dialog.js";
 import { div } from "../ui/dom.js";
 import { countInput, input, select } from "../ui/fields.js";
 import { count, duration, instant, names } from "../ui/format.js";
-import { loaded, useResource } from "../ui/resource.js";
+import { loaded, useGlobalList } from "../ui/resource.js";
 import { table, usePages } from "../ui/table.js";
 import { age, badge, button, captioned, card, empty, notice } from "../ui/widgets.js";
 /** @import { Values } from "../ui/fields.js" */
@@ -26,17 +26,8 @@ const DAILY = {
   verify: false,
 };
 
-/**
- * Polls the backup schedules. There are none for a token that may not read them.
- * @returns {Resource<Api.ScheduleStatus[]>}
- */
-export const useSchedules = () =>
-  useResource(
-    (signal) =>
-      can.readAll() ? request("GET", "/backups/schedules", undefined, signal) : Promise.resolve([]),
-    [],
-    5000,
-  );
+/** @returns {Resource<Api.ScheduleStatus[]>} */
+export const useSchedules = () => useGlobalList("/backups/schedules", 5000);
 
 /** @param {{collections: string[]}} props */
 export function Schedules({ collections }) {

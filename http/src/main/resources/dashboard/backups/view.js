@@ -1,4 +1,5 @@
 import { can } from "../api/access.js";
+import { Deleted, useDeleted } from "../collections/deleted.js";
 import { div, h } from "../ui/dom.js";
 import { empty, pageHeader } from "../ui/widgets.js";
 import { Backups } from "./backups.js";
@@ -13,6 +14,8 @@ export function BackupsView({ overview, params }) {
     .map((each) => each.name)
     .filter(can.inspect)
     .sort();
+  const deleted = useDeleted();
+  const former = (deleted.data ?? []).map((each) => each.collection);
   return [
     pageHeader(
       "Backups",
@@ -20,12 +23,13 @@ export function BackupsView({ overview, params }) {
     ),
     can.readAll() && [
       h(Restores, null),
+      h(Deleted, { resource: deleted }),
       h(Schedules, { collections }),
       h(ArchivedChanges, null),
       h(Backups, { collections }),
     ],
     can.readAll() || collections.length > 0
-      ? h(Snapshots, { overview, collections, initial: params.get("collection") })
+      ? h(Snapshots, { overview, collections, former, initial: params.get("collection") })
       : div("card", empty("No access", "Your token does not allow reading snapshots.")),
   ];
 }

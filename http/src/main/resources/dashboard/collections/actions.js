@@ -71,7 +71,7 @@ export function forkCollection({ name }) {
 export function deleteCollection({ name, points_count }) {
   ask({
     title: "Delete collection",
-    text: `This permanently deletes “${name}” and its ${plural(points_count, "point")} from all peers.`,
+    text: `This deletes “${name}” and its ${plural(points_count, "point")} from all peers. If the server keeps its files, “Recently deleted” can bring it back for a while.`,
     verb: "Delete collection",
     destructive: true,
     run: () => request("DELETE", path`/collections/${name}`).then(() => navigate("collections")),

@@ -1,6 +1,7 @@
 import { can } from "../api/access.js";
 import { path } from "../api/client.js";
 import { routeTo } from "../app/router.js";
+import { restoreProblems, useRestores } from "../backups/restores.js";
 import { collectionCondition } from "../cluster/model.js";
 import { div, h } from "../ui/dom.js";
 import { bytes, count, plural, sum } from "../ui/format.js";
@@ -21,6 +22,7 @@ export function CollectionDetails({ overview, collection }) {
   /** @type {Resource<Api.CollectionInfo>} */
   const resource = useGet(path`/collections/${name}`, 5000);
   const memory = useMemory(name);
+  const restores = useRestores().data?.filter((each) => each.collection === name);
   return [
     pageHeader(
       name,
@@ -29,6 +31,7 @@ export function CollectionDetails({ overview, collection }) {
       can.manage() && button("Fork", () => forkCollection(collection)),
       link("Browse points", routeTo("points", { collection: name }), "button primary"),
     ),
+    restoreProblems(restores).map(({ tone, title, advice }) => notice(tone, `${title}. ${advice}`)),
     loaded(resource, "the collection", (info) => [
       info.optimizer_status !== "ok" && notice("bad", info.optimizer_status.error),
       info.warnings?.map(({ message }) => notice("warn", message)),

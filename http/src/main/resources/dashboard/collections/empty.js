@@ -32,9 +32,8 @@ export function welcome() {
 export const missingCollection = (name) =>
   div(
     "card",
-    empty(
-      "Collection not found",
-      `“${name}” does not exist, or you have no access to it.`,
+    empty("Collection not found", `“${name}” does not exist, or you have no access to it.`, [
       link("All collections", routeTo("collections"), "button"),
-    ),
+      can.manage() && link("Restore it", routeTo("backups", { collection: name }), "button"),
+    ]),
   );

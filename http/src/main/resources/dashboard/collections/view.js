@@ -5,6 +5,7 @@ import { h } from "../ui/dom.js";
 import { bytes, count, names, plural } from "../ui/format.js";
 import { badge, button, captioned, card, link, pageHeader } from "../ui/widgets.js";
 import { createCollection } from "./actions.js";
+import { Deleted, useDeleted } from "./deleted.js";
 import { CollectionDetails } from "./details.js";
 import { missingCollection, welcome } from "./empty.js";
 import { collectionLink, useCollectionList } from "./list.js";
@@ -12,6 +13,7 @@ import { collectionLink, useCollectionList } from "./list.js";
 /** @param {ViewProps} props */
 export function CollectionsView({ overview, params }) {
   const { search, list } = useCollectionList(overview, 25);
+  const deleted = useDeleted();
   const name = params.get("collection");
   if (name) {
     const collection = overview.collections.find((each) => each.name === name);
@@ -52,5 +54,6 @@ export function CollectionsView({ overview, params }) {
             ],
           ]),
         ),
+    h(Deleted, { resource: deleted }),
   ];
 }

@@ -1,11 +1,10 @@
 // What is wrong with the cluster, according to every endpoint that can tell.
-import { can } from "../api/access.js";
-import { request } from "../api/client.js";
 import { archiveProblems, useArchives } from "../backups/changes.js";
+import { restoreProblems, useRestores } from "../backups/restores.js";
 import { useSchedules } from "../backups/schedules.js";
 import { withPeerNames } from "../cluster/model.js";
 import { standbyProblems, useStandby } from "../cluster/standby.js";
-import { useGet, useResource } from "../ui/resource.js";
+import { useGet, useGlobalList } from "../ui/resource.js";
 import { clusterProblems } from "./problems.js";
 /** @import { Resource } from "../ui/resource.js" */
 /** @import { Problem } from "./problems.js" */
@@ -24,19 +23,27 @@ export function useAssessment({ overview, isStale }) {
   const schedules = useSchedules();
   const standby = useStandby();
   const archives = useArchives();
-  const backups = useResource(
-    (signal) =>
-      can.readAll() ? request("GET", "/backups", undefined, signal) : Promise.resolve([]),
-    [overview.peers.map((peer) => peer.up)],
+  const restores = useRestores();
+  const backups = useGlobalList(
+    "/backups",
     BACKUPS_POLL_MS,
+    overview.peers.map((peer) => peer.up),
   );
-  const sources = Object.entries({ issues: reported, schedules, standby, archives, backups });
+  const sources = Object.entries({
+    issues: reported,
+    schedules,
+    standby,
+    archives,
+    restores,
+    backups,
+  });
   const issues = reported.data?.issues ?? [];
   return {
     issues,
     standby,
     isComplete: !isStale && sources.every(([, { time }]) => time),
     problems: [
+      ...restoreProblems(restores.data),
       ...clusterProblems(overview, issues, schedules.data),
       ...standbyProblems(standby.data),
       ...archiveProblems(archives.data),

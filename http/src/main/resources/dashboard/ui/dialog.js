@@ -7,6 +7,8 @@ import { button, notice } from "./widgets.js";
 
 const TOAST_MS = 6000;
 
+let warningsShown = 0;
+
 /**
  * @param {Tone} tone
  * @param {string} message
@@ -25,6 +27,7 @@ export function toast(tone, message) {
  * @param {string} message
  */
 export function showWarning(message) {
+  warningsShown++;
   const element = Object.assign(document.createElement("div"), { className: "lasting" });
   render(
     notice(
@@ -86,7 +89,7 @@ export function showDetails(title, content, ...actions) {
  * @property {string} verb the label of the confirming button
  * @property {boolean} [destructive]
  * @property {(value: Values, data: FormData) => Promise<unknown>} run
- * @property {string} [done] the message after success
+ * @property {string} [done] the message after a success without warnings
  */
 
 /**
@@ -106,10 +109,11 @@ function ActionForm({ action, dialog }) {
     if (busy) return;
     setBusy(true);
     setError("");
+    const earlier = warningsShown;
     try {
       await action.run(value, data);
       dialog.close();
-      if (action.done) toast("good", action.done);
+      if (action.done && warningsShown === earlier) toast("good", action.done);
     } catch (thrown) {
       if (dialog.open) setError(asError(thrown).message);
       else toast("bad", `${action.title}: ${asError(thrown).message}`);

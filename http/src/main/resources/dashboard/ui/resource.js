@@ -1,4 +1,5 @@
 // Loading and polling of server data, with its loading and error states.
+import { can } from "../api/access.js";
 import { onWarning, request } from "../api/client.js";
 import { div, h, useEffect, useState } from "./dom.js";
 import { button, notice } from "./widgets.js";
@@ -82,6 +83,21 @@ export function useResource(load, inputs, intervalMs) {
 export function useGet(target, intervalMs) {
   return useResource((signal) => request("GET", target, undefined, signal), [target], intervalMs);
 }
+
+/**
+ * Polls a list that needs global access. It is empty for other credentials.
+ * @template T
+ * @param {string} target
+ * @param {number} intervalMs
+ * @param {unknown[]} inputs the list is loaded again when they change
+ * @returns {Resource<T[]>}
+ */
+export const useGlobalList = (target, intervalMs, inputs = []) =>
+  useResource(
+    (signal) => (can.readAll() ? request("GET", target, undefined, signal) : Promise.resolve([])),
+    inputs,
+    intervalMs,
+  );
 
 /**
  * Says why data are missing, out of date or incomplete, if they are.

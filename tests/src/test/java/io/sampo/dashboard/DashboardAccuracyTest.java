@@ -110,7 +110,9 @@ class DashboardAccuracyTest {
 
     browser.confirm("Create");
 
-    page.shows("Look out", "lacks these shards of “shop”: 3").click("Dismiss").click("Dismiss");
+    page.shows("Look out", "lacks these shards of “shop”: 3");
+    assertThat(browser.evaluate("document.querySelectorAll('#toasts .good').length")).isEqualTo(0L);
+    page.click("Dismiss").click("Dismiss");
     page.lacks("Look out", "lacks these shards");
   }
 
@@ -326,13 +328,87 @@ class DashboardAccuracyTest {
     setPayload("kept", 1, "{'later': true}");
     send("DELETE", "/collections/lost", "");
 
-    open("collections").shows("kept").lacks("lost").click("Backups");
+    open("backups");
     browser.region("Backups").shows(backup).click("Restore");
     browser.confirm("Restore");
 
     assertThat(payloadOf("lost")).isEqualTo(json("{'price': 1}"));
     assertThat(payloadOf("kept").has("later")).isTrue();
     send("DELETE", "/backups/" + backup, "");
+  }
+
+  @Test
+  void aBackupIsRestoredUnderAnotherName() {
+    var backup = send("POST", "/backups", "{'collections': ['shop']}").path("name").asText();
+    open("backups");
+    browser.region("Backups").shows(backup).click("Restore");
+    browser.dialog().fill("as", "shop-copy");
+
+    browser.confirm("Restore");
+
+    assertThat(payloadOf("shop-copy")).isEqualTo(json("{'price': 1}"));
+    send("DELETE", "/backups/" + backup, "");
+  }
+
+  @Test
+  void aDeletedCollectionIsRestoredCopiedAndPurged() {
+    create("undone", 1);
+    purgeAll();
+    var page = open("collections?collection=undone").click("Delete collection");
+    browser.confirm("Delete collection");
+    var deleted = browser.region("Recently deleted").shows("undone", "24 h").click("Restore");
+    browser.dialog().fill("as", "a copy");
+    browser.confirm("Restore");
+    deleted.click("Restore");
+    browser.confirm("Restore");
+    assertThat(List.of(payloadOf("undone"), payloadOf("a%20copy")))
+        .containsOnly(json("{'price': 1}"));
+
+    send("DELETE", "/collections/a%20copy", "");
+    deleted.shows("a copy").click("Purge");
+    browser.confirm("Purge");
+
+    page.lacks("Recently deleted");
+    assertThat(send("GET", "/deleted", "")).isEmpty();
+  }
+
+  @Test
+  void aDeletedShardKeyIsRestored() {
+    purgeAll();
+    send("PUT", "/collections/keyed", "{%s, 'sharding_method': 'custom'}".formatted(VECTORS));
+    send("PUT", "/collections/keyed/shards", "{'shard_key': 'acme'}");
+    send(
+        "PUT",
+        "/collections/keyed/points?wait=true",
+        "{'shard_key': 'acme', 'points': [{'id': 1, 'vector': [1, 0], 'payload': {'a': 1}}]}");
+    send("POST", "/collections/keyed/shards/delete", "{'shard_key': 'acme'}");
+    open("backups");
+
+    browser.region("Recently deleted").shows("acme").click("Restore");
+    browser.dialog().shows("shard key \"acme\" of “keyed”");
+    browser.confirm("Restore");
+
+    assertThat(payloadOf("keyed")).isEqualTo(json("{'a': 1}"));
+  }
+
+  @Test
+  void theSnapshotOfADeletedCollectionIsRestored() {
+    create("gone", 1);
+    var snapshot = send("POST", "/collections/gone/snapshots", "").path("name").asText();
+    send("DELETE", "/collections/gone", "");
+    open("backups");
+    var snapshots = browser.region("Snapshots").click("gone (deleted)").shows(snapshot);
+    purgeAll();
+    open("backups");
+
+    snapshots.click("Another deleted collection…");
+    browser.dialog().fill("collection", "gone");
+    browser.confirm("Show");
+    snapshots.shows(snapshot).lacks("New snapshot").click("Restore");
+    browser.dialog().fill("collection", "back").click("Continue").shows("This creates “back”");
+    browser.confirm("Restore");
+
+    assertThat(payloadOf("back")).isEqualTo(json("{'price': 1}"));
   }
 
   @ParameterizedTest
@@ -439,6 +515,10 @@ class DashboardAccuracyTest {
         }) && true)(window.fetch)\
         """
             .formatted(path, script));
+  }
+
+  private static void purgeAll() {
+    send("GET", "/deleted", "").forEach(one -> send("DELETE", "/deleted/" + one.path("id"), ""));
   }
 
   private static Path descriptorOf(String backup) throws IOException {

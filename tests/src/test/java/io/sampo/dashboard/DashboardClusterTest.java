@@ -224,6 +224,28 @@ class DashboardClusterTest {
   }
 
   @Test
+  void theShardsThatASnapshotLacksAreNamedUntilTheyAreGivenUp() {
+    create("split", 3, 1);
+    send("POST", "/collections/split/snapshots", "");
+    var page = open("backups?collection=split");
+    browser.region("Snapshots").click("split").shows("split-").click("Restore");
+    browser.dialog().fill("collection", "part").click("Continue").shows("This creates “part”");
+
+    browser.confirm("Restore");
+
+    page.shows("The restore is partial").click("Dismiss");
+    open("collections?collection=part").shows("part lacks shards", "Failing");
+    open("health").shows("part lacks shards");
+    open("backups");
+    browser.region("Restores and forks").shows("partial", "Lacks shards").click("Give up");
+    browser.confirm("Give up");
+    page.lacks("Restores and forks");
+    assertThat(count("part")).isBetween(1, POINTS - 1);
+    send("DELETE", "/collections/split", "");
+    send("DELETE", "/collections/part", "");
+  }
+
+  @Test
   @Tag("long")
   @Order(Order.DEFAULT + 1) // It leaves backups behind.
   void aScheduleMakesABackupThatIsVerified() {

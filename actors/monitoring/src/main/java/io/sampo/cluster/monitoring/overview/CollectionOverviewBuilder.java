@@ -8,6 +8,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.ReshardingEntry;
 import io.sampo.cluster.control.catalog.ReshardingRules;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.CollectionInfo.Status;
 import io.sampo.storage.model.PeerId;
@@ -76,11 +77,12 @@ record CollectionOverviewBuilder(
 
   /** Sums one serving replica of each of the shards that reads are routed to. */
   ShardStatusAndSize total(Set<Integer> shards) {
+    boolean lacksShards = RestoreRules.missing(entry).stream().anyMatch(shards::contains);
     return shards.stream()
         .filter(this::isRead)
         .map(this::serving)
         .reduce(
-            new ShardStatusAndSize(Status.GREEN, 0, 0),
+            new ShardStatusAndSize(lacksShards ? Status.RED : Status.GREEN, 0, 0),
             (sum, next) ->
                 new ShardStatusAndSize(
                     sum.status().compareTo(next.status()) < 0 ? next.status() : sum.status(),
