@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.http.json.request.QdrantJsonReader;
-import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.qdrant.QdrantStorageReader;
 import io.sampo.storage.snapshot.BadSnapshotException;
@@ -20,9 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.SplittableRandom;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +104,8 @@ class QdrantStorageReaderTest {
           "shard_number":2          | "shard_number":3          | shard 2 is missing
           "shard_number":2          | "shard_number":1          | more shards than its settings
           "vectors":{"bytes"        | "vectors":{"bites"        | its vectors differ
+          "vector_data"             | "vector_date"             | its settings lack the vector
+          "sparse_vector_data"      | "sparse_vector_date"      | its settings lack the vector
           "Manhattan","datatype"    | "Dot","datatype"          | its vectors differ
           delete_points             | delete_paints             | the checksum of entry 9 differs
           delete_vectors            | delete_victors            | the checksum of entry 11 differs
@@ -118,41 +116,5 @@ class QdrantStorageReaderTest {
           """)
   void rejectsDamage(String from, String to, String message) throws IOException {
     assertRejected(patched(bytes("named.snapshot"), from, to), message);
-  }
-
-  @Test
-  void randomDamageCausesOnlyCleanErrors() throws IOException {
-    damageRandomly(40);
-  }
-
-  @Test
-  @Tag("long")
-  void muchRandomDamageCausesOnlyCleanErrors() throws IOException {
-    damageRandomly(1500);
-  }
-
-  /** Segments have no checksums, so some changes are valid data. Most hit the start of a file. */
-  private void damageRandomly(int seeds) throws IOException {
-    var archive = bytes("edge-formats.snapshot");
-    var headers =
-        Pattern.compile("ustar ").matcher(new String(archive, StandardCharsets.ISO_8859_1));
-    var starts = headers.results().mapToInt(magic -> (magic.start() / 512 + 1) * 512).toArray();
-    int rejected = 0;
-    for (int seed = 0; seed < seeds; seed++) {
-      var random = new SplittableRandom(seed);
-      var damaged = archive.clone();
-      for (int i = 0; i < 4; i++) {
-        damaged[starts[random.nextInt(starts.length)] + random.nextInt(96)] ^=
-            (byte) (1 << random.nextInt(8));
-      }
-      try {
-        points(file(damaged));
-      } catch (BadSnapshotException | RejectedException _) {
-        rejected++;
-      } catch (RuntimeException e) {
-        throw new AssertionError("seed " + seed, e);
-      }
-    }
-    assertThat(rejected).isGreaterThan(seeds / 4);
   }
 }

@@ -14,9 +14,13 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads the ids and rows of one segment. Qdrant's indexes are ignored. Thread-safe. */
 public final class SegmentReader {
+  private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
+
   private final SourceFolder folder;
   private final ImportMemoryTracker heap;
   private final PendingChangesLogReader pending;
@@ -40,6 +44,13 @@ public final class SegmentReader {
     this.payloads = new Gridstore(folder.folder("payload_storage"), heap);
     var dense = state.dense();
     var sparse = state.sparse();
+    for (var name : formats.keySet()) {
+      // On a disk, a crash may have interrupted the addition of the vector.
+      boolean isListed = dense.containsKey(name) || sparse.containsKey(name);
+      if (!isListed && folder.isArchived() && VectorStorage.exists(folder, name)) {
+        throw damaged("its settings lack the vector '" + name + "', which it stores");
+      }
+    }
     for (var names : List.of(dense.keySet(), sparse.keySet())) {
       names.removeIf(name -> deletedAt.getOrDefault(name, -1L) > state.version());
       pending.removeDroppedVectors(names, state.version());
@@ -53,6 +64,8 @@ public final class SegmentReader {
         || vectors.entrySet().stream()
             .anyMatch(each -> !each.getValue().format().equals(formats.get(each.getKey())))) {
       throw damaged("its vectors differ from the settings of its collection");
+    } else if (hadMore) {
+      LOG.warn("Skipping vectors in {} that the settings of its collection lack", folder.path());
     }
   }
 

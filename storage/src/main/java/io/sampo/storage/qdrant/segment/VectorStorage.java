@@ -66,6 +66,11 @@ record VectorStorage(
         deletedRows(folder));
   }
 
+  /** Returns true if the segment has files of this vector. */
+  static boolean exists(SourceFolder segment, String name) {
+    return !folder(segment, "vector_storage", name).names().isEmpty();
+  }
+
   static VectorStorage sparse(
       SourceFolder segment, String name, ParsedJsonValue params, ImportMemoryTracker heap) {
     var folder = folder(segment, "vector_storage", name);

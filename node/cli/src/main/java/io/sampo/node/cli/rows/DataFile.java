@@ -15,11 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 import java.util.zip.ZipFile;
 import org.apache.commons.compress.compressors.CompressorException;
 import org.apache.commons.compress.compressors.CompressorStreamFactory;
+import org.apache.commons.io.input.ChecksumInputStream;
 
 /**
  * An input file that can be read several times. Its content tells its compression and its format.
@@ -71,6 +73,9 @@ final class DataFile implements AutoCloseable {
     try {
       file.locate(argument, standardInput);
       file.detectFormat();
+      if (file.format == Format.PARQUET && Files.isRegularFile(Path.of(argument))) {
+        DataFolder.requireNoTable(Path.of(argument));
+      }
       opened = true;
       return file;
     } catch (InvalidPathException e) {
@@ -194,7 +199,14 @@ final class DataFile implements AutoCloseable {
             "Unpack it, and name the folder.");
       }
     }
-    return new BufferedInputStream(zip.getInputStream(entries.getFirst()), BUFFER_BYTES) {
+    var entry = entries.getFirst();
+    var verified = // which ZipFile does not do itself
+        ChecksumInputStream.builder()
+            .setInputStream(zip.getInputStream(entry))
+            .setChecksum(new CRC32())
+            .setExpectedChecksumValue(entry.getCrc())
+            .get();
+    return new BufferedInputStream(verified, BUFFER_BYTES) {
       @Override
       public void close() throws IOException {
         zip.close();
@@ -208,7 +220,7 @@ final class DataFile implements AutoCloseable {
   RowReader read(TextOptions options, Set<String> wanted, Consumer<String> warnings)
       throws IOException, DataException {
     return switch (format) {
-      case PARQUET -> new ParquetRowReader(name, path, wanted);
+      case PARQUET -> new ParquetRowReader(name, path, wanted, options.encoding());
       case NPY -> new NpyRowReader(name, path);
       case TEXT -> {
         var content = content();

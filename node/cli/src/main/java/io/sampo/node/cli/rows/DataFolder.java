@@ -2,6 +2,7 @@ package io.sampo.node.cli.rows;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URLDecoder;
@@ -48,17 +49,16 @@ final class DataFolder {
     var others = new ArrayList<Path>();
     for (var file : walk(folder)) {
       var path = "/" + folder.relativize(file);
-      if (path.matches("(?s).*/(_delta_log|\\.hoodie)/.*|.*/metadata/[^/]*\\.metadata\\.json")) {
-        throw new DataException(
-            folder + " is a Delta Lake, Hudi or Iceberg table, whose files also hold deleted rows",
-            "Export its current rows to Parquet.");
-      } else if (!path.matches("(?s).*/(\\.|_[^=/]*(/|$)).*") && !excluded.test(file.toString())) {
+      if (!path.matches("(?s).*/(\\.|_[^=/]*(/|$)).*") && !excluded.test(file.toString())) {
         (DATA.matcher(path).matches() ? data : others).add(file);
       } else if (!path.contains("/.")
           && DATA.matcher(path).matches()
           && !excluded.test(file.toString())) {
         others.add(file); // such as _part.csv, which is no marker
       }
+    }
+    for (var parent : data.stream().map(Path::getParent).distinct().toList()) {
+      requireNoTable(parent);
     }
     if (data.isEmpty()) {
       throw new DataException(
@@ -69,7 +69,35 @@ final class DataFolder {
           "%s of the files in %s are left out because of their names, such as %s"
               .formatted(others.size(), folder, others.stream().limit(MAX_NAMED_FILES).toList()));
     }
+
     return withPartitions(folder, data);
+  }
+
+  /** Rejects a part of a table whose log says which of its files and rows are current. */
+  static void requireNoTable(Path path) throws DataException {
+    try {
+      for (var start : List.of(path.toAbsolutePath().normalize(), path.toRealPath())) {
+        for (var folder = start; folder != null; folder = folder.getParent()) {
+          if (isTable(folder.toFile())) {
+            throw new DataException(
+                folder
+                    + " is a Delta Lake, Hudi or Iceberg table, whose files also hold deleted rows",
+                "Export its current rows to Parquet, in a folder outside of it.");
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw DataException.of("Cannot read " + path, e, "Check its permissions and its links.");
+    }
+  }
+
+  private static boolean isTable(File folder) {
+    var iceberg =
+        new File(folder, "metadata")
+            .list((_, name) -> name.matches("v?\\d+[-.].*metadata\\.json(\\.gz)?"));
+    return new File(folder, "_delta_log").isDirectory()
+        || new File(folder, ".hoodie").isDirectory()
+        || (iceberg != null && iceberg.length > 0);
   }
 
   private static List<Path> walk(Path folder) throws DataException {

@@ -194,7 +194,11 @@ public final class Input implements AutoCloseable {
     var texts = files.stream().filter(part -> part.file.format() == DataFile.Format.TEXT).toList();
     boolean hasCsv = texts.stream().anyMatch(part -> part.file.isTable());
     boolean hasJson = texts.stream().anyMatch(part -> !part.file.isTable());
-    warnUnused(options.encoding() != null && texts.isEmpty(), "--encoding", "text");
+    warnUnused(
+        options.encoding() != null
+            && files.stream().allMatch(part -> part.file.format() == DataFile.Format.NPY),
+        "--encoding",
+        "text");
     warnUnused(options.delimiter() != null && !hasCsv, "--delimiter", "CSV");
     warnUnused(options.quotes() != null && !hasCsv, "--quotes", "CSV");
     warnUnused(options.headerLine() != null && !hasCsv, "--header", "CSV");

@@ -89,6 +89,10 @@ final class NpyRowReader implements RowReader {
       }
       if (rows > (channel.size() - offset) / (numbers * bytes)) {
         throw new EOFException();
+      } else if (channel.size() > offset + rows * numbers * bytes) {
+        throw new DataException(
+            file + " has more data than the shape of its array says",
+            "Save one array in each file.");
       }
       data = channel.map(FileChannel.MapMode.READ_ONLY, offset, rows * numbers * bytes, arena);
     }

@@ -7,8 +7,9 @@ import dev.hardwood.reader.ParquetFileReader;
 import dev.hardwood.reader.ReaderConfig;
 import dev.hardwood.schema.ColumnProjection;
 import dev.hardwood.schema.SchemaNode;
-import java.io.EOFException;
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,7 +46,9 @@ final class ParquetRowReader implements RowReader {
 
   private final Row.Origin origin;
   private final HardwoodContext context = HardwoodContext.create(2);
+  private final InputFile input;
   private final ParquetFileReader file;
+  private final @Nullable Charset bytesAsText;
   private final Map<String, ParquetValues.Column> columns = new LinkedHashMap<>();
   private final List<SchemaNode> fields;
   private final long rows;
@@ -56,17 +59,26 @@ final class ParquetRowReader implements RowReader {
   private int index;
   private long number;
 
-  /** Creates a reader of at least the {@code wanted} columns, or of all if that is empty. */
-  ParquetRowReader(String name, Path path, Set<String> wanted) throws IOException {
+  /**
+   * Creates a reader of at least the {@code wanted} columns, or of all if that is empty.
+   *
+   * @param encoding that of the text in binary columns, if the user has named one
+   */
+  ParquetRowReader(String name, Path path, Set<String> wanted, @Nullable Charset encoding)
+      throws IOException {
+    input = InputFile.of(path);
     origin = Row.Origin.typed(name, "row");
     try {
-      file = ParquetFileReader.open(InputFile.of(path), context, ReaderConfig.defaults());
+      file = ParquetFileReader.open(input, context, ReaderConfig.defaults());
     } catch (IOException | RuntimeException e) {
       context.close();
       throw e;
     }
     var footer = file.getFileMetaData();
     exportHeader = footer.keyValueMetadata().get(Input.EXPORT_HEADER);
+    // Impala does not mark its strings as such.
+    boolean isImpala = String.valueOf(footer.createdBy()).startsWith("impala");
+    bytesAsText = encoding == null && isImpala ? StandardCharsets.UTF_8 : encoding;
     // Some writers leave the footer's own count at 0.
     rows = footer.rowGroups().stream().mapToLong(group -> group.numRows()).sum();
     var all = allFields();
@@ -127,10 +139,11 @@ final class ParquetRowReader implements RowReader {
   }
 
   private boolean nextBatch() throws IOException {
-    if (number == rows) {
+    if (number == rows && batches == null) {
       return false;
     }
     if (batches == null) {
+      ParquetPages.check(input, file);
       var projection =
           fields.size() == allFields().size()
               ? ColumnProjection.all()
@@ -139,9 +152,12 @@ final class ParquetRowReader implements RowReader {
       batches = file.buildColumnReaders(projection).batchSize(batchSize()).build();
     }
     if (!batches.nextBatch()) {
-      throw new EOFException();
+      if (number != rows) {
+        throw new IOException("it has %s rows, but its footer counts %s".formatted(number, rows));
+      }
+      return false;
     }
-    columns.putAll(ParquetValues.bind(fields, batches));
+    columns.putAll(ParquetValues.bind(fields, batches, bytesAsText));
     batchRows = batches.getRecordCount();
     index = 0;
     return true;

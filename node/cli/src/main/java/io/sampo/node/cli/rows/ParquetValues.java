@@ -14,6 +14,8 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -49,17 +52,24 @@ final class ParquetValues {
   }
 
   private final ColumnReaders batch;
+  private final @Nullable Charset bytesAsText;
 
   /** The position of each leaf among the batch's readers, by its index in the file. */
   private final Map<Integer, Integer> positions = new HashMap<>();
 
-  private ParquetValues(ColumnReaders batch) {
+  private ParquetValues(ColumnReaders batch, @Nullable Charset bytesAsText) {
     this.batch = batch;
+    this.bytesAsText = bytesAsText;
   }
 
-  /** Returns the values of the batch's top-level fields, by their row in the current batch. */
-  static Map<String, Column> bind(List<SchemaNode> fields, ColumnReaders batch) {
-    var values = new ParquetValues(batch);
+  /**
+   * Returns the values of the batch's top-level fields, by their row in the current batch.
+   *
+   * @param bytesAsText decodes the binary values that are valid in it; others become Base64
+   */
+  static Map<String, Column> bind(
+      List<SchemaNode> fields, ColumnReaders batch, @Nullable Charset bytesAsText) {
+    var values = new ParquetValues(batch, bytesAsText);
     fields.forEach(values::addLeaves);
     var columns = new LinkedHashMap<String, Column>();
     fields.forEach(field -> columns.put(field.name(), values.field(field, 0)));
@@ -243,8 +253,7 @@ final class ParquetValues {
         : (Object) new BigDecimal(unscaled, type.scale()).doubleValue();
   }
 
-  private static @Nullable Object binary(byte[] bytes, PrimitiveNode leaf)
-      throws BadValueException {
+  private @Nullable Object binary(byte[] bytes, PrimitiveNode leaf) throws BadValueException {
     var numbers = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     if (leaf.type() == PhysicalType.INT96) {
       long nanos = numbers.getLong();
@@ -254,8 +263,8 @@ final class ParquetValues {
           .toString();
     }
     return switch (leaf.logicalType()) {
-      case LogicalType.StringType _, LogicalType.EnumType _ -> new String(bytes, UTF_8);
-      case LogicalType.JsonType _ -> JsonValues.parse(new String(bytes, UTF_8));
+      case LogicalType.StringType _, LogicalType.EnumType _ -> text(bytes);
+      case LogicalType.JsonType _ -> JsonValues.parse(text(bytes));
       case LogicalType.Float16Type _ -> Float.float16ToFloat(numbers.getShort());
       case LogicalType.DecimalType decimal -> decimal(new BigInteger(bytes), decimal);
       case LogicalType.UuidType _ ->
@@ -268,7 +277,23 @@ final class ParquetValues {
                   Duration.ofMillis(Integer.toUnsignedLong(numbers.getInt()))
                       .toString()
                       .substring(1));
-      case null, default -> Base64.getEncoder().encodeToString(bytes);
+      case null, default ->
+          Optional.ofNullable(bytesAsText)
+              .flatMap(encoding -> decode(bytes, encoding))
+              .orElseGet(() -> Base64.getEncoder().encodeToString(bytes));
     };
+  }
+
+  private static String text(byte[] bytes) throws BadValueException {
+    return decode(bytes, UTF_8)
+        .orElseThrow(() -> new BadValueException("the text is not valid UTF-8"));
+  }
+
+  private static Optional<String> decode(byte[] bytes, Charset encoding) {
+    try {
+      return Optional.of(encoding.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+    } catch (CharacterCodingException _) {
+      return Optional.empty();
+    }
   }
 }
