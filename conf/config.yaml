@@ -331,8 +331,8 @@ storage:
 
   # Defaults for new collections.
   collection:
-    # Replicas of each shard.
-    replication_factor: 1
+    # Replicas of each shard. If unset, 2, or 1 until the cluster has a second peer.
+    replication_factor: null
     # Replicas that must log a write for it to succeed.
     write_consistency_factor: 1
     # Shards per collection or shard key. If unset, a collection follows `shard_number_per_node`,
@@ -361,6 +361,9 @@ cluster:
   connection_timeout_ms: 2000
   # Allows clients to change the number of shards.
   resharding_enabled: true
+  # Lets a peer that reaches fewer than half of the voters serve reads and writes, as in Qdrant. Its
+  # reads can be stale, its writes are lost with its disk, and a condition can have two winners.
+  serve_in_minority: false
   p2p:
     # Address on which both peer ports listen. If unset, `service.host`.
     host: null

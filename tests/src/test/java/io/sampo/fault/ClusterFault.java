@@ -133,6 +133,30 @@ enum ClusterFault {
       return cluster.network()::heal;
     }
   },
+  DISK_LOST {
+    @Override
+    Runnable begin(LocalCluster cluster, Random random) {
+      var peer = any(cluster.running(), random);
+      long id = ShardCommands.id(peer);
+      peer.kill();
+      return () -> replaceDisk(cluster, peer, id);
+    }
+  },
+
+  PEER_ISOLATED_AND_LOST {
+    @Override
+    Runnable begin(LocalCluster cluster, Random random) {
+      var peer = any(cluster.running(), random);
+      long id = ShardCommands.id(peer);
+      cluster.network().isolate(peer.number());
+      return () -> {
+        peer.kill();
+        cluster.network().heal();
+        replaceDisk(cluster, peer, id);
+      };
+    }
+  },
+
   DISK_FULL {
     @Override
     Runnable begin(LocalCluster cluster, Random random) {
@@ -168,6 +192,24 @@ enum ClusterFault {
     var disks = peers.stream().map(peer -> peer.disk().orElseThrow()).toList();
     disks.forEach(fail);
     return () -> disks.forEach(heal);
+  }
+
+  /**
+   * Starts a killed peer on an empty disk. It keeps its disk if an earlier fault has left it with a
+   * shard's only in-sync replica, because that would be the loss of two.
+   */
+  private static void replaceDisk(LocalCluster cluster, Peer peer, long id) {
+    cluster.awaitAgreement(HistoryRound.HANG_LIMIT);
+    var other = cluster.leader();
+    boolean isLastInSync =
+        other.collections().orElseThrow().stream()
+            .flatMap(name -> ReplicaStates.of(other, name).stream())
+            .anyMatch(states -> states.dependsOn(id));
+    if (!isLastInSync) {
+      cluster.wipe(peer);
+    }
+    peer.launchJoining(other);
+    cluster.awaitAgreement(HistoryRound.HANG_LIMIT);
   }
 
   private static Runnable killed(List<Peer> peers) {

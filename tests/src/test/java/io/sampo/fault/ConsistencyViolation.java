@@ -19,6 +19,10 @@ record ConsistencyViolation(Kind kind, long point, long changed, long begin, lon
     BACK,
     /** A read misses a write that completed before the read began. */
     STALE,
+    /** Like {@code STALE}, for a write that completed longer ago than a partition allows. */
+    OUTDATED,
+    /** A condition had two winners, or a loser has changed its point. */
+    SECOND_WINNER,
     /** A read returned a value that was never written, or written only later. */
     MADE_UP,
     /** A write is only partially visible. */

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Tests that minority partitions keep accepting writes when one replica's acknowledgement is
- * enough, and that their writes are merged afterwards.
+ * Tests that a minority keeps accepting writes with {@code cluster.serve_in_minority}, and that its
+ * writes are merged afterwards.
  */
 @Timeout(180)
 @Tag("extended")
@@ -41,14 +41,15 @@ class HalvesFaultTest {
 
   @Test
   void writesAcceptedByEachIsolatedPeerAreReadableEverywhereAfterHealing() {
-    var cluster = clusters.sharedCuttable();
+    var cluster = available();
+    cluster.start();
     merges(cluster, List.of(0, 1, 2));
   }
 
   @Test
   @Tag("long")
   void writesAcceptedByOneIsolatedPeerAreReadableEverywhereAfterHealing() {
-    var cluster = clusters.cuttable(3);
+    var cluster = available();
     cluster.start();
     merges(cluster, List.of(cluster.followers().getLast().number()));
   }
@@ -59,7 +60,7 @@ class HalvesFaultTest {
   @Test
   @Tag("long")
   void writesAcceptedByAnIsolatedPeerSurviveWalTruncation() {
-    var cluster = clusters.cuttable(3);
+    var cluster = available();
     ReplicatedCollection.forgetLogs(cluster);
     cluster.start();
     var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
@@ -79,6 +80,12 @@ class HalvesFaultTest {
           merged(collection, points.get());
           return collection.wasCopied();
         });
+  }
+
+  private LocalCluster available() {
+    var cluster = clusters.cuttable(3);
+    cluster.peers().forEach(peer -> peer.set("cluster.serve_in_minority", "true"));
+    return cluster;
   }
 
   private static void merges(LocalCluster cluster, List<Integer> alone) {

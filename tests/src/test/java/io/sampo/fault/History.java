@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.fault.RecordedWrite.ObservedOutcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -26,6 +27,9 @@ import java.util.stream.Stream;
 final class History {
   /** Maximum number of lines printed from a point's history. */
   private static final int LINES = 60;
+
+  /** The manual's bound on the age of a write that a read misses in a partition. */
+  private static final Duration MAX_STALENESS = Duration.ofSeconds(7);
 
   private final ConcurrentLinkedQueue<RecordedWrite> writes = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<RecordedRead> reads = new ConcurrentLinkedQueue<>();
@@ -172,7 +176,12 @@ final class History {
       }
       var missing = cell.getValue().missing(value, read);
       if (missing.isPresent()) {
-        return Optional.of(notSeen(read, cell.getKey(), missing.get()));
+        var old =
+            cell.getValue().missingBefore(value, read, read.begin() - MAX_STALENESS.toNanos());
+        return Optional.of(
+            old.isPresent() && !read.last()
+                ? notSeen(Kind.OUTDATED, read, cell.getKey(), old.get())
+                : notSeen(kind(read, missing.get()), read, cell.getKey(), missing.get()));
       }
     }
     long number = PointField.N.in(read.found());
@@ -184,9 +193,9 @@ final class History {
   }
 
   private static ConsistencyViolation notSeen(
-      RecordedRead read, PointField cell, RecordedWrite missing) {
+      Kind kind, RecordedRead read, PointField cell, RecordedWrite missing) {
     return new ConsistencyViolation(
-        kind(read, missing),
+        kind,
         read.point(),
         missing.begin(),
         read.begin(),

@@ -57,6 +57,7 @@ final class HistoryRound {
   private final RandomClocks clocks;
   private final History history;
   private final long earlierEvictions;
+  private final boolean hasHalves;
   private final List<ConsistencyViolation> wrong = new ArrayList<>();
   private final CollectionLedger collections = new CollectionLedger();
   private int restored;
@@ -74,9 +75,16 @@ final class HistoryRound {
     this.settings = settings;
     this.history = history;
     this.earlierEvictions = countEvictions();
+    this.hasHalves = cluster.peers().size() % 2 == 0;
     this.collection =
-        ReplicatedCollection.create(
-            cluster, settings.shards(), settings.copies(), settings.factor(), settings.metadata());
+        settings.isUnset()
+            ? ReplicatedCollection.createUnset(cluster)
+            : ReplicatedCollection.create(
+                cluster,
+                settings.shards(),
+                settings.copies(),
+                settings.factor(),
+                settings.metadata());
     this.nemesis = new Nemesis(collection, settings.faults(), settings.seed());
     // By default, timestamps order the writes, so a skewed clock may lose one.
     this.clocks =
@@ -88,6 +96,25 @@ final class HistoryRound {
   static RoundReport run(LocalCluster cluster, RoundSettings settings) throws InterruptedException {
     var round = new HistoryRound(cluster, settings, new History());
     return round.run(cluster.peers(), round::injectFaults, () -> {});
+  }
+
+  /** Runs a round without any setting, in which clients also compete for {@link Claims}. */
+  static RoundReport unset(LocalCluster cluster, RoundSettings settings)
+      throws InterruptedException {
+    var round = new HistoryRound(cluster, settings, new History());
+    var claims = new Claims(cluster, settings.seed());
+    return round.run(
+        cluster.peers(),
+        () -> {
+          try (claims) {
+            claims.start();
+            round.injectFaults();
+          }
+        },
+        () -> {
+          round.wrong.addAll(claims.check());
+          round.changeCounts = Map.of("won_claim", claims.won());
+        });
   }
 
   /**
@@ -271,16 +298,20 @@ final class HistoryRound {
   }
 
   /**
-   * Returns whether a partition permits the violation: an isolated peer may serve stale reads and,
-   * if one replica's acknowledgement is enough, may update points that were deleted elsewhere. For
-   * a linearizable collection this excuses only backups, since Porcupine checks the other reads.
+   * Returns whether a partition permits the violation. A peer may serve stale reads in the first
+   * seconds of one. An exact half may do so for longer and, if one replica's acknowledgement is
+   * enough, may update points that were deleted elsewhere. For a linearizable collection this
+   * excuses only backups, since Porcupine checks the other reads.
    */
   private boolean isExcused(ConsistencyViolation one) {
     return switch (one.kind()) {
       case STALE -> nemesis.wasPartitioned(one.begin(), one.at());
+      case OUTDATED ->
+          hasHalves && (nemesis.wasPartitioned(one.begin(), one.at()) || isOfHalves(one));
       case MISSED -> nemesis.wasPartitioned(one.begin(), one.at()) || isOfHalves(one);
       case GONE -> isOfHalves(one);
       case LOST,
+          SECOND_WINNER,
           BACK,
           MADE_UP,
           TORN,
@@ -297,8 +328,9 @@ final class HistoryRound {
   }
 
   private boolean isOfHalves(ConsistencyViolation one) {
-    return !settings.linearizable()
-        && settings.factor() == 1
+    return hasHalves
+        && !settings.linearizable()
+        && settings.factor() <= 1
         && nemesis.wasPartitioned(one.changed(), one.changed());
   }
 
@@ -337,7 +369,7 @@ final class HistoryRound {
     return collection
         .states(peer)
         .filter(ReplicaStates::areActive)
-        .filter(states -> Collections.min(states.copies().values()) >= settings.copies())
+        .filter(states -> Collections.min(states.copies().values()) >= collection.copies())
         .isPresent();
   }
 

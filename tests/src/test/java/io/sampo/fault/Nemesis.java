@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Injects random faults into a cluster one after another, occasionally two at once. */
 final class Nemesis {
@@ -26,8 +27,15 @@ final class Nemesis {
   static final List<ClusterFault> OF_DISKS =
       List.of(ClusterFault.DISK_HUNG, ClusterFault.DISK_FULL, ClusterFault.DISK_READ_ONLY);
 
+  /** The faults that lose a disk. Each runs alone, and only in a round without an operator. */
+  static final List<ClusterFault> LOSSES =
+      List.of(ClusterFault.DISK_LOST, ClusterFault.PEER_ISOLATED_AND_LOST);
+
   /** The faults that leave the disks alone. */
-  static final Set<ClusterFault> FAULTS = EnumSet.complementOf(EnumSet.copyOf(OF_DISKS));
+  static final Set<ClusterFault> FAULTS =
+      Stream.of(ClusterFault.values())
+          .filter(fault -> !OF_DISKS.contains(fault) && !LOSSES.contains(fault))
+          .collect(Collectors.toUnmodifiableSet());
 
   /** Faults that need no leader, and so can overlap with another fault. */
   private static final List<ClusterFault> SECOND =
@@ -46,6 +54,7 @@ final class Nemesis {
           ClusterFault.PEER_MUTE,
           ClusterFault.PEER_DEAF,
           ClusterFault.LINK_CUT,
+          ClusterFault.PEER_ISOLATED_AND_LOST,
           ClusterFault.ALL_CUT,
           ClusterFault.PEER_LATE);
 
@@ -172,7 +181,7 @@ final class Nemesis {
         failovers.add(Failover.afterKill(collection));
       }
       TimeUnit.NANOSECONDS.sleep(until - System.nanoTime());
-      if (random.nextInt(3) == 0 && cluster.running().size() > 1) {
+      if (random.nextInt(3) == 0 && cluster.running().size() > 1 && !LOSSES.contains(first)) {
         // A process that waits for a frozen disk cannot be killed.
         var possible = SECOND.stream().filter(it -> !(hangs && KILLS.contains(it))).toList();
         var second = possible.get(random.nextInt(possible.size()));

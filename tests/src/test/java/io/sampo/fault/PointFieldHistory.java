@@ -71,13 +71,18 @@ final class PointFieldHistory {
 
   /** Returns the write that the read should have seen instead, or empty if the value is valid. */
   Optional<RecordedWrite> missing(long value, RecordedRead read) {
-    long placedBefore = Objects.requireNonNull(placed.get(value)).lowerEntry(read.end()).getValue();
-    return mustBeSeen(read).filter(write -> placedBefore < write.begin());
+    return read.last() ? unless(value, read, lastKept) : missingBefore(value, read, read.begin());
   }
 
-  private Optional<RecordedWrite> mustBeSeen(RecordedRead read) {
-    return read.last()
-        ? lastKept
-        : Optional.ofNullable(seen.lowerEntry(read.begin())).map(Map.Entry::getValue);
+  /** Like {@link #missing}, among the writes that ended before the given time. */
+  Optional<RecordedWrite> missingBefore(long value, RecordedRead read, long time) {
+    return unless(value, read, Optional.ofNullable(seen.lowerEntry(time)).map(Map.Entry::getValue));
+  }
+
+  /** Returns the write, unless the value can be its own or a later one's. */
+  private Optional<RecordedWrite> unless(
+      long value, RecordedRead read, Optional<RecordedWrite> write) {
+    long placedBefore = Objects.requireNonNull(placed.get(value)).lowerEntry(read.end()).getValue();
+    return write.filter(one -> placedBefore < one.begin());
   }
 }

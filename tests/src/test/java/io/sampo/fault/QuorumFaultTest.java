@@ -24,7 +24,7 @@ class QuorumFaultTest {
 
   @Test
   @Tag("long")
-  void aLeaderWithoutFollowersRejectsChangesAndReadsGoOn() {
+  void aLeaderWithoutFollowersRejectsChangesAndShowsItsMetadata() {
     var cluster = clusters.direct(3);
     cluster.start();
     withoutMajority(cluster, cluster.leader());
@@ -32,7 +32,7 @@ class QuorumFaultTest {
 
   @Test
   @Tag("long")
-  void aFollowerAloneRejectsChangesAndReadsGoOn() {
+  void aFollowerAloneRejectsChangesAndShowsItsMetadata() {
     var cluster = clusters.direct(3);
     cluster.start();
     withoutMajority(cluster, cluster.followers().getFirst());
@@ -70,7 +70,7 @@ class QuorumFaultTest {
             "DELETE", "/collections/before/index/n?timeout=2", Optional.empty(), READY_LIMIT);
     assertThat(hasty.toString()).containsAnyOf("within 2s", "set at: 2 seconds");
     assertThat(survivor.view()).isPresent();
-    assertThat(survivor.isReady()).isTrue();
+    cluster.awaitTrue("an unready survivor", READY_LIMIT, () -> !survivor.isReady());
 
     lost.forEach(Peer::launch);
     cluster.awaitAgreement(READY_LIMIT);

@@ -85,6 +85,18 @@ record ReplicaStates(
         && remote.values().stream().allMatch("Active"::equals);
   }
 
+  /** Returns whether a shard of several replicas has an Active one only on the other peer. */
+  boolean dependsOn(long other) {
+    return copies().entrySet().stream()
+        .filter(shard -> shard.getValue() > 1 && !"Active".equals(local.get(shard.getKey())))
+        .map(shard -> shard.getKey() + "@")
+        .anyMatch(shard ->
+            remote.entrySet().stream()
+                .filter(replica -> replica.getKey().startsWith(shard))
+                .filter(replica -> replica.getValue().equals("Active"))
+                .allMatch(replica -> replica.getKey().equals(shard + other)));
+  }
+
   /** Returns the state of a shard's replica on the given peer. */
   Optional<String> state(int shard, long on) {
     return Optional.ofNullable(on == peer ? local.get(shard) : remote.get(shard + "@" + on));

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /** A test collection with replicas on several peers of a cluster. */
 record ReplicatedCollection(LocalCluster cluster, String name, int shards, int copies) {
@@ -25,20 +26,49 @@ record ReplicatedCollection(LocalCluster cluster, String name, int shards, int c
   static ReplicatedCollection create(
       LocalCluster cluster, int shards, int copies, int factor, String metadata) {
     var collection = new ReplicatedCollection(cluster, cluster.newName(), shards, copies);
+    awaitCreation(cluster, peer -> collection.ask(peer, factor, metadata, CREATE_LIMIT));
+    collection.awaitActive();
+    return collection;
+  }
+
+  /** Creates a collection that names nothing but its vectors. */
+  static ReplicatedCollection createUnset(LocalCluster cluster) {
+    var name = cluster.newName();
+    var path = "/collections/" + name;
+    var body =
+        "{\"vectors\": {\"size\": %d, \"distance\": \"Euclid\"}}".formatted(PointReads.DIMENSION);
+    awaitCreation(cluster, peer -> peer.send("PUT", path, Optional.of(body), CREATE_LIMIT));
+    var params =
+        cluster.await(
+            "parameters",
+            ACTIVE_LIMIT,
+            () ->
+                cluster.running().getFirst().get(path) instanceof RequestOutcome.Responded given
+                        && given.isOk()
+                    ? Optional.of(given.result().at("/config/params"))
+                    : Optional.empty());
+    var collection =
+        new ReplicatedCollection(
+            cluster,
+            name,
+            params.path("shard_number").asInt(),
+            params.path("replication_factor").asInt());
+    collection.awaitActive();
+    return collection;
+  }
+
+  private static void awaitCreation(LocalCluster cluster, Function<Peer, RequestOutcome> create) {
     cluster.awaitTrue(
         "collection",
         HistoryRound.HANG_LIMIT,
         () -> {
-          var response =
-              collection.ask(cluster.running().getFirst(), factor, metadata, CREATE_LIMIT);
+          var response = create.apply(cluster.running().getFirst());
           int status = response instanceof RequestOutcome.Responded given ? given.status() : 0;
           if (status == 400 || status == 422) {
             throw new AssertionError(response);
           }
           return status == 200 || status == 409;
         });
-    collection.awaitActive();
-    return collection;
   }
 
   /** Configures peers, before they start, to retain no WAL history for other replicas. */

@@ -9,7 +9,7 @@ import java.util.Set;
 /**
  * The parameters of a consistency test round.
  *
- * @param copies replication factor
+ * @param copies replication factor, or 0 for a collection without any setting
  * @param factor write consistency factor
  * @param ordering the write ordering of all writes, or {@code mixed}
  * @param linearizable whether the collection is, and its history is checked for that
@@ -56,6 +56,17 @@ record RoundSettings(
         faults);
   }
 
+  /**
+   * Returns the settings of a round whose collection and writes have none, and that loses disks.
+   */
+  static RoundSettings unset(long seed, Duration length, Set<ClusterFault> faults) {
+    return new RoundSettings(seed, 0, 0, 0, "weak", length, faults);
+  }
+
+  boolean isUnset() {
+    return copies == 0;
+  }
+
   RoundSettings copies(int number, int needed) {
     return new RoundSettings(seed, shards, number, needed, ordering, length, faults, linearizable);
   }
@@ -93,6 +104,9 @@ record RoundSettings(
 
   @Override
   public String toString() {
+    if (isUnset()) {
+      return "seed %d: no settings, %d s".formatted(seed, length.toSeconds());
+    }
     return "seed %d: %d shards of %d replicas, factor %d, %s ordering, %s%s%d s"
         .formatted(
             seed,

@@ -173,7 +173,9 @@ public final class Soak {
   private void round(LocalCluster cluster, Path folder) throws IOException, InterruptedException {
     var settings = options.round(reports.size());
     var report =
-        HistoryRound.operated(cluster, settings, replaced(cluster, folder, settings.seed()));
+        settings.isUnset()
+            ? HistoryRound.unset(cluster, settings)
+            : HistoryRound.operated(cluster, settings, replaced(cluster, folder, settings.seed()));
     reports.add(report);
     System.out.println(report);
     if (!report.isWell()) {

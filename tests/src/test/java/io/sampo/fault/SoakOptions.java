@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * @param steps those of each operator round; random if empty
  * @param launcher starts another build
  * @param copies replication factor; random per round if empty, like factor and ordering
- * @param consistency {@code default} or {@code linearizable}; alternates by seed if empty
+ * @param consistency {@code unset}, {@code default} or {@code linearizable}; by seed if empty
  * @param without what is switched off: the peers' fencing, or the faults of clocks or disks
  * @param disk size of each peer's disk in history rounds, such as {@code 256m}; empty without
  *     faults of disks
@@ -78,8 +78,8 @@ record SoakOptions(
       throw new IllegalArgumentException("--kind calm takes --minutes or --hours, not --rounds");
     }
     without = Set.copyOf(without);
-    if (!Set.of("default", "linearizable").containsAll(consistency.stream().toList())) {
-      throw new IllegalArgumentException("--consistency takes default or linearizable");
+    if (!Set.of("unset", "default", "linearizable").containsAll(consistency.stream().toList())) {
+      throw new IllegalArgumentException("--consistency takes unset, default or linearizable");
     }
     if (!Set.of("fencing", "clocks", "disks").containsAll(without)) {
       throw new IllegalArgumentException("--without takes fencing, clocks and disks");
@@ -111,7 +111,8 @@ record SoakOptions(
       var value = arguments[i + 1];
       if (OF_HISTORIES.matcher(arguments[i]).matches()) {
         kinds.retainAll(Set.of(Kind.HISTORY));
-      } else if (OF_OPERATORS.matcher(arguments[i]).matches()) {
+      } else if (OF_OPERATORS.matcher(arguments[i]).matches()
+          && !List.of(arguments).contains("history")) {
         kinds.retainAll(Set.of(Kind.OPERATOR));
       }
       switch (arguments[i]) {
@@ -145,12 +146,12 @@ record SoakOptions(
       without.add("disks");
     }
     if (without.contains("disks")) {
-      faults.retainAll(Nemesis.FAULTS);
+      faults.removeAll(Nemesis.OF_DISKS);
     }
     if (faults.isEmpty()) {
       throw new IllegalArgumentException("--only leaves no fault; those of disks need root");
     }
-    boolean needsDisks = !Nemesis.FAULTS.containsAll(faults);
+    boolean needsDisks = faults.stream().anyMatch(Nemesis.OF_DISKS::contains);
     disk = Optional.of(disk.orElse(SmallDisk.DEFAULT_SIZE)).filter(_ -> needsDisks);
     return new SoakOptions(
         length,
@@ -211,7 +212,13 @@ record SoakOptions(
 
   /** Returns the settings of a history round, numbered from 0. */
   RoundSettings round(int number) {
-    var drawn = RoundSettings.drawn(seed + number, round, faults);
+    boolean isFree = copies.isEmpty() && factor.isEmpty() && ordering.isEmpty();
+    if (consistency.map("unset"::equals).orElse(isFree && (seed + number) % 4 == 0)) {
+      return RoundSettings.unset(seed + number, round, faults);
+    }
+    var kept = new HashSet<>(faults);
+    kept.removeAll(Nemesis.LOSSES);
+    var drawn = RoundSettings.drawn(seed + number, round, kept);
     if (consistency.map("linearizable"::equals).orElse(drawn.seed() % 2 != 0)) {
       drawn = drawn.asLinearizable();
     }

@@ -23,8 +23,8 @@ final class CollectionDefaultsReader {
       KEYS.optional("storage.collection.shard_number", integer(1, 1024));
   private static final ConfigKey<Optional<Integer>> SHARDS_PER_NODE =
       KEYS.optional("storage.collection.shard_number_per_node", integer(1, 1024));
-  private static final ConfigKey<Integer> REPLICATION_FACTOR =
-      KEYS.declare("storage.collection.replication_factor", integer(1, 1024), 1);
+  private static final ConfigKey<Optional<Integer>> REPLICATION_FACTOR =
+      KEYS.optional("storage.collection.replication_factor", integer(1, 1024));
   private static final ConfigKey<Integer> WRITE_CONSISTENCY_FACTOR =
       KEYS.declare("storage.collection.write_consistency_factor", integer(1, 1024), 1);
   private static final ConfigKey<Boolean> PAYLOAD_ON_DISK =
@@ -77,7 +77,7 @@ final class CollectionDefaultsReader {
     return new CollectionDefaults(
         from.orNull(SHARDS),
         from.get(SHARDS_PER_NODE).orElse(1),
-        from.get(REPLICATION_FACTOR),
+        from.orNull(REPLICATION_FACTOR),
         from.get(WRITE_CONSISTENCY_FACTOR),
         from.get(PAYLOAD_ON_DISK),
         from.orNull(PAYLOAD_MEMORY),

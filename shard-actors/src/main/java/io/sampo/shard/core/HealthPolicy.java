@@ -3,6 +3,7 @@ package io.sampo.shard.core;
 import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.Reach;
 import java.util.Collection;
 import java.util.function.BooleanSupplier;
 
@@ -16,18 +17,19 @@ import java.util.function.BooleanSupplier;
 /// A peer with several faults gets its worst cell. An empty cell is fit, "last" is a last resort,
 /// and a silent peer is unfit for everything.
 ///
-/// | use | low | full | sick | no leader | behind | one way | rejected | recovery mode |
-/// |---|---|---|---|---|---|---|---|---|
-/// | `CALL` | | | | | | | | |
-/// | `READ` | | | last\* | | last | last | | last |
-/// | `LEAD` | | last | last\* | | last | last | | last |
-/// | `REPLICATE` | | | no\* | | | | | |
-/// | `WORK` | | | no\* | | no | no | | |
-/// | `HOLD` | | | no\* | | no | no | | no |
-/// | `TAKE` | last | no | no\* | | no | no | | no |
-/// | `APPLY` | | | | | no | | | |
-/// | `COORDINATE` | | | no\* | no | no | | | |
-/// | `READY` | | | no\* | | no | | no | |
+/// | use | low | full | sick | no leader | behind | one way | rejected | cut off | recovery mode |
+/// |---|---|---|---|---|---|---|---|---|---|
+/// | `CALL` | | | | | | | | | |
+/// | `READ` | | | last\* | | last | last | | | last |
+/// | `LEAD` | | last | last\* | | last | last | | | last |
+/// | `REPLICATE` | | | no\* | | | | | | |
+/// | `WORK` | | | no\* | | no | no | | | |
+/// | `HOLD` | | | no\* | | no | no | | | no |
+/// | `TAKE` | last | no | no\* | | no | no | | | no |
+/// | `APPLY` | | | | | no | | | | |
+/// | `COORDINATE` | | | no\* | no | no | | | | |
+/// | `JOIN` | | | no\* | | no | | no | | |
+/// | `READY` | | | no\* | | no | | no | no | |
 ///
 /// \* Only beside a healthy majority. Without one, nothing could replace the peer, and a fault that
 /// all peers share would take all of them out of service.
@@ -70,6 +72,35 @@ public final class HealthPolicy {
     return voters.stream().filter(HealthPolicy::canCommit).count() > voters.size() / 2;
   }
 
+  /**
+   * Returns how far a peer reaches. A sick voter cannot commit, so its healthy partner is a half.
+   *
+   * @param hasWitness whether another peer has a Raft leader, which shows that a majority acts
+   * @param isUnopposed whether the peer may go on as {@link Reach#UNOPPOSED}
+   */
+  public static Reach reach(
+      Collection<PeerHealth> voters, BooleanSupplier hasWitness, BooleanSupplier isUnopposed) {
+    int reached = 0;
+    int working = 0;
+    for (var voter : voters) {
+      if (voter.contact() != PeerHealth.Contact.SILENT
+          && voter.contact() != PeerHealth.Contact.ONE_WAY) {
+        reached++;
+        working += isSick(voter) ? 0 : 1;
+      }
+    }
+    if (2 * working > voters.size()) {
+      return Reach.MAJORITY;
+    }
+    if (isUnopposed.getAsBoolean()) {
+      return Reach.UNOPPOSED;
+    }
+    if (reached == 0 || 2 * reached < voters.size()) {
+      return Reach.MINORITY;
+    }
+    return 2 * working == voters.size() && !hasWitness.getAsBoolean() ? Reach.HALF : Reach.MAJORITY;
+  }
+
   private static boolean canCommit(PeerHealth health) {
     return of(PeerUse.READY, health.contact()) == Fitness.FIT
         && !isSick(health)
@@ -84,20 +115,21 @@ public final class HealthPolicy {
     return switch (use) {
       case CALL, APPLY -> Fitness.FIT;
       case READ, LEAD -> Fitness.LAST_RESORT;
-      case REPLICATE, WORK, HOLD, TAKE, COORDINATE, READY -> Fitness.UNFIT;
+      case REPLICATE, WORK, HOLD, TAKE, COORDINATE, JOIN, READY -> Fitness.UNFIT;
     };
   }
 
   private static Fitness of(PeerUse use, PeerHealth.Contact contact) {
     return switch (contact) {
-      case HEARD -> Fitness.FIT;
+      case HEARD, EARLY -> Fitness.FIT;
       case ONE_WAY ->
           switch (use) {
-            case CALL, REPLICATE, APPLY, COORDINATE, READY -> Fitness.FIT;
+            case CALL, REPLICATE, APPLY, COORDINATE, JOIN, READY -> Fitness.FIT;
             case READ, LEAD -> Fitness.LAST_RESORT;
             case WORK, HOLD, TAKE -> Fitness.UNFIT;
           };
-      case REJECTED -> use == PeerUse.READY ? Fitness.UNFIT : Fitness.FIT;
+      case REJECTED -> use == PeerUse.READY || use == PeerUse.JOIN ? Fitness.UNFIT : Fitness.FIT;
+      case CUT_OFF -> use == PeerUse.READY ? Fitness.UNFIT : Fitness.FIT;
       case SILENT -> Fitness.UNFIT;
     };
   }
@@ -108,7 +140,7 @@ public final class HealthPolicy {
       case LOW -> use == PeerUse.TAKE ? Fitness.LAST_RESORT : Fitness.FIT;
       case FULL ->
           switch (use) {
-            case CALL, READ, REPLICATE, WORK, HOLD, APPLY, COORDINATE, READY -> Fitness.FIT;
+            case CALL, READ, REPLICATE, WORK, HOLD, APPLY, COORDINATE, JOIN, READY -> Fitness.FIT;
             case LEAD -> Fitness.LAST_RESORT;
             case TAKE -> Fitness.UNFIT;
           };
@@ -123,7 +155,7 @@ public final class HealthPolicy {
           switch (use) {
             case CALL, REPLICATE -> Fitness.FIT;
             case READ, LEAD -> Fitness.LAST_RESORT;
-            case WORK, HOLD, TAKE, APPLY, COORDINATE, READY -> Fitness.UNFIT;
+            case WORK, HOLD, TAKE, APPLY, COORDINATE, JOIN, READY -> Fitness.UNFIT;
           };
     };
   }
@@ -133,7 +165,7 @@ public final class HealthPolicy {
       case NORMAL, COLD -> Fitness.FIT;
       case RECOVERY ->
           switch (use) {
-            case CALL, REPLICATE, WORK, APPLY, COORDINATE, READY -> Fitness.FIT;
+            case CALL, REPLICATE, WORK, APPLY, COORDINATE, JOIN, READY -> Fitness.FIT;
             case READ, LEAD -> Fitness.LAST_RESORT;
             case HOLD, TAKE -> Fitness.UNFIT;
           };

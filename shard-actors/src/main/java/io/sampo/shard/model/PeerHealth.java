@@ -26,7 +26,11 @@ public record PeerHealth(Contact contact, Report report, Duration age) {
     /** No heartbeat has arrived within the silence limit. */
     SILENT,
     /** Most voters reject its key or certificate. A peer can know this only of itself. */
-    REJECTED
+    REJECTED,
+    /** It has had no contact with half of the voters since its start, which only it can know. */
+    EARLY,
+    /** It has stopped reaching half of the voters some seconds ago, which only it can know. */
+    CUT_OFF
   }
 
   /** The state of the peer's storage volume. The order is part of the wire format. */

@@ -20,6 +20,8 @@ public enum PeerUse {
   APPLY,
   /** That it leads Raft or hosts the coordinator. */
   COORDINATE,
+  /** That it belongs to the control cluster. */
+  JOIN,
   /** That load balancers send it clients. */
   READY
 }

@@ -4,6 +4,7 @@ import io.sampo.shard.core.HealthPolicy;
 import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.Reach;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,6 +114,11 @@ public interface ClusterMembershipView {
 
   /** Returns true if a quorum of voters has sent recent heartbeats. */
   boolean hasQuorum();
+
+  /** Returns how many of the voters this peer reaches, by {@link HealthPolicy#reach}. */
+  default Reach reach() {
+    return hasQuorum() ? Reach.MAJORITY : Reach.MINORITY;
+  }
 
   /**
    * Returns true if this peer can reach a quorum and no other peer has newer metadata. Returns

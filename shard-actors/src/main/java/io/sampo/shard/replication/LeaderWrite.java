@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.storage.model.PeerId;
@@ -33,9 +34,20 @@ public record LeaderWrite(
   public enum Order {
     /** By its timestamp alone. Any in-sync replica may lead it. */
     NONE,
-    /** By the elected leader; if none can be elected, by the replica that was chosen. */
+    /** By the elected leader, unless its peer {@linkplain Reach#actsAlone acts alone}. */
     SERIAL,
-    /** Only by the elected leader, and acknowledged only when every in-sync replica has it. */
-    EXCLUSIVE
+    /** By the elected leader, unless its peer is {@linkplain Reach#UNOPPOSED unopposed}. */
+    COMPARE_AND_SET,
+    /** Only by the elected leader. */
+    EXCLUSIVE;
+
+    /** Returns true if a peer can take such a write without a majority, and so without an epoch. */
+    boolean goesOnAlone(Reach reach) {
+      return switch (this) {
+        case NONE, SERIAL -> reach.actsAlone();
+        case COMPARE_AND_SET -> reach == Reach.UNOPPOSED;
+        case EXCLUSIVE -> false;
+      };
+    }
   }
 }

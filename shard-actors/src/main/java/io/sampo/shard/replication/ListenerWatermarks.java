@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ final class ListenerWatermarks {
   private final ReplicaRegistry replicas;
   private final ReplicaSetTracker sets;
   private final ReplicaClient client;
-  private final WalCatchUp catchUp;
+  private final BiFunction<PeerId, ReplicaId, CompletionStage<WalCatchUp.Result>> catchUp;
   private final Map<ReplicaId, Progress> shards = new ConcurrentHashMap<>();
 
   /** Twice the size of {@link #shards} after the last eviction. Guarded by {@code this}. */
@@ -61,7 +62,10 @@ final class ListenerWatermarks {
   }
 
   ListenerWatermarks(
-      ReplicaRegistry replicas, ReplicaSetTracker sets, ReplicaClient client, WalCatchUp catchUp) {
+      ReplicaRegistry replicas,
+      ReplicaSetTracker sets,
+      ReplicaClient client,
+      BiFunction<PeerId, ReplicaId, CompletionStage<WalCatchUp.Result>> catchUp) {
     this.replicas = replicas;
     this.sets = sets;
     this.client = client;
@@ -190,7 +194,7 @@ final class ListenerWatermarks {
       var fetches =
           listeners.stream()
               .filter(peer -> !set.settings().isLinearizable() && !known.covers(vector(peer)))
-              .map(peer -> catchUp.from(peer, id).toCompletableFuture())
+              .map(peer -> catchUp.apply(peer, id).toCompletableFuture())
               .toList();
       return Futures.all(fetches)
           .thenRun(() -> {

@@ -4,6 +4,7 @@ import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -143,13 +144,17 @@ public final class ReplicaDeactivator {
    * deactivated.
    */
   private CompletableFuture<Void> committed(ReplicaId replica, PeerId peer) {
-    if (!peers.hasQuorum()) {
+    if (!canCommit()) {
       return CompletableFuture.failedFuture(new TimeoutException(NO_MAJORITY));
     }
     var done =
         committed.await(() -> !isOpen(replica, peer), PROPOSAL_TIMEOUT).toCompletableFuture();
     failWithoutQuorum(done);
     return done;
+  }
+
+  private boolean canCommit() {
+    return peers.hasQuorum() && peers.reach() == Reach.MAJORITY;
   }
 
   /** Returns true if this peer has disabled the replica, but Raft has not yet marked it Dead. */
@@ -202,7 +207,7 @@ public final class ReplicaDeactivator {
           if (done.isDone()) {
             return;
           }
-          if (!peers.hasQuorum()) {
+          if (!canCommit()) {
             done.completeExceptionally(new TimeoutException(NO_MAJORITY));
           } else {
             failWithoutQuorum(done);

@@ -10,6 +10,7 @@ import io.sampo.shard.model.ShardLeader;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.port.StaleLeaderException;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the local replica and some others the same operations, in both directions. Thread-safe. */
@@ -82,28 +84,50 @@ record ReplicaExchange(
   CompletionStage<?> collectRemoved(ReplicaId id, PeerId peer) {
     return sets.of(id).states().containsKey(peer)
         ? CompletableFuture.completedFuture(null)
-        : collect(id, peer);
+        : collect(id, peer, Long.MAX_VALUE);
   }
 
-  /** Like {@link #collectRemoved}, and also for a leader whose replica a transfer is replacing. */
-  CompletionStage<?> collectDeposed(ReplicaId id, PeerId leader) {
+  /**
+   * Fetches the last writes of an epoch that out-of-sync replicas have, for the next leader. That
+   * leaves out the Dead ones, unless the voters can split into halves that acknowledge on their
+   * own.
+   *
+   * @param leader the leader of that epoch, whose replica may have been removed
+   * @return fails while such writes have left their WAL, and only a recovery can merge them
+   */
+  CompletionStage<?> collectEpoch(ReplicaId id, PeerId leader, long epoch) {
     var set = sets.of(id);
-    return set.isInSync(leader) || set.states().get(leader) == ReplicaState.DEAD
-        ? CompletableFuture.completedFuture(null)
-        : collect(id, leader);
+    boolean hasHalves = view.voters().size() % 2 == 0;
+    var fetches =
+        Stream.concat(Stream.of(leader), set.states().keySet().stream())
+            .distinct()
+            .filter(peer -> !set.isInSync(peer) && !set.isListening(peer))
+            .filter(peer ->
+                set.states().get(peer) != ReplicaState.DEAD
+                    || (hasHalves && view.allows(PeerUse.WORK, peer)))
+            .map(peer -> collect(id, peer, epoch).toCompletableFuture())
+            .toList();
+    return Futures.results(fetches)
+        .thenAccept(complete -> {
+          if (hasHalves && complete.contains(false)) {
+            throw new RejectedException(
+                new Rejection.ShardUnavailable("its replicas are merging their writes"));
+          }
+        });
   }
 
-  private CompletionStage<?> collect(ReplicaId id, PeerId peer) {
+  /** Completes with false if the peer's WAL does not suffice, and never fails. */
+  private CompletionStage<Boolean> collect(ReplicaId id, PeerId peer, long lastEpoch) {
     var set = sets.of(id);
     if (peer.equals(ShardLeader.NONE.peer())
         || set.settings().isLinearizable()
         || !view.allows(PeerUse.CALL, peer)) {
-      return CompletableFuture.completedFuture(null);
+      return CompletableFuture.completedFuture(true);
     }
     return client
         .fence(peer, id, sets.index(), OPTIONAL_TIMEOUT)
-        .thenCompose(_ -> catchUp.from(peer, id))
-        .handle((_, _) -> null);
+        .thenCompose(_ -> catchUp.from(peer, id, lastEpoch))
+        .handle((result, _) -> !(result instanceof WalCatchUp.Result.WalTruncated));
   }
 
   /**
@@ -123,7 +147,7 @@ record ReplicaExchange(
         .thenApply(result ->
             switch (result) {
               case WalCatchUp.Result.CaughtUp _ -> true;
-              case WalCatchUp.Result.WalTruncated _ -> false;
+              case WalCatchUp.Result.WalTruncated _, WalCatchUp.Result.Orphans _ -> false;
               case WalCatchUp.Result.LogFailed(var rejection) ->
                   throw new StaleLeaderException(new Rejection.ShardUnavailable(rejection.text()));
             });

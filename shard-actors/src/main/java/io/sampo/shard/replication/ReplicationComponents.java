@@ -9,6 +9,7 @@ public record ReplicationComponents(
     ReplicaSetTracker sets,
     ReplicaDeactivator deactivation,
     WalCatchUp catchUp,
+    ConditionReverter reverter,
     ReplicaPointCopier pointCopy,
     StaleReplicaReadGuard caughtUp,
     AntiEntropy antiEntropy,
@@ -68,10 +69,15 @@ public record ReplicationComponents(
             deactivation,
             dependencies.peers(),
             dependencies.agreed());
+    var coordinator =
+        new WriteCoordinator(sets, deactivation, dependencies.peers(), dependencies.scheduler());
+    var leader = new WriteLeader(sets, leadership, exchange, coordinator, dependencies.peers());
+    var reverter = new ConditionReverter(dependencies.replicas(), sets, catchUp, leader);
     return new ReplicationComponents(
         sets,
         deactivation,
         catchUp,
+        reverter,
         new ReplicaPointCopier(
             dependencies.replicas(),
             sets,
@@ -96,17 +102,13 @@ public record ReplicationComponents(
             caughtUp,
             dependencies.scheduler(),
             dependencies.executor()),
-        new WriteLeader(
-            sets,
-            leadership,
-            exchange,
-            new WriteCoordinator(sets, deactivation, dependencies.scheduler()),
-            dependencies.peers()),
+        leader,
         new CommitVerifier(sets, dependencies.replicas(), dependencies.client()),
         new TombstoneRetention(
             sets,
             dependencies.peers(),
-            new ListenerWatermarks(dependencies.replicas(), sets, dependencies.client(), catchUp)),
+            new ListenerWatermarks(
+                dependencies.replicas(), sets, dependencies.client(), reverter::catchUp)),
         new TombstoneSweeper(dependencies.replicas()));
   }
 

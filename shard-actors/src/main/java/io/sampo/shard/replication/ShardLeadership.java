@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * 2008), a leader serves only after it has reconciled with all in-sync replicas:
  *
  * <ol>
- *   <li>If the last leader's replica has been moved or dropped, it collects that one's last writes.
+ *   <li>It collects the last writes of replicas that are out of sync, such as a moved leader's.
  *   <li>It commits itself as the leader, which raises the shard's epoch.
  *   <li>Each replica applies that change, and so rejects the writes of earlier epochs.
  *   <li>It fetches their operations, and they fetch what they lack.
@@ -159,23 +159,20 @@ public final class ShardLeadership {
       return RejectedException.failed(noQuorum(id));
     }
     int demotions = local.demotions();
-    boolean wasInSync = sets.of(id).isInSync(leader.peer());
+
     long expected = leads ? Math.max(leader.epoch(), seenEpoch) : seenEpoch;
     return deactivation
         .pending(id)
-        .thenCompose(_ -> exchange.collectDeposed(id, leader.peer()))
+        .thenCompose(_ -> exchange.collectEpoch(id, leader.peer(), expected))
         .thenCompose(_ -> elector.claim(id, sets.self(), expected, CLAIM_TIMEOUT))
         .thenCompose(elected -> {
           if (!elected) {
             return deposed(id);
           }
-          // The claim has brought this peer's metadata up to date, which may show that a
-          // transfer is replacing the last leader's replica.
-          CompletionStage<?> collected =
-              wasInSync
-                  ? exchange.collectDeposed(id, leader.peer())
-                  : CompletableFuture.completedFuture(null);
-          return collected.thenCompose(_ -> reconcile(id, local, demotions, rounds));
+          // The claim has brought this peer's metadata up to date, and fences the last epoch.
+          return exchange
+              .collectEpoch(id, leader.peer(), expected)
+              .thenCompose(_ -> reconcile(id, local, demotions, rounds));
         });
   }
 

@@ -307,6 +307,7 @@ public final class StaleReplicaReadGuard {
       case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
       case WalCatchUp.Result.CaughtUp(_, var yours) -> outOfSyncResponse(yours);
       case WalCatchUp.Result.WalTruncated(var yours) -> outOfSyncResponse(yours);
+      case WalCatchUp.Result.Orphans(_, var yours) -> outOfSyncResponse(yours);
     };
   }
 
@@ -337,6 +338,7 @@ public final class StaleReplicaReadGuard {
                           ? CatchUpResponse.CAUGHT_UP
                           : CatchUpResponse.NEEDS_RECOVERY;
                   case WalCatchUp.Result.WalTruncated _ -> CatchUpResponse.WAL_TRUNCATED;
+                  case WalCatchUp.Result.Orphans _ -> CatchUpResponse.NOT_OPEN;
                   case WalCatchUp.Result.LogFailed _ -> CatchUpResponse.LOG_FAILED;
                 }
                 : pending(peer, failure))

@@ -24,10 +24,13 @@ import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Fetches the operations that the local replica lacks from the WAL of another replica, the
@@ -37,6 +40,8 @@ import java.util.stream.Stream;
 ///
 /// - A *removed* source is one that the catalog no longer lists, after a move or a drop.
 /// - A *foreign* point is one that a resharding has given to another shard.
+/// - An *orphan* is a conditional update of an earlier epoch that only out-of-sync replicas have.
+///   No client was told of it, and later conditions have not seen it.
 /// - A *full copy* replaces or merges all points of a replica. It is the caller's task.
 ///
 /// ## Steps
@@ -51,6 +56,7 @@ import java.util.stream.Stream;
 /// 4. The replica logs the batch. If it is in sync and the source is not, the {@link
 ///    ReceiptRevoker} first revokes the results that only a deposed leader has given.
 /// 5. Steps 2 to 4 repeat while the source has more. The catch-up then waits until all is applied.
+///    A batch with orphans ends it, and leaves those to the {@link ConditionReverter}.
 ///
 /// ## When the WAL does not suffice
 ///
@@ -111,6 +117,10 @@ public final class WalCatchUp {
      */
     record WalTruncated(Optional<ReplicaState> yours) implements Result {}
 
+    /** The replica has not logged these orphans, and the source may have more operations. */
+    record Orphans(List<OperationLogged> operations, Optional<ReplicaState> yours)
+        implements Result {}
+
     /** This peer cannot log the operations, for example because its disk is full. */
     record LogFailed(Rejection rejection) implements Result {}
   }
@@ -120,20 +130,32 @@ public final class WalCatchUp {
    * running, waits for it first.
    */
   public CompletionStage<Result> from(PeerId source, ReplicaId id) {
+    return from(source, id, Long.MAX_VALUE);
+  }
+
+  /**
+   * Like {@link #from(PeerId, ReplicaId)}, for a new leader that has not begun to serve.
+   *
+   * @param lastEpoch the epoch that it takes over, whose operations are no orphans yet
+   */
+  CompletionStage<Result> from(PeerId source, ReplicaId id, long lastEpoch) {
     var set = sets.of(id);
     if (set.states().containsKey(source) || !set.isInSync(set.self())) {
-      return fetch(source, id);
+      return fetch(source, id, lastEpoch);
     }
     return Futures.all(
-            set.othersInSync().stream().map(peer -> fetch(peer, id).handle((_, _) -> true)))
-        .thenCompose(_ -> fetch(source, id));
+            set.othersInSync().stream()
+                .map(peer -> fetch(peer, id, lastEpoch).handle((_, _) -> true)))
+        .thenCompose(_ -> fetch(source, id, lastEpoch));
   }
 
-  private CompletionStage<Result> fetch(PeerId source, ReplicaId id) {
-    return taskQueue.take(new SourceAndReplica(source, id), () -> fetchBatch(source, id, 0));
+  private CompletionStage<Result> fetch(PeerId source, ReplicaId id, long lastEpoch) {
+    return taskQueue.take(
+        new SourceAndReplica(source, id), () -> fetchBatch(source, id, lastEpoch, 0));
   }
 
-  private CompletionStage<Result> fetchBatch(PeerId source, ReplicaId id, long taken) {
+  private CompletionStage<Result> fetchBatch(
+      PeerId source, ReplicaId id, long lastEpoch, long taken) {
     var local = replicas.find(id).filter(ReplicaHandle::isOpen);
     if (local.isEmpty()) {
       return RejectedException.failed(Rejection.Precondition.noLocalReplica(id.shard()));
@@ -146,8 +168,11 @@ public final class WalCatchUp {
         .thenCompose(offer ->
             offer.missing() instanceof WalDelta.Operations(var operations, _)
                     && !operations.isEmpty()
-                ? local.get().files().whileOpen(() -> take(source, id, local.get(), offer, taken))
-                : take(source, id, local.get(), offer, taken));
+                ? local
+                    .get()
+                    .files()
+                    .whileOpen(() -> take(source, id, local.get(), offer, lastEpoch, taken))
+                : take(source, id, local.get(), offer, lastEpoch, taken));
   }
 
   private CompletionStage<ReplicaClient.DeltaResponse> request(
@@ -169,6 +194,7 @@ public final class WalCatchUp {
       ReplicaId id,
       ReplicaHandle local,
       ReplicaClient.DeltaResponse offer,
+      long lastEpoch,
       long taken) {
     BooleanSupplier accepts = () -> sets.acceptsCopy(id, source, offer.index());
     if (!accepts.getAsBoolean()) {
@@ -180,7 +206,12 @@ public final class WalCatchUp {
           CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
       case WalDelta.Operations lacking when hasForeignPoints(source, id, lacking) ->
           CompletableFuture.completedFuture(new Result.WalTruncated(offer.yours()));
-      case WalDelta.Operations(var operations, var more) -> {
+      case WalDelta.Operations(var all, var more) -> {
+        Predicate<OperationLogged> isOrphan =
+            operation -> isOrphan(source, id, operation, lastEpoch);
+        var byOrphan = all.stream().collect(Collectors.partitioningBy(isOrphan));
+        var orphans = Objects.requireNonNull(byOrphan.get(true));
+        var operations = Objects.requireNonNull(byOrphan.get(false));
         // The replica logs in the order of submission, so the revocations precede the operations.
         var _ = ReceiptRevoker.revokeUnknown(local.writes(), deposed(source, id, operations));
         List<CompletableFuture<Long>> logged =
@@ -191,7 +222,9 @@ public final class WalCatchUp {
                         .submit(
                             new ReplicaWriteRequest.Copied(operation.stamp(), operation.update()),
                             false,
-                            terms.withTag(tag(source, id, operation)))
+                            terms
+                                .and(() -> !isOrphan.test(operation))
+                                .withTag(tag(source, id, operation)))
                         .here()
                         .logged()
                         .toCompletableFuture())
@@ -199,15 +232,36 @@ public final class WalCatchUp {
         long sum = taken + operations.size();
         yield Futures.all(logged)
             .handle((_, failure) -> Optional.ofNullable(failure))
-            .thenCompose(failure ->
-                failure.isPresent()
-                    ? CompletableFuture.completedFuture(logFailed(failure.get()))
-                    : more
-                        ? fetchBatch(source, id, sum)
-                        : finish(id, local, new Result.CaughtUp(sum, offer.yours()))
-                            .thenCompose(result -> checkDivergence(source, id, local, result)));
+            .thenCompose(failure -> {
+              if (failure.isPresent()) {
+                return CompletableFuture.completedFuture(logFailed(failure.get()));
+              }
+              if (!orphans.isEmpty()) {
+                return local
+                    .log()
+                    .settled()
+                    .thenApply(_ -> new Result.Orphans(orphans, offer.yours()));
+              }
+              return more
+                  ? fetchBatch(source, id, lastEpoch, sum)
+                  : finish(id, local, new Result.CaughtUp(sum, offer.yours()))
+                      .thenCompose(result -> checkDivergence(source, id, local, result));
+            });
       }
     };
+  }
+
+  /** The leading chunks of a large conditional update have no receipt. */
+  private boolean isOrphan(PeerId source, ReplicaId id, OperationLogged operation, long lastEpoch) {
+    var set = sets.of(id);
+    var tag = operation.tag();
+    return tag.epoch() > 0
+        && tag.epoch() < Math.min(lastEpoch, set.leader().epoch())
+        && !set.isInSync(source)
+        && !(operation.update() instanceof UpdateOperation.MergePoints)
+        && !operation.update().equals(ReplicaWriteRequest.NO_OP)
+        && tag.receipts().stream().allMatch(receipt -> receipt.effect().changed() != null)
+        && sets.fences();
   }
 
   /** Returns the receipts of the operations that only a deposed or out-of-sync leader has. */

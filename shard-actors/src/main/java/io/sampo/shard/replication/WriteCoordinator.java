@@ -5,6 +5,7 @@ import io.sampo.runtime.Scheduler;
 import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaStatus;
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -43,8 +44,8 @@ import org.jspecify.annotations.Nullable;
 ///   is *deactivated* when the catalog has it as Dead. Until then it counts as in sync.
 /// - The leader is *demoted* when it falls out of sync, or may have missed a write. It is *deposed*
 ///   when a replica refuses its write because that replica knows of a later leader.
-/// - A write is *exclusive* if it has `strong` ordering, belongs to a linearizable shard or deletes
-///   expired points. {@link Kind} has the other cases.
+/// - A write is *mergeable* if it has no epoch, is not exclusive, and holds no copies of points,
+///   whose sender would then delete the originals.
 ///
 /// ## Steps of a write
 ///
@@ -55,17 +56,14 @@ import org.jspecify.annotations.Nullable;
 /// 4. The write fails if its leader is demoted or deposed. Otherwise the {@link ReplicaDeactivator}
 ///    disables the replicas that have missed it, and proposes them as Dead. It then fails if too
 ///    few have logged it for the factor or, unless it is a barrier, for `sampo_min_in_sync`.
-/// 5. A write without `wait` is acknowledged now, unless it is exclusive, or misses the factor
-///    because a replica was disabled between steps 1 and 2.
-/// 6. Any other write waits until all disabled replicas of the shard are deactivated:
+/// 5. The write waits until all disabled replicas of the shard are deactivated:
 ///
 /// | deactivation | and | response |
 /// |---|---|---|
 /// | done, or none needed | all in-sync replicas have the write | success |
 /// | done, or none needed | one became in sync without it, or the leader is demoted | error |
-/// | failed | a replica has missed this write | error |
-/// | failed | the write is exclusive or a merge, or too few have it for the factor | error |
-/// | failed | otherwise: replicas have missed only earlier writes | success |
+/// | failed | it is mergeable and meets the factor, and this peer acts alone | success |
+/// | failed | otherwise | error |
 ///
 /// The first row also waits until the other peers know the Dead states, because they may still read
 /// from a replica that the leader cannot reach. A success becomes an error at the very end if the
@@ -76,54 +74,29 @@ import org.jspecify.annotations.Nullable;
 ///
 /// - An acknowledged write is in the WAL of as many replicas as the factor, or of all in-sync ones
 ///   if they are fewer. A disabled replica lowers that number only once it is deactivated.
-/// - An acknowledged exclusive write is in the WAL of every replica that is committed as in sync.
-///   So every later leader has it.
-/// - The same holds for any write with `wait`, except in the last row. There a disabled replica
-///   lacks it, and may serve the other side of a partition.
+/// - It is in the WAL of every replica that is committed as in sync, unless its peer {@linkplain
+///   Reach#actsAlone acts alone}. So every later leader has a write that had an epoch.
 /// - A response with `wait` never has the status `acknowledged`: each replica that has logged the
 ///   write has applied it, is a Listener, or is reported by `wait_timeout`.
-/// - An error undoes nothing. A write that has passed step 2 may take effect whatever its response.
+/// - A write that has passed step 2 may take effect, whatever its response.
 ///
 /// See `docs/contributing/protocols.md#writes` for the steps before these, and {@link
 /// ReplicaRoutingAndConsistencyRules} for the numbers of replicas.
 final class WriteCoordinator {
   private final ReplicaSetTracker sets;
   private final ReplicaDeactivator deactivation;
+  private final ClusterMembershipView peers;
   private final WriteOutcomeCollector collector;
   private final WritesInFlight inFlight = new WritesInFlight();
 
-  /** The kinds of writes that differ in what their response needs. */
-  private enum Kind {
-    /** Any write that is none of the others. */
-    PLAIN,
-    /** Copies of points, as of a resharding, whose sender may then delete the originals. */
-    MERGE,
-    /** A write of {@link LeaderWrite.Order#EXCLUSIVE}. */
-    EXCLUSIVE,
-    /** A {@linkplain LeaderWrite#isBarrier no-op that stores nothing}, and is not exclusive. */
-    BARRIER,
-    /** Such a no-op that is exclusive, as for a linearizable read. */
-    EXCLUSIVE_BARRIER;
-
-    static Kind of(ReplicaWriteRequest draft, WriteTerms terms, LeaderWrite.Order order) {
-      boolean isBarrier = LeaderWrite.isBarrier(draft, terms);
-      if (order == LeaderWrite.Order.EXCLUSIVE) {
-        return isBarrier ? EXCLUSIVE_BARRIER : EXCLUSIVE;
-      }
-      if (draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _, _)) {
-        return MERGE;
-      }
-      return isBarrier ? BARRIER : PLAIN;
-    }
-
-    boolean needsMinInSync() {
-      return this != BARRIER && this != EXCLUSIVE_BARRIER;
-    }
-  }
-
-  WriteCoordinator(ReplicaSetTracker sets, ReplicaDeactivator deactivation, Scheduler scheduler) {
+  WriteCoordinator(
+      ReplicaSetTracker sets,
+      ReplicaDeactivator deactivation,
+      ClusterMembershipView peers,
+      Scheduler scheduler) {
     this.sets = sets;
     this.deactivation = deactivation;
+    this.peers = peers;
     this.collector = new WriteOutcomeCollector(scheduler);
   }
 
@@ -135,22 +108,22 @@ final class WriteCoordinator {
       WriteOptions options,
       WriteTerms terms,
       LeaderWrite.Order order) {
-    var kind = Kind.of(draft, terms, order);
+
     if (ReplicaRoutingAndConsistencyRules.canReachFactor(sets.of(id))) {
-      return begin(id, local, draft, options, terms, kind);
+      return begin(id, local, draft, options, terms, order);
     }
     return deactivation
         .pending(id)
         .handle((_, _) -> sets.of(id))
         .thenCompose(now ->
             ReplicaRoutingAndConsistencyRules.canReachFactor(now) && local.leads()
-                ? begin(id, local, draft, options, terms, kind)
+                ? begin(id, local, draft, options, terms, order)
                 : reject(tooFew(id, now)));
   }
 
   private static Rejection tooFew(ReplicaId id, ReplicaSet set) {
     return new Rejection.Unavailable(
-        ("Too few replicas of shard %s can be reached for write consistency factor %d, and the"
+        ("Too few replicas of shard %s can be reached (write consistency factor %d), and the"
                 + " peers cannot agree now that the others are Dead. Please retry.")
             .formatted(id.shard(), set.writeFactor()));
   }
@@ -161,8 +134,13 @@ final class WriteCoordinator {
       ReplicaWriteRequest draft,
       WriteOptions options,
       WriteTerms terms,
-      Kind kind) {
+      LeaderWrite.Order order) {
     var set = sets.of(id);
+    boolean isBarrier = LeaderWrite.isBarrier(draft, terms);
+    boolean isMergeable =
+        terms.tag().epoch() == 0
+            && order != LeaderWrite.Order.EXCLUSIVE
+            && !(draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _, _));
     int demotions = local.demotions();
     var write = set.settings().isLinearizable() ? inFlight.begin(id) : null;
     var submission = local.writes().submit(draft, options.await(), terms);
@@ -172,8 +150,9 @@ final class WriteCoordinator {
         .thenApply(copies -> awaited(id, set, copies))
         .thenCompose(
             copies -> afterOthers(write, copies, collector.gather(set, here, copies, options)))
-        .thenCompose(
-            outcomes -> new Completion(id, local, demotions, set, outcomes, options).conclude(kind))
+        .thenCompose(outcomes ->
+            new Completion(id, local, demotions, set, outcomes, options)
+                .conclude(isBarrier, isMergeable))
         .whenComplete((_, _) -> Optional.ofNullable(write).ifPresent(inFlight::end))
         .thenCombine(
             submission.effect(),
@@ -228,7 +207,7 @@ final class WriteCoordinator {
     return new UpdateResult(result.operationId(), result.status(), effect.changed());
   }
 
-  /** Steps 4 to 6 of one write. {@code set} and {@code demotions} are as of its start. */
+  /** Steps 4 and 5 of one write. {@code set} and {@code demotions} are as of its start. */
   private final class Completion {
     private final ReplicaId id;
     private final ReplicaStatus local;
@@ -252,7 +231,7 @@ final class WriteCoordinator {
       this.options = options;
     }
 
-    CompletionStage<UpdateResult> conclude(Kind kind) {
+    CompletionStage<UpdateResult> conclude(boolean isBarrier, boolean isMergeable) {
       if (local.demotions() != demotions) {
         return outdated();
       }
@@ -267,12 +246,13 @@ final class WriteCoordinator {
                   .map(failed ->
                       deactivation.deactivate(
                           id, failed.peer(), "it missed a write: " + failed.rejection().text())));
-      if (kind.needsMinInSync()
+      if (!isBarrier
           && verdict.rejection().isEmpty()
           && !ReplicaRoutingAndConsistencyRules.reachedMinInSync(set, outcomes)) {
         return reject(ReplicaRoutingAndConsistencyRules.tooFewLogged(id, set));
       }
-      if (!awaitsDeactivation(kind, verdict)) {
+      // A missing point is a result too, which a deposed leader may have found in stale data.
+      if (verdict.rejection().filter(error -> !(error instanceof Rejection.NotFound)).isPresent()) {
         return respond(id, verdict);
       }
       if (verdict.failed().isEmpty() && sets.of(id).disabled().isEmpty()) {
@@ -284,30 +264,7 @@ final class WriteCoordinator {
           .thenCompose(failure ->
               failure == null
                   ? afterDeactivation(verdict)
-                  : afterFailedDeactivation(kind, verdict));
-    }
-
-    /** Returns true if the response needs step 6. */
-    private boolean awaitsDeactivation(Kind kind, ReplicatedWriteResult verdict) {
-      var error = verdict.rejection();
-      return switch (kind) {
-        case PLAIN, MERGE, BARRIER ->
-            error.isEmpty() && (options.await() || hasSkippedTooMany(verdict));
-        // A missing point is a result too, which a deposed leader may have found in stale data.
-        case EXCLUSIVE, EXCLUSIVE_BARRIER ->
-            error.isEmpty() || error.get() instanceof Rejection.NotFound;
-      };
-    }
-
-    /**
-     * Returns true if the write misses its factor although no replica has failed it. Step 1 has
-     * then counted a replica that another write disabled before this one was sent.
-     */
-    private boolean hasSkippedTooMany(ReplicatedWriteResult verdict) {
-      var now = sets.of(id);
-      return !now.disabled().isEmpty()
-          && verdict.deactivate().isEmpty()
-          && !ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes);
+                  : afterFailedDeactivation(isMergeable, verdict));
     }
 
     /** Responds when no disabled replica counts as in sync any more. */
@@ -323,17 +280,16 @@ final class WriteCoordinator {
 
     /** Responds when a replica cannot be marked Dead, for example without a majority. */
     private CompletionStage<UpdateResult> afterFailedDeactivation(
-        Kind kind, ReplicatedWriteResult verdict) {
+        boolean isMergeable, ReplicatedWriteResult verdict) {
+      var now = sets.of(id);
+      if (isMergeable
+          && peers.reach().actsAlone()
+          && local.demotions() == demotions
+          && ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes)) {
+        return respond(id, verdict);
+      }
       if (verdict.failed().isEmpty()) {
-        var now = sets.of(id);
-        boolean factorSuffices =
-            switch (kind) {
-              case PLAIN, BARRIER -> true;
-              case MERGE, EXCLUSIVE, EXCLUSIVE_BARRIER -> false;
-            };
-        return factorSuffices && ReplicaRoutingAndConsistencyRules.reachedFactor(now, outcomes)
-            ? respond(id, verdict)
-            : reject(tooFew(id, now));
+        return reject(tooFew(id, now));
       }
       var first = verdict.deactivate().getFirst();
       return reject(deactivationTimeout(first.peer(), first.rejection().text()));

@@ -5,8 +5,10 @@ import io.sampo.shard.core.ReplicaRoutingAndConsistencyRules;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
+import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.model.WriteTerms;
@@ -18,6 +20,7 @@ import io.sampo.storage.model.UpdateResult;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BinaryOperator;
@@ -34,6 +37,10 @@ public final class WriteLeader {
 
   /** Each peer keeps its timestamps within ten seconds of the median clock. */
   private static final Duration MAX_CLOCK_LEAD = Duration.ofSeconds(20);
+
+  private static final Rejection IN_MINORITY =
+      new Rejection.ShardUnavailable(
+          "this peer reaches fewer than half of the cluster's voters, and takes no writes");
 
   private final ReplicaSetTracker sets;
   private final ShardLeadership leadership;
@@ -57,6 +64,21 @@ public final class WriteLeader {
     this.peers = peers;
   }
 
+  /** Returns the error of a write that this peer must neither lead nor forward now. */
+  public Optional<Rejection> refusal(ReplicaId id, LeaderWrite.Order order) {
+    var reach = peers.reach();
+    if (reach == Reach.MAJORITY || order.goesOnAlone(reach) || !sets.fences()) {
+      return Optional.empty();
+    }
+    if (reach == Reach.MINORITY) {
+      return Optional.of(IN_MINORITY);
+    }
+    // A condition on a shard's only replica has no rival.
+    return sets.of(id).states().size() > 1
+        ? Optional.of(ShardLeadership.noQuorum(id))
+        : Optional.empty();
+  }
+
   /** Writes the update to all replicas. The local replica must be in sync. */
   public CompletionStage<UpdateResult> write(
       ReplicaId id, ReplicaHandle local, LeaderWrite write, WriteOptions options) {
@@ -68,6 +90,10 @@ public final class WriteLeader {
     }
     if (set.settings().isLinearizable() && sets.fences() && !peers.hasQuorum()) {
       return RejectedException.failed(ShardLeadership.noQuorum(id));
+    }
+    var refusal = refusal(id, write.order());
+    if (refusal.isPresent()) {
+      return RejectedException.failed(refusal.get());
     }
     if (sets.fences() && peers.mayHaveMissedMetadata()) {
       return RejectedException.failed(ShardLeadership.OUTDATED_METADATA);
@@ -132,6 +158,11 @@ public final class WriteLeader {
     if (write.order() == LeaderWrite.Order.NONE || leadership.isUncontested(id)) {
       return CompletableFuture.completedFuture(0L);
     }
+    if (write.order().goesOnAlone(peers.reach())) {
+      return mayBeReverted(local, write)
+          ? RejectedException.failed(WriteEffect.UNCERTAIN_ERROR)
+          : CompletableFuture.completedFuture(0L);
+    }
     return leadership
         .acquire(id, local, write.seenEpoch())
         .exceptionallyCompose(failure -> {
@@ -139,13 +170,22 @@ public final class WriteLeader {
           if (cause instanceof StaleLeaderException) {
             return CompletableFuture.failedFuture(cause);
           }
-          return write.order() == LeaderWrite.Order.SERIAL
-              ? CompletableFuture.completedFuture(0L)
-              : RejectedException.failed(
-                  new Rejection.ShardUnavailable(
-                      "shard %s cannot elect a leader: %s"
-                          .formatted(id.shard(), cause.getMessage())));
+          return RejectedException.failed(
+              new Rejection.ShardUnavailable(
+                  "shard %s cannot elect a leader: %s".formatted(id.shard(), cause.getMessage())));
         });
+  }
+
+  /**
+   * Returns true for the repetition of a condition that a later majority may {@linkplain
+   * ConditionReverter revert}. Two voters have no majority without this peer.
+   */
+  private boolean mayBeReverted(ReplicaHandle local, LeaderWrite write) {
+    var id = write.terms().id();
+    return id != null
+        && peers.voters().size() > 2
+        && local.writes().receipts(id.request()).stream()
+            .anyMatch(first -> first.effect().changed() != null);
   }
 
   private WriteTerms terms(ReplicaId id, ReplicaHandle local, LeaderWrite write, long epoch) {
@@ -161,8 +201,14 @@ public final class WriteLeader {
     if (epoch > 0) {
       return terms.and(() -> leadership.holds(id, local, epoch));
     }
-    // The shard may get a second replica or become linearizable while the write is queued.
-    return terms.and(() -> !sets.of(id).settings().isLinearizable() || !sets.hasOthers(id));
+    // While the write is queued, the shard may get a second replica or become linearizable, and a
+    // majority may return and elect a leader.
+    boolean isOrdered = write.order() != LeaderWrite.Order.NONE;
+    return terms.and(() -> {
+      var now = sets.of(id);
+      return (!now.settings().isLinearizable() || !sets.hasOthers(id))
+          && (!isOrdered || now.leader().equals(set.leader()));
+    });
   }
 
   /** Returns a time that is later than the timestamp of any earlier attempt, or 0 for the first. */

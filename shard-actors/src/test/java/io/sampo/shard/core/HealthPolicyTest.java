@@ -10,6 +10,7 @@ import io.sampo.shard.model.PeerHealth.Metadata;
 import io.sampo.shard.model.PeerHealth.Mode;
 import io.sampo.shard.model.PeerHealth.Report;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.Reach;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class HealthPolicyTest {
@@ -36,6 +38,7 @@ class HealthPolicyTest {
           List.of(heard(Report.NORMAL.with(Metadata.BEHIND))),
           List.of(new PeerHealth(Contact.ONE_WAY, Report.NORMAL, Duration.ZERO)),
           List.of(new PeerHealth(Contact.REJECTED, Report.NORMAL, Duration.ZERO)),
+          List.of(new PeerHealth(Contact.CUT_OFF, Report.NORMAL, Duration.ZERO)),
           List.of(heard(Report.NORMAL.with(Mode.RECOVERY))));
 
   private static PeerHealth heard(Report report) {
@@ -118,5 +121,37 @@ class HealthPolicyTest {
     assertThat(HealthPolicy.isHealthyMajority(List.of(healthy, HUNG))).isFalse();
     assertThat(HealthPolicy.isHealthyMajority(List.of(healthy, PeerHealth.UNKNOWN, HUNG)))
         .isFalse();
+  }
+
+  /** A voter is up (+), silent (-), reachable in one direction only (>) or sick (s). */
+  @ParameterizedTest
+  @CsvSource({
+    "+, false, MAJORITY",
+    "++-, false, MAJORITY",
+    "+--, false, MINORITY",
+    "+>>, true, MINORITY",
+    "++---, true, MINORITY",
+    "sss, false, MAJORITY",
+    "+-, false, HALF",
+    "+>, false, HALF",
+    "+s, false, HALF",
+    "++--, false, HALF",
+    "++--, true, MAJORITY",
+    "+---, false, MINORITY"
+  })
+  void onlyAnExactHalfWithoutAWitnessActsAlone(String voters, boolean hasWitness, Reach expected) {
+    var health =
+        voters
+            .chars()
+            .mapToObj(voter ->
+                switch (voter) {
+                  case '+' -> PeerHealth.HEALTHY;
+                  case '>' -> new PeerHealth(Contact.ONE_WAY, Report.NORMAL, Duration.ZERO);
+                  case 's' -> HUNG;
+                  default -> PeerHealth.UNKNOWN;
+                })
+            .toList();
+
+    assertThat(HealthPolicy.reach(health, () -> hasWitness, () -> false)).isEqualTo(expected);
   }
 }

@@ -26,7 +26,8 @@ class TombstoneRetentionTest {
       new TombstoneRetention(
           sets,
           ClusterMembershipView.alone(SELF),
-          new ListenerWatermarks(replicas, sets, client, new WalCatchUp(replicas, sets, client)));
+          new ListenerWatermarks(
+              replicas, sets, client, new WalCatchUp(replicas, sets, client)::from));
 
   @Test
   void deletionsAreForgottenWhenNothingOlderIsUnderWay() {

@@ -14,6 +14,7 @@ import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaWrites;
 import io.sampo.shard.handle.ReplicatedWriteFutures;
 import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.ShardLeader;
@@ -48,20 +49,9 @@ class WriteCoordinatorTest {
   private static final WriteCompletionFutures LOST =
       progress(CompletableFuture.failedFuture(new IllegalStateException("lost")));
 
-  @Test
-  void aWriteWithoutWaitIsAcknowledgedBeforeAFailedReplicaIsDead() {
-    var shard = new Shard(1, ACTIVE, ACTIVE, DEAD);
-    var response = shard.write(DELETE, Order.NONE, false);
-
-    shard.send(Map.of(OTHER, LOST));
-
-    assertThat(response).isCompleted();
-    assertThat(shard.sets.of(SHARD).disabled()).containsExactly(OTHER);
-  }
-
   @ParameterizedTest
-  @CsvSource({"NONE, true", "EXCLUSIVE, false"})
-  void anyOtherWriteIsAcknowledgedOnceThatReplicaIsDead(Order order, boolean await) {
+  @CsvSource({"NONE, true", "NONE, false", "EXCLUSIVE, false"})
+  void aWriteIsAcknowledgedOnlyOnceAFailedReplicaIsDead(Order order, boolean await) {
     var shard = new Shard(1, ACTIVE, ACTIVE, DEAD);
     var response = shard.write(DELETE, order, await);
 
@@ -95,31 +85,32 @@ class WriteCoordinatorTest {
     assertFails(response, "was deactivated meanwhile");
   }
 
-  @Test
-  void withoutAMajorityAWriteFailsIfAReplicaHasMissedIt() {
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void aMinorityAcknowledgesNoWriteThatAReplicaLacks(boolean await) {
     var shard = new Shard(1, ACTIVE, ACTIVE, DEAD);
-    shard.hasMajority = false;
-    var response = shard.write(DELETE, Order.NONE, true);
+    shard.reach = Reach.MINORITY;
 
+    var response = shard.write(DELETE, Order.NONE, await);
     shard.send(Map.of(OTHER, LOST));
-
     assertFails(response, "deactivation timed out");
+
+    assertFails(shard.write(DELETE, Order.NONE, await), "deactivation timed out");
   }
 
   @Test
-  void withoutAMajorityOnlyAPlainWriteGoesOnBesideADisabledReplica() {
+  void aHalfAcknowledgesOnlyMergeableWritesOnItsOwn() {
     var shard = new Shard(1, ACTIVE, ACTIVE, DEAD);
-    shard.hasMajority = false;
-    shard.sets.disable(SHARD, OTHER);
+    shard.reach = Reach.HALF;
+
     var plain = shard.write(DELETE, Order.SERIAL, true);
     var merge = shard.write(new UpdateOperation.MergePoints(List.of()), Order.NONE, true);
     var exclusive = shard.write(DELETE, Order.EXCLUSIVE, true);
-
-    shard.send(Map.of());
+    shard.send(Map.of(OTHER, LOST));
 
     assertThat(plain).isCompleted();
-    assertFails(merge, "Too few replicas");
-    assertFails(exclusive, "Too few replicas");
+    assertFails(merge, "deactivation timed out");
+    assertFails(exclusive, "deactivation timed out");
   }
 
   @ParameterizedTest
@@ -151,7 +142,7 @@ class WriteCoordinatorTest {
   @Test
   void aQueuedWriteWithoutWaitFailsIfItSkipsAReplicaThatItsFactorNeeds() {
     var shard = new Shard(2, ACTIVE, ACTIVE, DEAD);
-    shard.hasMajority = false;
+    shard.reach = Reach.HALF;
     var response = shard.write(DELETE, Order.NONE, false);
 
     shard.sets.disable(SHARD, OTHER);
@@ -194,7 +185,7 @@ class WriteCoordinatorTest {
   private static final class Shard implements Scheduler {
     final ThreeReplicas committed;
     final ReplicaSetTracker sets;
-    boolean hasMajority = true;
+    Reach reach = Reach.MAJORITY;
     int demotions;
     private final CompletableFuture<List<RemoteWriteCompletionFutures>> copies =
         new CompletableFuture<>();
@@ -208,7 +199,8 @@ class WriteCoordinatorTest {
               ClusterMembershipView.class,
               name ->
                   switch (name) {
-                    case "hasQuorum" -> hasMajority;
+                    case "hasQuorum" -> reach == Reach.MAJORITY;
+                    case "reach" -> reach;
                     case "health" -> PeerHealth.HEALTHY;
                     default -> CompletableFuture.completedFuture(null);
                   });
@@ -222,7 +214,7 @@ class WriteCoordinatorTest {
               peers,
               this,
               this);
-      coordinator = new WriteCoordinator(sets, deactivator, this);
+      coordinator = new WriteCoordinator(sets, deactivator, peers, this);
     }
 
     /** Submits a write, which stays in the leader's queue until {@link #send}. */

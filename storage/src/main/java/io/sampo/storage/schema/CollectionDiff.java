@@ -20,6 +20,12 @@ public record CollectionDiff(
     return new CollectionDiff(null, null, null, null, null, null, null, metadata, null);
   }
 
+  /** Returns a diff that changes only the replication factor. */
+  public static CollectionDiff ofReplicationFactor(int factor) {
+    var params = new ParamsDiff(factor, null, null, null, null, null, null);
+    return new CollectionDiff(null, null, null, null, params, null, null, null, null);
+  }
+
   /** The changeable settings of one dense vector. */
   public record VectorDiff(
       @Nullable HnswConfig hnswConfig,

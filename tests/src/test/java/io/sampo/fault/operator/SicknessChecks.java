@@ -96,6 +96,13 @@ final class SicknessChecks {
   void whileAllAreSick() {
     requireNamed(scene.dice().pick(sickness.sick));
     long named = System.nanoTime();
+    if (fault.effect.partitions()) {
+      sickness.await(
+          Kind.FALSE_READINESS, "they are unready", () -> any(sickness.sick, Machine::serves));
+      hold(named, () -> sickness.sick.forEach(this::requireNoneDead));
+      requireNoInternalError();
+      return;
+    }
     clients.setWriting(true);
     for (var machine : sickness.sick) {
       sickness.await(
@@ -112,12 +119,10 @@ final class SicknessChecks {
         requireTimeout(machine);
       }
     }
-    // A peer that trusts no other cannot tell this from being the only one with a wrong CA file.
-    boolean mustStayReady = fault != PeerFault.CERTIFICATE_UNTRUSTED;
     hold(
         named,
         () -> {
-          requireReady(mustStayReady ? sickness.sick : List.of());
+          requireReady(sickness.sick);
           sickness.sick.forEach(this::requireNoneDead);
         });
     requireNoInternalError();

@@ -47,8 +47,7 @@ final class ControlPlaneWiring {
                 new RaftBackedPekkoMembershipStore(group, parts.metadata(), log),
                 parts.liveness(),
                 others.view()::mustNotCoordinate,
-                () ->
-                    belongsInControlCluster() && others.view().allows(PeerUse.READY, parts.self()),
+                () -> belongsInControlCluster() && others.view().allows(PeerUse.JOIN, parts.self()),
                 settings.scheduler(),
                 settings.metrics()::controlPlaneRestarted));
     var relay =

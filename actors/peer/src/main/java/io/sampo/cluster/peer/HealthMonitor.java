@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.control.formation.ContactCheck;
 import io.sampo.cluster.control.formation.MetadataCheck;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.ConsensusHealth;
@@ -36,7 +37,7 @@ import java.util.stream.Collectors;
 ///
 /// ## Steps
 ///
-/// 1. It checks the disk ({@link LocalHealth}).
+/// 1. It checks the disk ({@link LocalHealth}), and whether it is cut off ({@link ContactCheck}).
 /// 2. It looks for a witness in the heartbeats. With neither a witness nor a leader, it sends
 ///    status requests to the silent voters, and uses their responses at a later heartbeat.
 /// 3. {@link MetadataCheck} decides from that whether this peer is behind. If so, the requests that
@@ -46,8 +47,7 @@ import java.util.stream.Collectors;
 ///
 /// ## Invariants
 ///
-/// - A peer becomes behind only if it has a witness, so one that is cut off both ways goes on
-///   serving.
+/// - A peer becomes behind only if it has a witness, so half of a cluster goes on serving.
 /// - A peer whose own disk does not work counts no other as stalled, because a fault that all peers
 ///   share must not make them give up on each other.
 ///
@@ -61,6 +61,7 @@ final class HealthMonitor {
   private final Dependencies dependencies;
   private final ConsensusHealth consensus;
   private final MetadataCheck check;
+  private final ContactCheck contactCheck;
   private CompletableFuture<?> handOver = CompletableFuture.completedFuture(null);
   private long polledNanos;
 
@@ -81,6 +82,7 @@ final class HealthMonitor {
     this.dependencies = dependencies;
     consensus = ConsensusHealth.of(dependencies.group());
     check = new MetadataCheck(dependencies.failureTimeout(), nowNanos);
+    contactCheck = new ContactCheck(dependencies.failureTimeout());
     polledNanos = nowNanos;
     dependencies
         .group()
@@ -91,8 +93,15 @@ final class HealthMonitor {
         });
   }
 
+  /** Returns whether this peer is cut off, for the next {@link #check}. */
+  PeerHealth.Contact checkContact(long nowNanos) {
+    var peers = dependencies.peers();
+    boolean isCurrent = peers.isUpToDate() && !peers.mayHaveMissedMetadata();
+    return contactCheck.next(peers.reach(), isCurrent, nowNanos);
+  }
+
   /** Runs the steps, and returns what the next heartbeat reports. */
-  PeerHealth.Report check(RaftMemberStatus view, long nowNanos) {
+  PeerHealth.Report check(RaftMemberStatus view, PeerHealth.Contact contact, long nowNanos) {
     var own = dependencies.own();
     var others =
         dependencies.metadata().state().peers().known().values().stream()
@@ -100,7 +109,7 @@ final class HealthMonitor {
             .filter(member -> !member.peer().equals(view.self().peer()))
             .toList();
     var disk = own.checkDisk(nowNanos);
-    own.update(contact(view), disk, metadata(view, disk, others, nowNanos), nowNanos);
+    own.update(contact(view, contact), disk, metadata(view, disk, others, nowNanos), nowNanos);
     if (own.get().metadata() == PeerHealth.Metadata.BEHIND) {
       dependencies.metadata().catalog().expireWaits();
     }
@@ -111,12 +120,13 @@ final class HealthMonitor {
     return own.get().report();
   }
 
-  private PeerHealth.Contact contact(RaftMemberStatus view) {
+  private PeerHealth.Contact contact(RaftMemberStatus view, PeerHealth.Contact contact) {
+    var peers = dependencies.peers();
+
     return view.leader().isEmpty()
-            && view.voters().stream().filter(dependencies.peers()::rejects).count()
-                > view.voters().size() / 2
+            && view.voters().stream().filter(peers::rejects).count() > view.voters().size() / 2
         ? PeerHealth.Contact.REJECTED
-        : PeerHealth.Contact.HEARD;
+        : contact;
   }
 
   private PeerHealth.Metadata metadata(
@@ -150,7 +160,7 @@ final class HealthMonitor {
     long highest = MetadataCheck.NO_WITNESS;
     for (var member : others) {
       var heartbeat = dependencies.liveness().heartbeat(member, nowNanos).orElse(null);
-      if (heartbeat != null && heartbeat.isWitness(dependencies.failureTimeout())) {
+      if (heartbeat != null && dependencies.liveness().isWitness(heartbeat)) {
         highest = Math.max(highest, heartbeat.catalogIndex());
       }
     }

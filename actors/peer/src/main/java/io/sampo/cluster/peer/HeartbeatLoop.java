@@ -79,13 +79,15 @@ final class HeartbeatLoop implements AutoCloseable {
 
   private void beat() {
     long now = settings.scheduler().nanoTime();
+    // The tick marks the replicas stale if a majority is back, and must do so before reads resume.
+    var contact = monitor.checkContact(now);
     parts.liveness().tick(now);
     boolean isRelayed = others.isRelayed();
     parts.network().onHeartbeat(isRelayed);
     var view = parts.group().view();
-    var own = heartbeat(view, monitor.check(view, now));
+    var own = heartbeat(view, monitor.check(view, contact, now));
     exchange.beat(own, view, isRelayed ? controlPlane.singletonHost() : Optional.empty(), now);
-    if (!caughtUp.isDone() && mayServeMetadata(own, now)) {
+    if (!caughtUp.isDone() && mayServeMetadata(own, contact, now)) {
       caughtUp.completeAsync(() -> null, parts.executors().gathers());
     }
   }
@@ -102,10 +104,10 @@ final class HeartbeatLoop implements AutoCloseable {
   }
 
   /** A restarted peer that finds no leader serves the metadata that it has stored. */
-  private boolean mayServeMetadata(Heartbeat own, long nowNanos) {
+  private boolean mayServeMetadata(Heartbeat own, PeerHealth.Contact contact, long nowNanos) {
     return !parts.network().isContested()
         && !move.isPending()
-        && (others.view().isUpToDate()
+        && ((contact == PeerHealth.Contact.HEARD && others.view().isUpToDate())
             || !(parts.started().joined()
                 || own.led()
                 || parts.liveness().hasJustResumed(nowNanos)));
@@ -141,5 +143,6 @@ final class HeartbeatLoop implements AutoCloseable {
   @Override
   public void close() {
     sender.close();
+    exchange.sayFarewell(parts.group().view());
   }
 }

@@ -13,6 +13,7 @@ import io.sampo.shard.core.HealthPolicy;
 import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  *
  * @param own this peer's health
  * @param removed true once this peer has been removed from the cluster
+ * @param servesInMinority the setting {@code cluster.serve_in_minority}
  */
 record HeartbeatMembershipView(
     PeerId self,
@@ -44,6 +46,7 @@ record HeartbeatMembershipView(
     PeerNetwork network,
     Supplier<PeerHealth> own,
     BooleanSupplier removed,
+    boolean servesInMinority,
     InstantSource clock,
     Scheduler scheduler)
     implements ClusterMembershipView {
@@ -194,6 +197,23 @@ record HeartbeatMembershipView(
             .filter(member -> health(member).contact() != PeerHealth.Contact.SILENT)
             .count();
     return heard > voters.size() / 2;
+  }
+
+  @Override
+  public Reach reach() {
+    var voters = group.view().voters();
+    return HealthPolicy.reach(
+        voters.stream()
+            .map(voter -> liveness.hasStopped(voter) ? PeerHealth.UNKNOWN : health(voter))
+            .toList(),
+        () ->
+            heartbeats()
+                .anyMatch(heard -> liveness.isWitness(heard) && !liveness.hasStopped(heard.from())),
+        () ->
+            servesInMinority
+                || (voters.size() == 2
+                    && group.view().votes()
+                    && voters.stream().anyMatch(liveness::hasStopped)));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.sampo.cluster.peer;
 
+import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.control.metadata.RegisteredAddresses;
@@ -41,6 +42,7 @@ final class OtherPeers {
             network,
             parts.health()::get,
             isRemoved,
+            settings.get(ClusterKeys.SERVE_IN_MINORITY),
             settings.clock(),
             settings.scheduler());
     directory =

@@ -34,7 +34,9 @@ class DroppedBeforeReshardingTest {
   @ParameterizedTest(name = "its log keeps {0} operations; it is to have a replica again: {1}")
   @CsvSource({"1000, false", "20, false", "1000, true", "20, true"})
   void theShardGetsItsOwnPointsAndNeverShowsOthers(int keptInLog, boolean again) {
-    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, keptInLog, 1, Set.of(), null);
+    var cluster =
+        new SimulatedCluster(
+            new SplittableRandom(1), 3, keptInLog, 1, Set.of(SafetyMechanism.MAJORITY), null);
     var alone = cluster.peers().getFirst();
     var other = cluster.peers().get(1);
     ReplicationSimulation.begin(cluster, 2, 1);
@@ -86,7 +88,9 @@ class DroppedBeforeReshardingTest {
 
   @Test
   void theShardOfAnAbortedReshardingDoesNotReviveDeletedPoints() {
-    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1000, 1, Set.of(), null);
+    var cluster =
+        new SimulatedCluster(
+            new SplittableRandom(1), 3, 1000, 1, Set.of(SafetyMechanism.MAJORITY), null);
     var source = cluster.peers().getFirst();
     var alone = cluster.peers().getLast();
     var added = new ReplicaId(SHARD.collection(), new ShardId(1));

@@ -14,7 +14,7 @@ class KnownBehindTest {
   @Test
   void itDoesNotServeUntilTheOthersAreBack() {
     var random = new SplittableRandom(1);
-    var cluster = new SimulatedCluster(random, 3, 1_000, 1, Set.of(), null);
+    var cluster = new SimulatedCluster(random, 3, 1_000, 1, Set.of(SafetyMechanism.MAJORITY), null);
     var clients = new SimulatedShardClients(cluster, random);
     var behind = cluster.peers().getFirst();
     var others = cluster.peers().subList(1, 3);

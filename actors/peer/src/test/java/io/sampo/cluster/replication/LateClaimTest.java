@@ -19,8 +19,8 @@ class LateClaimTest {
 
   @Test
   void onlyTheReplicaThatWasLeftBehindIsDeclaredDead() {
-    assertThat(declaredDead(Set.of())).containsExactly(3L);
-    assertThat(declaredDead(Set.of(SafetyMechanism.CLAIMANT))).hasSize(2);
+    assertThat(declaredDead(Set.of(SafetyMechanism.MAJORITY))).containsExactly(3L);
+    assertThat(declaredDead(Set.of(SafetyMechanism.MAJORITY, SafetyMechanism.CLAIMANT))).hasSize(2);
   }
 
   private static Set<Long> declaredDead(Set<SafetyMechanism> lacking) {

@@ -16,7 +16,9 @@ class LateHandOverTest {
   @ParameterizedTest
   @CsvSource({"1, 1", "9, 0"})
   void aDroppedReplicaHandsOverOnlyRecentWrites(int minutesDown, int handedOver) {
-    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1000, 1, Set.of(), null);
+    var cluster =
+        new SimulatedCluster(
+            new SplittableRandom(1), 3, 1000, 1, Set.of(SafetyMechanism.MAJORITY), null);
     var dropped = cluster.peers().getFirst();
     var other = cluster.peers().get(1);
     ReplicationSimulation.begin(cluster, 2, 1);

@@ -46,7 +46,9 @@ class LostMessageSimTest {
   }
 
   private static boolean exchangesWrites(int seed, Set<SafetyMechanism> lacking) {
-    var cluster = new SimulatedCluster(new SplittableRandom(seed), 3, 1_000, 1, lacking, null);
+    var cluster =
+        new SimulatedCluster(
+            new SplittableRandom(seed), 3, 1_000, 1, SafetyMechanism.andMajority(lacking), null);
     var holders = cluster.peers().subList(0, 2);
     ReplicationSimulation.begin(cluster, 2, 1);
     holders.forEach(cluster::isolate);

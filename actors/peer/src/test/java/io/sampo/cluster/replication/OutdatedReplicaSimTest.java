@@ -27,7 +27,8 @@ class OutdatedReplicaSimTest {
   /** The isolated replica is still Active when the restore begins, as no write has missed it. */
   private static void restoreWithoutOnePeer(Set<SafetyMechanism> lacking) {
     var random = new SplittableRandom(1);
-    var cluster = new SimulatedCluster(random, 3, 1_000, 1, lacking, null);
+    var cluster =
+        new SimulatedCluster(random, 3, 1_000, 1, SafetyMechanism.andMajority(lacking), null);
     var restore = new SimulatedRestore(cluster, random);
     var isolated = cluster.peers().getFirst();
     ReplicationSimulation.begin(cluster, 2, 1);

@@ -15,7 +15,6 @@ import io.sampo.storage.payload.Payloads;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  *       then includes reads, plain upserts and deletes.
  *   <li>Serialized: without it, the responses and the final payload are those of a serial order,
  *       unless a fault has disturbed one of the updates.
- *   <li>OneWinner: with strong ordering, no two updates succeed on the same condition, under all
- *       faults.
+ *   <li>OneWinner: under all faults, the responses to the conditions and the final owner are those
+ *       of a serial order. So no two win the same condition, and a loser changes nothing.
  * </ul>
  */
 final class PointContests {
@@ -287,7 +286,25 @@ final class PointContests {
         if (!LinearizabilityCheck.holds(calls)) {
           throw violation(isLinearizable() ? "Linearizable" : "Serialized", calls);
         }
-      } else if (strong && hasTwoWinners()) {
+      } else if (!cluster.lacks(SafetyMechanism.MAJORITY)) {
+        checkOwners(last);
+      }
+    }
+
+    /** Leaves out the nested edits, which an exact half takes on its own. */
+    private void checkOwners(Map<String, Object> last) {
+      var calls = new ArrayList<Call>();
+      moves.stream()
+          .filter(move -> !move.claim().isEmpty())
+          .filter(move -> move.write().isAcknowledged() || !move.write().runs.isEmpty())
+          .forEach(move -> calls.add(move.call()));
+      var owner = last.get(OWNER);
+      calls.add(
+          observation(
+              "finally",
+              cluster.time().nowNanos(),
+              owner == null ? Map.of() : Map.of(OWNER, owner)));
+      if (!LinearizabilityCheck.holds(calls)) {
         throw violation("OneWinner", calls);
       }
     }
@@ -302,13 +319,6 @@ final class PointContests {
     /** Returns true if some peers may not have reached each other while the write ran. */
     private boolean isDisturbed(ClientWrite write) {
       return cluster.hadFault(write.begunNanos - ClientWrites.SETTLING, write.endedNanos);
-    }
-
-    private boolean hasTwoWinners() {
-      var won = new HashSet<String>();
-      return moves.stream()
-          .filter(move -> !move.claim().isEmpty() && move.write().outcome.getNow(false))
-          .anyMatch(move -> !won.add(move.claim()));
     }
   }
 }

@@ -47,18 +47,14 @@ final class ReplicationInvariants {
    * @param leader the process of that run's peer
    */
   private record Acknowledged(ClientWrite write, Stamp stamp, SimulatedPeerProcess leader) {
-    /**
-     * Returns true if other replicas may temporarily lack the write: the client did not wait for
-     * lagging replicas to be marked Dead, or the leader had no quorum. With write consistency
-     * factor 1, both cases succeed.
-     */
+    /** Returns true if a peer has acknowledged the write alone, as an exact half does. */
     boolean mayBeMissing() {
-      return write.alone || !write.options.write().await();
+      return write.alone;
     }
 
-    /** Returns true if all in-sync replicas must have the write by {@code nanos}. */
+    /** Returns true if all in-sync replicas must show the write by {@code nanos}. */
     boolean binds(long nanos) {
-      return !mayBeMissing() && write.acknowledgedNanos < nanos;
+      return !mayBeMissing() && write.options.write().await() && write.acknowledgedNanos < nanos;
     }
 
     @Override

@@ -68,22 +68,32 @@ final class ReplicationSimulation {
    */
   ReplicationSimulation(long seed, Set<SafetyMechanism> lacking, @Nullable Consumer<String> lines) {
     random = new SplittableRandom(seed);
-    int size = random.nextInt(4) == 0 ? 5 : 3;
+    int size = (random.nextInt(4) == 0 ? 5 : 3) - (hasHalves(seed) ? 1 : 0);
     cluster =
         new SimulatedCluster(
             random.split(),
             size,
             KEPT_EVENTS[random.nextInt(3)],
             maxSkewMillis(seed),
-            lacking,
+            servesInMinority(seed) ? SafetyMechanism.andMajority(lacking) : lacking,
             lines);
     clients = new SimulatedShardClients(cluster, random.split());
     faults = new ClusterFaultInjector(cluster, clients, random.split());
     cluster.consensus().listen(this::committed);
     contests = new PointContests(cluster, random.split());
     faulty = hasFaults(seed);
-    int replicas = random.nextInt(3) == 0 ? 2 : 3;
+    int replicas = random.nextInt(3) == 0 || size == 2 ? 2 : 3;
     begin(cluster, replicas, random.nextInt(1, 3), settings(seed, replicas));
+  }
+
+  /** Every thirteenth run has {@code cluster.serve_in_minority}. */
+  private static boolean servesInMinority(long seed) {
+    return seed % 13 == 0;
+  }
+
+  /** Every eleventh run has two or four peers. */
+  private static boolean hasHalves(long seed) {
+    return seed % 11 == 0;
   }
 
   private static boolean isLinearizable(long seed) {

@@ -4,7 +4,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -61,6 +63,8 @@ enum SafetyMechanism {
   /** Replicas reject the writes of a deposed leader. */
   FENCING,
 
+  /** A minority takes no writes. {@code cluster.serve_in_minority} switches this off. */
+  MAJORITY,
   /** Receipts are replicated, so that any replica recognizes a write that has run. */
   RECEIPTS,
 
@@ -71,6 +75,13 @@ enum SafetyMechanism {
   REREAD,
   /** A peer that was offline catches up on metadata before it serves a read. */
   WAKING;
+
+  /** Returns these mechanisms and {@link #MAJORITY}, for a cluster whose minorities take writes. */
+  static Set<SafetyMechanism> andMajority(Set<SafetyMechanism> lacking) {
+    var all = EnumSet.of(MAJORITY);
+    all.addAll(lacking);
+    return all;
+  }
 
   /**
    * Returns a proxy of {@code whole} with one method overridden.

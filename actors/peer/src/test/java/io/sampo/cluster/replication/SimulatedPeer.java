@@ -41,7 +41,7 @@ final class SimulatedPeer {
   private long fullUntilNanos;
   private long stalledFromNanos;
   private long hungUntilNanos;
-  private long lastAloneNanos;
+  private long lastAloneNanos = Long.MIN_VALUE;
   private long lastMajorityNanos;
 
   /** Time at which the peer's latest fault ends. */
@@ -115,12 +115,12 @@ final class SimulatedPeer {
     return lastMajorityNanos >= nanos || cluster.consensus().hasMajority(this);
   }
 
-  /** Records that the peer has just found itself without a quorum. */
+  /** Records that the peer has just found that it may act without a majority. */
   void isAlone() {
     lastAloneNanos = cluster.time().nowNanos();
   }
 
-  /** Returns true if the peer found itself without a quorum at or after {@code nanos}. */
+  /** Returns true if the peer could act without a majority at or after {@code nanos}. */
   boolean wasAloneSince(long nanos) {
     return lastAloneNanos >= nanos;
   }

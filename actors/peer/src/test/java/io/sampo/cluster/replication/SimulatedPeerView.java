@@ -3,8 +3,10 @@ package io.sampo.cluster.replication;
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.raft.MemberId;
+import io.sampo.shard.core.HealthPolicy;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
@@ -122,11 +124,20 @@ final class SimulatedPeerView implements ClusterMembershipView {
 
   @Override
   public boolean hasQuorum() {
-    boolean majority = allowing(PeerUse.CALL).size() > known().size() / 2;
-    if (!majority) {
+    return allowing(PeerUse.CALL).size() > known().size() / 2;
+  }
+
+  @Override
+  public Reach reach() {
+    var reach =
+        HealthPolicy.reach(
+            known().stream().map(this::health).toList(),
+            () -> heartbeats().anyMatch(liveness::isWitness),
+            () -> cluster.lacks(SafetyMechanism.MAJORITY));
+    if (reach.actsAlone()) {
       self.isAlone();
     }
-    return majority;
+    return reach;
   }
 
   @Override

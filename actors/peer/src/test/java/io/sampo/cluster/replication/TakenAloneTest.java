@@ -14,9 +14,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/**
- * Tests that writes accepted by a partitioned peer with write consistency factor 1 are not lost.
- */
+/** Tests that the writes which a minority takes with {@code serve_in_minority} are not lost. */
 class TakenAloneTest {
   private static final long SECOND = 1_000_000_000;
   private static final int KEPT_IN_LOG = 20;
@@ -66,8 +64,9 @@ class TakenAloneTest {
    */
   private static void assertNeeded(
       SafetyMechanism guard, int alone, Consumer<PartitionScenario> more) {
-    assertThat(new PartitionScenario(alone, Set.of()).lost(more)).isEmpty();
-    assertThat(new PartitionScenario(alone, Set.of(guard)).lost(more)).isNotEmpty();
+    assertThat(new PartitionScenario(alone, Set.of(SafetyMechanism.MAJORITY)).lost(more)).isEmpty();
+    assertThat(new PartitionScenario(alone, Set.of(SafetyMechanism.MAJORITY, guard)).lost(more))
+        .isNotEmpty();
   }
 
   /**

@@ -49,6 +49,7 @@ class ClusterCommandsTest {
     server.results(
         "GET /collections/c/cluster",
         "{'peer_id': 1, 'shard_count': 1, 'remote_shards': [" + shards + "]}");
+    server.results("POST /collections/c/points/count", "{}");
     server.results("DELETE /cluster/peer/3", "false");
   }
 
@@ -264,6 +265,17 @@ class ClusterCommandsTest {
     var out = run("status").out();
 
     assertThat(out.contains("lacks replicas for 1 of 2 shards")).as(out).isEqualTo(isCounted);
+  }
+
+  @Test
+  void statusNamesACollectionWithOneCopyAndStaysHealthy() throws Exception {
+    cluster("123", "1:Active");
+    server.replace("GET /collections/c", "{'config': {'params': {'replication_factor': 1}}}");
+
+    var status = run("status");
+
+    assertThat(status.out()).contains("'c' has only one copy", "PATCH /collections/c");
+    assertThat(status.exit()).isZero();
   }
 
   private void fault(String cause, String severity, int peer, String links) {

@@ -70,6 +70,8 @@ public final class ClusterKeys {
       KEYS.declare("cluster.grpc_timeout_ms", millis(1, 86_400_000), 60_000);
   public static final ConfigKey<Duration> CONNECTION_TIMEOUT =
       KEYS.declare("cluster.connection_timeout_ms", millis(1, 86_400_000), 2000);
+  public static final ConfigKey<Boolean> SERVE_IN_MINORITY =
+      KEYS.declare("cluster.serve_in_minority", FLAG, false);
   public static final ConfigKey<Boolean> RESHARDING_ENABLED =
       KEYS.declare("cluster.resharding_enabled", FLAG, true);
 

@@ -106,6 +106,7 @@ public sealed interface CatalogCommand {
    * @param initial the state of the new replicas
    * @param restored true if the collection's running restore is going to fill the key
    * @param listed the peers that the client has named for the key; {@code null} for any
+   * @param ownFactor the replication factor that the client has named, or {@code null}
    */
   record CreateShardKey(
       String collection,
@@ -113,15 +114,16 @@ public sealed interface CatalogCommand {
       List<List<PeerId>> placement,
       ReplicaState initial,
       boolean restored,
-      @Nullable List<PeerId> listed)
+      @Nullable List<PeerId> listed,
+      @Nullable Integer ownFactor)
       implements CatalogCommand {
     public CreateShardKey(
         String collection, ShardKey key, List<List<PeerId>> placement, ReplicaState initial) {
-      this(collection, key, placement, initial, false, null);
+      this(collection, key, placement, initial, false, null, null);
     }
 
     public CreateShardKey byRestore() {
-      return new CreateShardKey(collection, key, placement, initial, true, listed);
+      return new CreateShardKey(collection, key, placement, initial, true, listed, ownFactor);
     }
   }
 

@@ -43,6 +43,7 @@ public record CatalogState(
 
   public static final String QUOTAS_KEY = RESERVED_PREFIX + "quotas";
   public static final String PEER_ATTRIBUTES_PREFIX = RESERVED_PREFIX + "peer/";
+  public static final String DROPPED_PREFIX = RESERVED_PREFIX + "dropped/";
   public static final String DRAIN_PREFIX = RESERVED_PREFIX + "drain/";
   public static final String BACKUP_SCHEDULES_PREFIX = RESERVED_PREFIX + "backups/schedules/";
 

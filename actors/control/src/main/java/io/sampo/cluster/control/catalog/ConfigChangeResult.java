@@ -132,7 +132,10 @@ sealed interface ConfigChangeResult {
         Objects.requireNonNullElse(diff.onDiskPayload(), old.onDiskPayload()),
         diff.payloadMemory() == null ? old.payloadMemory() : diff.payloadMemory(),
         diff.idTracker() == null ? old.idTracker() : diff.idTracker(),
-        old.createdMicros());
+        old.createdMicros(),
+        diff.replicationFactor() == null || old.factorSource() == null
+            ? old.factorSource()
+            : CollectionParams.FactorSource.EXPLICIT);
   }
 
   private static @Nullable QuantizationConfig merge(

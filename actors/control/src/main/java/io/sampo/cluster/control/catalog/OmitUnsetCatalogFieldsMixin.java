@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.RescoringStrategy;
@@ -36,6 +37,14 @@ interface OmitUnsetCatalogFieldsMixin {
   /** The creation time in a collection's parameters. */
   @JsonInclude(Include.NON_NULL)
   @Nullable Long createdMicros();
+
+  /** The source of the replication factor in a collection's parameters. */
+  @JsonInclude(Include.NON_NULL)
+  CollectionParams.@Nullable FactorSource factorSource();
+
+  /** The replication factor that a client has given a shard key. */
+  @JsonInclude(Include.NON_NULL)
+  @Nullable Integer ownFactor();
 
   /** A collection's running resharding. */
   @JsonInclude(Include.NON_NULL)

@@ -143,6 +143,18 @@ final class ReplicaCommandRules {
             entry.uuid(), shard, drop.peer(), drop.peer(), false, TransferMethod.STREAM_RECORDS);
     events.add(TransferRules.started(number, entry, move, false));
     events.add(new TransferAborted(number + 1, entry.name(), number));
+    // Only an operator leaves a shard short of replicas by a drop, unless the peer is draining.
+    long left =
+        entry
+            .holders(shard, _ -> true)
+            .filter(peer -> !peer.equals(drop.peer()) && !state.listeners().contains(peer))
+            .count();
+    if (left < ShardKeyPlacement.minReplicas(state, entry, shard)
+        && !state.listeners().contains(drop.peer())
+        && !state.keys().containsKey(CatalogState.DRAIN_PREFIX + drop.peer())) {
+      var key = CatalogState.DROPPED_PREFIX + entry.uuid() + "/" + shard;
+      events.add(new CatalogEvent.KeySet(number + 2, key, "true"));
+    }
     return new CatalogCommandDecision(events, true, Optional.empty());
   }
 

@@ -6,6 +6,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -14,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * every release preserve. {@link ShardKeyPlacementRules} maintains it.
  *
  * @param peers the peers that the key's replicas are to stay on; empty for any
- * @param replicas the key's replication factor, if it is below the collection's and a listener's
- *     replica could be mistaken for one of them
+ * @param replicas the key's own replication factor, if it is below the collection's or the default
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record ShardKeyPlacement(List<Long> peers, @Nullable Integer replicas) {
@@ -35,6 +35,26 @@ public record ShardKeyPlacement(List<Long> peers, @Nullable Integer replicas) {
   /** Returns the placement of a shard's key. */
   public static ShardKeyPlacement of(CatalogState state, CollectionEntry entry, ShardId shard) {
     return entry.keyOf(shard).map(key -> of(state, entry.uuid(), key)).orElse(ANY);
+  }
+
+  /**
+   * Returns how many replicas a shard needs at least. That is 0 while its key awaits its points, or
+   * if the key's own factor is unknown.
+   */
+  public static int minReplicas(CatalogState state, CollectionEntry entry, ShardId shard) {
+    var params = entry.config().params();
+    if (!entry.isKeyed()) {
+      return params.replicationFactor();
+    }
+    if (params.factorSource() == null || ShardKeyProperties.awaitsPoints(entry, shard)) {
+      return 0;
+    }
+    var placement = of(state, entry, shard);
+    int factor =
+        Math.min(
+            params.replicationFactor(),
+            Objects.requireNonNullElse(placement.replicas, Integer.MAX_VALUE));
+    return placement.peers.isEmpty() ? factor : Math.min(factor, placement.peers.size());
   }
 
   /** Returns the unlisted peers that hold a replica of the key, unless an operator is adding it. */

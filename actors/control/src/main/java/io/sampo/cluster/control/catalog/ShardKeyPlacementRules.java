@@ -3,9 +3,11 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand.CreateShardKey;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartResharding;
 import io.sampo.cluster.control.catalog.CatalogCommand.StartTransfer;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionParams;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -73,15 +75,21 @@ public final class ShardKeyPlacementRules {
 
   private void create(CollectionEntry entry, CreateShardKey create) {
     var listed = create.listed();
-    int replicas = create.placement().getFirst().size();
-    boolean isBelowFactor =
-        !state.listeners().isEmpty() && replicas < entry.config().params().replicationFactor();
+    int factor = entry.config().params().replicationFactor();
+    int placed = create.placement().getFirst().size();
+    var own = create.ownFactor();
+    // A listener's replica must not be mistaken for one that the key's peers could not take.
+    if (!state.listeners().isEmpty()
+        && placed < factor
+        && create.initial() != ReplicaState.PARTIAL) {
+      own = placed;
+    }
     put(
         entry,
         create.key(),
         new ShardKeyPlacement(
             listed == null ? List.of() : listed.stream().map(PeerId::value).toList(),
-            isBelowFactor ? replicas : null));
+            own != null && own < Math.max(factor, CollectionParams.DEFAULT_FACTOR) ? own : null));
   }
 
   private void follow(CollectionEntry entry, TransferEntry transfer) {

@@ -39,7 +39,7 @@ public record ShardKeyProperties(
         key.key(),
         key.shards().size(),
         unfilled,
-        unfilled || replicas != entry.config().params().replicationFactor() ? replicas : null,
+        replicas != (unfilled ? 1 : entry.config().params().replicationFactor()) ? replicas : null,
         List.of());
   }
 

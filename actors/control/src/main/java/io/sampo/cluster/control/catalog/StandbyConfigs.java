@@ -59,7 +59,8 @@ public final class StandbyConfigs {
         source.onDiskPayload(),
         source.payloadMemory(),
         source.idTracker(),
-        source.createdMicros());
+        source.createdMicros(),
+        own.factorSource());
   }
 
   private static CollectionConfig combine(

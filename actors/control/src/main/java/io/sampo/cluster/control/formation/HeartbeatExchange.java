@@ -57,6 +57,7 @@ public final class HeartbeatExchange {
   private volatile Optional<MemberId> coordinator = Optional.empty();
   private volatile HeartbeatTable healthy = HeartbeatTable.EMPTY;
   private List<HeartbeatTable> sent = List.of();
+  private boolean hasStopped;
 
   /** The peers of the cluster, as this one reaches them. */
   public interface Peers {
@@ -91,8 +92,12 @@ public final class HeartbeatExchange {
     return coordinator;
   }
 
-  /** Records a message and returns its sender, or empty if it is malformed. */
+  /** Records a message and returns the sender of its heartbeat, if it has one. */
   public Optional<MemberId> receive(byte[] message, long nowNanos, long clockMillis) {
+    if (message.length == Long.BYTES) {
+      liveness.recordFarewell(new MemberId(ByteBuffer.wrap(message).getLong()));
+      return Optional.empty();
+    }
     var heartbeat =
         HeartbeatBundle.isBundle(message)
             ? HeartbeatBundle.read(message).map(bundle -> unpack(bundle, nowNanos, clockMillis))
@@ -129,6 +134,9 @@ public final class HeartbeatExchange {
   /** Sends one round of heartbeats; {@code host} is the coordinator's host, if known first-hand. */
   public synchronized void beat(
       Heartbeat own, RaftMemberStatus raft, Optional<MemberId> host, long nowNanos) {
+    if (hasStopped) {
+      return;
+    }
     contacts.values().removeIf(last -> nowNanos - last.nanos() > CONTACT_TIMEOUT.toNanos());
     var others = peers.others();
     if (!isRelayed(others.size() + 1)) {
@@ -153,6 +161,16 @@ public final class HeartbeatExchange {
         .filter(member -> !relays.contains(member) && !subscribes(member))
         .filter(member -> isolated || needsDirect(member, raft, nowNanos))
         .forEach(to -> peers.send(to, (isKnown(to) ? own.withoutAddress() : own).toBytes()));
+  }
+
+  /**
+   * Tells the voters that this process takes no more writes, and ends its heartbeats. The message
+   * is its member id alone, which is too short for a heartbeat.
+   */
+  public synchronized void sayFarewell(RaftMemberStatus raft) {
+    hasStopped = true;
+    var message = ByteBuffer.allocate(Long.BYTES).putLong(raft.self().value()).array();
+    peers.others().stream().filter(raft.voters()::contains).forEach(to -> peers.send(to, message));
   }
 
   /** Sends each receiver a bundle with the table's changes from a table that it has. */

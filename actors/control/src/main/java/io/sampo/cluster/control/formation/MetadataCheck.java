@@ -19,7 +19,7 @@ import java.time.Duration;
 /// | `NO_LEADER` | It has had no leader for three failure timeouts. |
 /// | `CURRENT` | Otherwise |
 ///
-/// So a peer without a witness never becomes `BEHIND`, and a partitioned peer goes on serving. See
+/// So a peer without a witness never becomes `BEHIND`, and half of a cluster goes on serving. See
 /// `docs/contributing/protocols.md#health`.
 public final class MetadataCheck {
   /** The limit in failure timeouts. It outlasts an election, in which a peer has no leader. */

@@ -71,6 +71,10 @@ public final class PeerLivenessTracker {
     long nanos;
     Heartbeat heartbeat;
     boolean relayed;
+
+    /** Whether the process that sent the heartbeat has since said farewell. */
+    boolean hasStopped;
+
     long ledNanos;
 
     /** When the member was first heard after any silence. */
@@ -137,6 +141,25 @@ public final class PeerLivenessTracker {
     }
   }
 
+  /** Records that the member has stopped in order, which holds until its next heartbeat. */
+  synchronized void recordFarewell(MemberId member) {
+    var known = recordHeartbeat.get(member.value());
+    if (known != null) {
+      known.hasStopped = true;
+    }
+  }
+
+  /** Returns true if the member has stopped in order, and has not been heard since. */
+  public synchronized boolean hasStopped(MemberId member) {
+    var known = recordHeartbeat.get(member.value());
+    return known != null && known.hasStopped;
+  }
+
+  /** See {@link Heartbeat#isWitness}. */
+  public boolean isWitness(Heartbeat heartbeat) {
+    return heartbeat.isWitness(failureTimeout);
+  }
+
   /** Returns the member's latest heartbeat with its age, if the member is alive. */
   synchronized Optional<Relayed> toRelay(MemberId member, long nowNanos) {
     return heartbeat(member, nowNanos)
@@ -162,6 +185,7 @@ public final class PeerLivenessTracker {
     known.nanos = nowNanos;
     known.heartbeat = heartbeat;
     known.relayed = relayed;
+    known.hasStopped = false;
     known.ledNanos = heartbeat.led() ? nowNanos : known.ledNanos;
     known.clock.read(heartbeat.clockMillis() - clockMillis, nowNanos);
     heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));

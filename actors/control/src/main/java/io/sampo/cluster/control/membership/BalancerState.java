@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +34,19 @@ import org.jspecify.annotations.Nullable;
  * @param draining the peers being drained
  * @param orders pending target replica counts per shard, keyed by the collection or peer that
  *     caused them
+ * @param dropped the shards of which an operator has dropped a replica that they need
  */
 public record BalancerState(
     Optional<BalanceMode> auto,
     Map<PeerId, PeerAttributes> traits,
     Set<PeerId> draining,
-    SortedMap<String, Map<ReplicaId, Integer>> orders) {
+    SortedMap<String, Map<ReplicaId, Integer>> orders,
+    Set<ReplicaId> dropped) {
 
   private static final String AUTO = "sampo/balance";
   private static final String PEER_ATTRIBUTES_PREFIX = CatalogState.PEER_ATTRIBUTES_PREFIX;
   private static final String DRAINING = CatalogState.DRAIN_PREFIX;
+  private static final String DROPPED = CatalogState.DROPPED_PREFIX;
   private static final String REPLICA_TARGETS_PREFIX = "sampo/replicas/";
 
   /** A peer's published placement attributes. A listener receives writes but serves no reads. */
@@ -56,6 +60,7 @@ public record BalancerState(
         || key.startsWith(PEER_ATTRIBUTES_PREFIX)
         || key.startsWith(ShardKeyPlacement.PREFIX)
         || key.startsWith(DRAINING)
+        || key.startsWith(DROPPED)
         || key.startsWith(REPLICA_TARGETS_PREFIX);
   }
 
@@ -80,7 +85,11 @@ public record BalancerState(
         Optional.ofNullable(keys.get(AUTO)).flatMap(text -> BalanceMode.of(read(text).asText())),
         Map.copyOf(traits),
         Set.copyOf(draining),
-        replicaTargets);
+        replicaTargets,
+        below(keys, DROPPED).keySet().stream()
+            .map(name -> name.split("/", 2))
+            .flatMap(parts -> replica(parts[0], parts[parts.length - 1]).stream())
+            .collect(Collectors.toUnmodifiableSet()));
   }
 
   private static Map<String, JsonNode> below(SortedMap<String, String> keys, String prefix) {
@@ -111,20 +120,22 @@ public record BalancerState(
     var replicas = new HashMap<ReplicaId, Integer>();
     for (var collection : value.properties()) {
       for (var shard : collection.getValue().properties()) {
-        try {
-          var id =
-              new ReplicaId(
-                  UUID.fromString(collection.getKey()),
-                  new ShardId(Integer.parseInt(shard.getKey())));
-          if (shard.getValue().asInt() > 0) {
-            replicas.put(id, shard.getValue().asInt());
-          }
-        } catch (IllegalArgumentException _) {
-          // ignore a malformed shard id
+        if (shard.getValue().asInt() > 0) {
+          replica(collection.getKey(), shard.getKey())
+              .ifPresent(id -> replicas.put(id, shard.getValue().asInt()));
         }
       }
     }
     return replicas;
+  }
+
+  private static Optional<ReplicaId> replica(String collection, String shard) {
+    try {
+      return Optional.of(
+          new ReplicaId(UUID.fromString(collection), new ShardId(Integer.parseInt(shard))));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -189,6 +200,11 @@ public record BalancerState(
     return new SetKey(DRAINING + peer, drains ? "true" : null);
   }
 
+  /** Returns the command that lets the balancer add missing replicas of a shard again. */
+  public static SetKey forgetDrop(ReplicaId shard) {
+    return new SetKey(DROPPED + shard.collection() + "/" + shard.shard(), null);
+  }
+
   /** Returns the command that removes a drained peer, unless its drain has been cancelled. */
   public static RemovePeer removal(PeerId peer) {
     return new RemovePeer(peer, false, DRAINING + peer);
@@ -197,7 +213,9 @@ public record BalancerState(
   /** Returns a state in which these peers count as draining too. */
   public BalancerState withDraining(Set<PeerId> peers) {
     var all = new HashSet<>(draining);
-    return all.addAll(peers) ? new BalancerState(auto, traits, Set.copyOf(all), orders) : this;
+    return all.addAll(peers)
+        ? new BalancerState(auto, traits, Set.copyOf(all), orders, dropped)
+        : this;
   }
 
   /**

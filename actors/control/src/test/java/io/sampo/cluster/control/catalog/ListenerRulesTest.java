@@ -123,7 +123,9 @@ class ListenerRulesTest {
   }
 
   private void createKey(ShardKey key, ReplicaState initial, @Nullable List<PeerId> listed) {
-    execute(new CatalogCommand.CreateShardKey("c", key, List.of(peers(1)), initial, false, listed));
+    execute(
+        new CatalogCommand.CreateShardKey(
+            "c", key, List.of(peers(1)), initial, false, listed, null));
   }
 
   private Map<Long, ReplicaState> replicas(int shard) {

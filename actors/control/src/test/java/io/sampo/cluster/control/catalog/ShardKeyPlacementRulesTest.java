@@ -25,7 +25,7 @@ class ShardKeyPlacementRulesTest {
     execute(ShardKeyFixtures.collection("c", ShardingMethod.CUSTOM));
     execute(
         new CatalogCommand.CreateShardKey(
-            "c", A, List.of(peers(1), peers(1)), ACTIVE, false, peers(2, 1, 2)));
+            "c", A, List.of(peers(1), peers(1)), ACTIVE, false, peers(2, 1, 2), null));
   }
 
   @Test

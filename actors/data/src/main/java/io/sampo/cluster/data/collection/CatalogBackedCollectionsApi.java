@@ -231,11 +231,15 @@ public final class CatalogBackedCollectionsApi implements CollectionsApi {
     if (CollectionForker.isFork(settings)) {
       return new CollectionForker(dependencies).fork(collection, settings, timeout);
     }
+    var peers = dependencies.peers();
+    var hosts =
+        ReplicaPlacement.withoutListeners(
+            peers.staying(), dependencies.catalog().state().listeners());
     return create(
         collection,
         dependencies
             .defaults()
-            .apply(settings, dependencies.peers().known().size(), dependencies.clock().instant()),
+            .apply(settings, peers.known().size(), hosts.size(), dependencies.clock().instant()),
         timeout);
   }
 

@@ -4,6 +4,7 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.CollectionParams.FactorSource;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.InvalidSettingException;
 import io.sampo.storage.schema.Memory;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shardNumber {@code null} means {@code shardsPerPeer} per peer, or one per shard key
  * @param shardsPerPeer shards per peer if no shard number is set
+ * @param replicationFactor {@code null} means two, or one while there is only one peer
  * @param vectorsOnDisk default {@code on_disk} of dense vectors, or {@code null} for none
  * @param vectorsMemory default {@code memory} of dense vectors that set neither option, or {@code
  *     null} for none
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public record CollectionDefaults(
     @Nullable Integer shardNumber,
     int shardsPerPeer,
-    int replicationFactor,
+    @Nullable Integer replicationFactor,
     int writeConsistencyFactor,
     boolean onDiskPayload,
     @Nullable Memory payloadMemory,
@@ -50,7 +52,7 @@ public record CollectionDefaults(
       new CollectionDefaults(
           null,
           1,
-          1,
+          null,
           1,
           true,
           null,
@@ -68,7 +70,13 @@ public record CollectionDefaults(
     wal = wal.over(WalConfig.DEFAULTS);
   }
 
-  CollectionConfig apply(NewCollection given, int peers, Instant created) {
+  /**
+   * Completes a client's settings.
+   *
+   * @param hosts how many of the peers can hold a replica that serves
+   */
+  CollectionConfig apply(NewCollection given, int peers, int hosts, Instant created) {
+    var factor = given.replicationFactor() == null ? replicationFactor : given.replicationFactor();
     int shards =
         Objects.requireNonNullElse(
             shardNumber,
@@ -80,14 +88,16 @@ public record CollectionDefaults(
                 given.sparseVectors(),
                 Objects.requireNonNullElse(given.shardNumber(), shards),
                 given.shardingMethod(),
-                Objects.requireNonNullElse(given.replicationFactor(), replicationFactor),
+                Objects.requireNonNullElse(
+                    factor, Math.clamp(hosts, 1, CollectionParams.DEFAULT_FACTOR)),
                 Objects.requireNonNullElse(given.writeConsistencyFactor(), writeConsistencyFactor),
                 null,
                 null,
                 Objects.requireNonNullElse(given.onDiskPayload(), onDiskPayload),
                 memory(given.payloadMemory(), given.onDiskPayload(), payloadMemory),
                 given.idTracker(),
-                ChronoUnit.MICROS.between(Instant.EPOCH, created)),
+                ChronoUnit.MICROS.between(Instant.EPOCH, created),
+                factor == null ? FactorSource.DEFAULT : FactorSource.EXPLICIT),
             hnsw(given.hnsw()),
             given.optimizers().over(optimizers),
             given.wal().over(wal),

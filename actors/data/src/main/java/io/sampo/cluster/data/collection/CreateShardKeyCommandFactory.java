@@ -81,7 +81,8 @@ final class CreateShardKeyCommandFactory {
         Objects.requireNonNullElse(
             initial, known.size() == 1 ? ReplicaState.ACTIVE : ReplicaState.INITIALIZING),
         false,
-        placement);
+        placement,
+        wanted.replicationFactor());
   }
 
   private static void reject(Rejection rejection) {

@@ -111,6 +111,11 @@ public final class ShardRouter {
   private static final Rejection REMOVED =
       new Rejection.Unavailable("this peer was removed from its cluster");
 
+  private static final Rejection CUT_OFF =
+      new Rejection.Unavailable(
+          "this peer is cut off from the majority of its cluster, so its points may be stale."
+              + " Ask another peer, or pass allow_partial=true");
+
   private final ReplicaId id;
   private final Dependencies dependencies;
   private final ReplicaSelector selector;
@@ -258,6 +263,12 @@ public final class ShardRouter {
     requireInService();
     if (options.local() != null) {
       return localView();
+    }
+    var peers = dependencies.peers();
+    if (options.missing() == null
+        && peers.health(dependencies.sets().self()).contact() != PeerHealth.Contact.HEARD
+        && !peers.reach().actsAlone()) {
+      throw new RejectedException(CUT_OFF);
     }
     if (options.byId() && dependencies.sets().of(id).settings().isLinearizable()) {
       return new LinearizableReader(id, this, dependencies);

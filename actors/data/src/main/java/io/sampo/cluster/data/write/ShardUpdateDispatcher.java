@@ -71,6 +71,11 @@ public final class ShardUpdateDispatcher {
     long untilNanos = deadlineNanos(options.write());
     var parts = split(rings, request, List.of());
     parts.forEach(part -> target.router(part.shard()).checkMinInSync());
+    var purpose =
+        UpdateSelections.isCompareAndSet(request)
+                || (request.hasCondition() && options.context().headers().requiresChange())
+            ? Purpose.COMPARE_AND_SET
+            : Purpose.UPDATE;
     var key = options.idempotencyKey();
     if (key != null) {
       return send(
@@ -80,11 +85,13 @@ public final class ShardUpdateDispatcher {
               RequestIds.of(
                   key, options.originals().isEmpty() ? request : options.originals().getFirst()),
               options.write(),
-              untilNanos));
+              untilNanos,
+              purpose));
     }
     var id = ids.begin();
     return CompletableFuture.completedFuture(id)
-        .thenCompose(_ -> send(target, parts, new RetryContext(id, options.write(), untilNanos)))
+        .thenCompose(
+            _ -> send(target, parts, new RetryContext(id, options.write(), untilNanos, purpose)))
         .whenComplete((_, _) -> ids.finish(id));
   }
 
@@ -110,7 +117,7 @@ public final class ShardUpdateDispatcher {
     return send(
         target,
         List.copyOf(parts.values()),
-        new RetryContext(id, logged, deadlineNanos(logged), true, false));
+        new RetryContext(id, logged, deadlineNanos(logged), Purpose.CLAIM));
   }
 
   private long deadlineNanos(WriteOptions options) {
@@ -119,15 +126,18 @@ public final class ShardUpdateDispatcher {
         + (limit.compareTo(MAX_RETRY_TIME) < 0 ? limit : MAX_RETRY_TIME).toNanos();
   }
 
-  /**
-   * The identity, the write options and the retry deadline of one update.
-   *
-   * @param isClaim whether the parts only select the shards, which store nothing but a receipt
-   */
+  enum Purpose {
+    UPDATE,
+    COMPARE_AND_SET,
+    /** The parts only select the shards, which store nothing but a receipt. */
+    CLAIM
+  }
+
+  /** The identity, the write options and the retry deadline of one update. */
   record RetryContext(
-      RequestId id, WriteOptions options, long untilNanos, boolean isClaim, boolean retried) {
-    RetryContext(RequestId id, WriteOptions options, long untilNanos) {
-      this(id, options, untilNanos, false, false);
+      RequestId id, WriteOptions options, long untilNanos, Purpose purpose, boolean retried) {
+    RetryContext(RequestId id, WriteOptions options, long untilNanos, Purpose purpose) {
+      this(id, options, untilNanos, purpose, false);
     }
 
     /**
@@ -139,7 +149,7 @@ public final class ShardUpdateDispatcher {
       if (options.timeout() == null) {
         leftNanos = Math.min(leftNanos, FENCE_TIMEOUT.toNanos());
       }
-      return new RetryContext(id, options, nowNanos + leftNanos, isClaim, true);
+      return new RetryContext(id, options, nowNanos + leftNanos, purpose, true);
     }
   }
 
@@ -181,8 +191,11 @@ public final class ShardUpdateDispatcher {
     var router = target.router(part.shard());
     var write =
         ShardWriteRequest.Points.of(
-                retry.isClaim() ? NO_OP : part.request(), target.entry().ring(), id)
-            .withTarget(part.target());
+                retry.purpose() == Purpose.CLAIM ? NO_OP : part.request(),
+                target.entry().ring(),
+                id)
+            .withTarget(part.target())
+            .withCompareAndSet(retry.purpose() == Purpose.COMPARE_AND_SET);
     var step =
         retry.options().profile().begin("shard").set(ProfileDetail.SHARD, part.shard().value());
     var options = retry.options().within(step);

@@ -86,8 +86,16 @@ public final class SimulatedCustodian {
       return;
     }
     var fit = probe.replicas().isSuperseded(id) ? Fit.SUPERSEDED : Fit.USABLE;
-    handOver
-        .run(spare.contains(id))
+    var asked =
+        fit == Fit.SUPERSEDED
+            ? probe
+                .held(id, 0)
+                .thenApply(held ->
+                    held.isEmpty()
+                        ? HandOver.Result.UNKNOWN
+                        : new HandOver.Result(CopyFacts.Answer.HELD, false))
+            : handOver.run(spare.contains(id));
+    asked
         .exceptionally(_ -> HandOver.Result.UNKNOWN)
         .thenAccept(result -> {
           if (handOver.equals(dropped.get(id)) && !decide(id, fit, result)) {

@@ -26,6 +26,7 @@ import io.sampo.shard.model.ReplicaSet;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.CollectionParams;
 import io.sampo.transfer.model.TransferMethod;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +48,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +70,7 @@ public final class Balancer {
   private final PeerUptimeTracker uptime;
   private final OutageTracker outages;
   private final ShardLoadMonitor loads;
+  private final ReplicaShortage shortage = new ReplicaShortage();
   private final BalanceAgenda agenda = new BalanceAgenda();
 
   /**
@@ -150,10 +153,20 @@ public final class Balancer {
       var entry = change.entry();
       if (change.after() == null) {
         changed.remove(entry.uuid());
-      } else if (change.before() != null && change.affects(Balancer::factor)) {
+      } else if (change.before() != null
+          && change.affects(Balancer::factor)
+          && !followsPeers(change)) {
         changed.put(entry.uuid(), factor(entry));
       }
     }
+  }
+
+  /** A default factor that rises leaves the shard keys with a factor of their own as they are. */
+  private static boolean followsPeers(CollectionChange change) {
+    var before = change.before();
+    return before != null
+        && before.config().params().awaitsSecondPeer()
+        && factor(change.entry()) == CollectionParams.DEFAULT_FACTOR;
   }
 
   /** The targets of an earlier change may still be stored, and do not count. */
@@ -189,6 +202,7 @@ public final class Balancer {
     if (replaces()) {
       lost.addAll(uptime.lost(dependencies.config().get(ClusterKeys.RECOVERY_GRACE)));
     }
+    shortage.follow(state.catalog(), stored);
     return new BalancerClusterSnapshot(
         state.catalog(),
         stored.withDraining(
@@ -199,7 +213,20 @@ public final class Balancer {
         uptime.steady(),
         lost,
         outages.overdueReplicas(),
+        shortage.exists(countHosts(uptime.steady())),
         loads.stats());
+  }
+
+  /** Returns how many of these peers can take a replica that serves. */
+  private int countHosts(Set<PeerId> peers) {
+    return (int)
+        peers.stream()
+            .filter(peer -> !stored.traits(peer).listener() && !stored.draining().contains(peer))
+            .count();
+  }
+
+  private synchronized List<CatalogCommand> shortageCommands(BalancerClusterSnapshot now) {
+    return shortage.commands(stored, countHosts(now.steady()));
   }
 
   private void probe(PeerId peer) {
@@ -249,8 +276,11 @@ public final class Balancer {
   public CompletionStage<Void> act() {
     var now = survey();
     var stores =
-        outages.store(now.catalog()).stream()
-            .map(store -> propose(store, "store the length of an outage"))
+        Stream.concat(
+                outages.store(now.catalog()).stream()
+                    .map(store -> propose(store, "store the length of an outage")),
+                shortageCommands(now).stream()
+                    .map(command -> propose(command, "update replica targets")))
             .toList();
     return Futures.all(stores).thenCombine(measureAndAct(now), (_, _) -> null);
   }

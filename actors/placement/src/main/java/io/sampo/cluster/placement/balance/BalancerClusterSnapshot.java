@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param steady the peers that have been reachable long enough to receive replicas
  * @param lost the peers that have been out of service or full for the grace period
  * @param overdue by peer, the further replicas that have failed to recover for that long
+ * @param lacksReplicas true if a shard needs another replica, and a peer could take it
  * @param weights shard sizes and load; missing shards count as small and idle
  */
 record BalancerClusterSnapshot(
@@ -47,6 +48,7 @@ record BalancerClusterSnapshot(
     Set<PeerId> steady,
     Set<PeerId> lost,
     Map<PeerId, Set<ReplicaId>> overdue,
+    boolean lacksReplicas,
     ShardLoadStats weights) {
 
   /**
@@ -70,11 +72,12 @@ record BalancerClusterSnapshot(
 
   /**
    * Returns false if a plan without spreading is empty, which needs no look at the shards. A
-   * shard's target is its current number of replicas, unless another one is stored or it relies on
-   * a listener.
+   * shard's target is its current number of replicas, unless it lacks some, another target is
+   * stored or it relies on a listener.
    */
   boolean mayNeedRepair() {
-    return !balancerState.orders().isEmpty()
+    return lacksReplicas
+        || !balancerState.orders().isEmpty()
         || !balancerState.draining().isEmpty()
         || !overdue.isEmpty()
         || lost.stream().anyMatch(this::hasReplicas)
@@ -93,6 +96,7 @@ record BalancerClusterSnapshot(
             other.steady,
             other.lost,
             other.overdue,
+            other.lacksReplicas,
             other.weights));
   }
 
@@ -146,7 +150,11 @@ record BalancerClusterSnapshot(
     var ordered = balancerState.replicaTarget(id);
     // A shard key may have its own replication factor.
     boolean byFactor = strict && !entry.isKeyed();
-    int otherwise = byFactor ? entry.config().params().replicationFactor() : toKeep(entry, shard);
+    int otherwise =
+        byFactor
+            ? entry.config().params().replicationFactor()
+            : Math.max(
+                toKeep(entry, shard), ReplicaShortage.floor(catalog, balancerState, entry, shard));
     var listed = Set.copyOf(ShardKeyPlacement.of(catalog, entry, shard).peerIds());
     // A listener that serves as the only copy stops doing so once a normal peer has the shard. That
     // is no reason to leave a placement that lists only listeners.

@@ -38,8 +38,15 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.ShardId;
+import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionDiff;
+import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.HnswConfig;
+import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.VectorsConfig;
+import io.sampo.storage.schema.WalConfig;
 import io.sampo.transfer.model.TransferMethod;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -274,7 +281,8 @@ class BalancerTest {
             Collections.nCopies(6, listed.subList(0, 2)),
             ReplicaState.ACTIVE,
             false,
-            listed));
+            listed,
+            null));
     var balancer = balancer(BalanceMode.ON);
     look(balancer, 60);
     assertThat(hosts()).as("balanced").containsExactlyInAnyOrder(1L, 2L, 3L);
@@ -300,11 +308,102 @@ class BalancerTest {
     execute(new CatalogCommand.CreateCollection("c", LIFE, config, Map.of(), ReplicaState.ACTIVE));
     execute(
         new CatalogCommand.CreateShardKey(
-            "c", ShardKeyFixtures.A, List.of(listener), ReplicaState.ACTIVE, false, listener));
+            "c",
+            ShardKeyFixtures.A,
+            List.of(listener),
+            ReplicaState.ACTIVE,
+            false,
+            listener,
+            null));
 
     look(balancer(BalanceMode.ON), 30);
 
     assertThat(replicas()).containsExactly(Set.of(2L));
+  }
+
+  /** Creates a collection as a single peer does if nobody names a factor. */
+  private void unsetFactor(@Nullable ShardingMethod method, Map<ShardId, List<PeerId>> placement) {
+    var params =
+        new CollectionParams(
+            VectorsConfig.NONE,
+            Map.of(),
+            1,
+            method,
+            1,
+            1,
+            null,
+            null,
+            true,
+            null,
+            null,
+            null,
+            CollectionParams.FactorSource.DEFAULT);
+    var config =
+        new CollectionConfig(
+            params,
+            HnswConfig.DEFAULTS,
+            OptimizersConfig.DEFAULTS,
+            WalConfig.DEFAULTS,
+            null,
+            null,
+            null,
+            null);
+    execute(new CatalogCommand.CreateCollection("c", LIFE, config, placement, ReplicaState.ACTIVE));
+  }
+
+  private int factor() {
+    return metadata.catalog().state().require("c").config().params().replicationFactor();
+  }
+
+  @Test
+  void anUnsetFactorFollowsTheClusterAndAnExplicitOneStays() {
+    unsetFactor(null, Map.of(new ShardId(0), List.of(new PeerId(1))));
+    here.retainAll(Set.of(new PeerId(1)));
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 30);
+    assertThat(factor()).isEqualTo(1);
+
+    here.addAll(members());
+    look(balancer, 30);
+    assertThat(factor()).isEqualTo(2);
+    assertThat(replicas()).singleElement().satisfies(peers -> assertThat(peers).hasSize(2));
+
+    factor(1);
+    look(balancer, 30);
+    assertThat(factor()).isEqualTo(1);
+    assertThat(replicas()).singleElement().satisfies(peers -> assertThat(peers).hasSize(1));
+  }
+
+  @Test
+  void aShardKeyFollowsAnUnsetFactorUnlessItHasItsOwnOrAwaitsItsPoints() {
+    unsetFactor(ShardingMethod.CUSTOM, Map.of());
+    var first = List.of(List.of(new PeerId(1)));
+    execute(
+        new CatalogCommand.CreateShardKey("c", new ShardKey.Num(1), first, ReplicaState.ACTIVE));
+    execute(
+        new CatalogCommand.CreateShardKey(
+            "c", new ShardKey.Num(2), first, ReplicaState.ACTIVE, false, null, 1));
+    execute(
+        new CatalogCommand.CreateShardKey("c", new ShardKey.Num(3), first, ReplicaState.PARTIAL));
+
+    look(balancer(BalanceMode.PLAN), 30);
+
+    assertThat(replicas()).map(Set::size).containsExactly(2, 1, 1);
+  }
+
+  @Test
+  void aReplicaThatAnOperatorHasDroppedIsNotAddedAgain() {
+    collection(2);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 10);
+
+    execute(new CatalogCommand.DropReplica(LIFE, new ShardId(0), SECOND));
+    look(balancer, 30);
+    assertThat(replicas()).map(Set::size).containsExactly(1, 2);
+
+    look(balancer(BalanceMode.ON), 30);
+    assertThat(replicas()).map(Set::size).containsExactly(2, 2);
+    assertThat(BalancerState.of(metadata.catalog().state().keys()).dropped()).isEmpty();
   }
 
   private Set<Long> hosts() {
@@ -963,6 +1062,7 @@ class BalancerTest {
         members(),
         Set.of(),
         Map.of(),
+        false,
         ShardLoadStats.UNKNOWN);
   }
 

@@ -328,6 +328,25 @@ final class ClusterHealthRules {
                 : "Replicas recover when their peers are up and have room. See 'sampo status --replicas'"));
   }
 
+  /** Recommends a second replica if the cluster has a peer for it. That is no fault. */
+  static Optional<Problem> singleCopies(
+      String name, CollectionReplicaPlacement layout, Replication wanted) {
+    long single =
+        shards(layout).filter(shard -> shard.size() == 1 && !isBeingCreated(shard, layout)).count();
+    if (single == 0 || wanted.hosts().size() < 2) {
+      return Optional.empty();
+    }
+    var path = "/collections/" + RestClient.segment(name);
+    return Optional.of(
+        new Problem(
+            Health.HEALTHY,
+            "Collection '%s' has only one copy of %s of %s shards, so a lost disk loses points"
+                .formatted(name, single, layout.shardCount()),
+            wanted.factor() == 1
+                ? "Send PATCH %s with {\"params\": {\"replication_factor\": 2}}".formatted(path)
+                : "Send POST %s/cluster with replicate_shard for each".formatted(path)));
+  }
+
   private static boolean hasDeadReplica(List<Replica> shard) {
     return shard.stream().anyMatch(replica -> replica.state().equals("Dead"));
   }

@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -227,7 +228,9 @@ public final class ClusterInspector {
       var wanted =
           new ClusterHealthRules.Replication(
               info.at("/config/params/replication_factor").asInt(), hosts, isPlanned(name));
-      ClusterHealthRules.missingReplicas(name, layout, reachable, wanted).ifPresent(found::add);
+      ClusterHealthRules.missingReplicas(name, layout, reachable, wanted)
+          .or(() -> ClusterHealthRules.singleCopies(name, layout, wanted))
+          .ifPresent(found::add);
       ClusterHealthRules.unwritableShards(
               name,
               layout,
@@ -263,7 +266,12 @@ public final class ClusterInspector {
   private JsonNode info(String name, List<Problem> found)
       throws AdminException, InterruptedException {
     try {
-      var info = client.get("/collections/" + RestClient.segment(name));
+      var path = "/collections/" + RestClient.segment(name);
+      var info = client.get(path);
+      if (cluster.enabled() && cluster.leader() == 0) {
+        // A peer that is cut off still describes a collection, but serves none of its points.
+        client.post(path + "/points/count", Map.of("exact", false));
+      }
       var error = info.at("/optimizer_status/error");
       if (error.isTextual()) {
         found.add(serverError(Health.DEGRADED, name, error.asText()));

@@ -94,7 +94,8 @@ public final class WriteCodec {
       case RequestEnvelope request
           when request.ask() instanceof ReplicationRequest.Write ask
               && ask.write()
-                  instanceof ShardWriteRequest.Points(UpdateRequest.Upsert upsert, var ring, _, _)
+                  instanceof
+                  ShardWriteRequest.Points(UpdateRequest.Upsert upsert, var ring, _, _, _)
               && upsert.mode() == UpdateRequest.UpdateMode.UPSERT
               && upsert.filter() == null ->
           request(request, ask, new UpdateOperation.Upsert(upsert.points()), ring);
@@ -254,7 +255,8 @@ public final class WriteCodec {
           new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, null),
           ring,
           id,
-          target);
+          target,
+          false);
     }
     if (operation instanceof UpdateOperation.MergePoints(var points) && ring != null) {
       return new ShardWriteRequest.Moved(ring, points);

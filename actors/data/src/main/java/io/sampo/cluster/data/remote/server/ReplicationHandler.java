@@ -71,7 +71,7 @@ record ReplicationHandler(
           r.respond(
               replicas
                   .opened(id)
-                  .thenCompose(_ -> replication.catchUp().from(new PeerId(r.source()), id))
+                  .thenCompose(_ -> replication.reverter().catchUp(new PeerId(r.source()), id))
                   .thenApply(ReplicationHandler::pullResult));
       case ReplicationRequest.PointCopy r ->
           r.respond(
@@ -118,6 +118,7 @@ record ReplicationHandler(
     return switch (result) {
       case WalCatchUp.Result.CaughtUp _ -> StepResult.DONE;
       case WalCatchUp.Result.WalTruncated _ -> StepResult.WAL_TRUNCATED;
+      case WalCatchUp.Result.Orphans _ -> throw new IllegalStateException("orphans are left");
       case WalCatchUp.Result.LogFailed(var rejection) -> throw new RejectedException(rejection);
     };
   }

@@ -20,13 +20,18 @@ public sealed interface ShardWriteRequest {
    *     io.sampo.cluster.control.catalog.CollectionEntry#ring}; {@code null} means 0
    * @param id the identity that all attempts share; {@code null} if it has none
    * @param target the shard key that the client named, if this shard belongs to its fallback
+   * @param compareAndSet whether the update's condition must have only one winner
    */
   record Points(
-      UpdateRequest part, @Nullable Long ring, @Nullable WriteId id, @Nullable ShardKey target)
+      UpdateRequest part,
+      @Nullable Long ring,
+      @Nullable WriteId id,
+      @Nullable ShardKey target,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean compareAndSet)
       implements ShardWriteRequest {
 
     public Points(UpdateRequest part, @Nullable Long ring, @Nullable WriteId id) {
-      this(part, ring, id, null);
+      this(part, ring, id, null, false);
     }
 
     public static Points of(UpdateRequest part, long ring, @Nullable WriteId id) {
@@ -34,7 +39,11 @@ public sealed interface ShardWriteRequest {
     }
 
     public Points withTarget(@Nullable ShardKey key) {
-      return new Points(part, ring, id, key);
+      return new Points(part, ring, id, key, compareAndSet);
+    }
+
+    public Points withCompareAndSet(boolean isOne) {
+      return new Points(part, ring, id, target, isOne);
     }
   }
 

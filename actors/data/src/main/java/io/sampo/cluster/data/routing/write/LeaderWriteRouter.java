@@ -178,11 +178,23 @@ public final class LeaderWriteRouter {
   public CompletionStage<UpdateResult> run() {
     return attempt()
         .exceptionallyCompose(failure ->
-            // That error promises that the write has no effect.
-            mayHaveRun && isTooFewInSync(Futures.cause(failure))
-                ? reject(
-                    ReplicaRoutingAndConsistencyRules.tooFewLogged(id, dependencies.sets().of(id)))
+            mayHaveRun && Futures.cause(failure) instanceof RejectedException rejected
+                ? CompletableFuture.failedFuture(asUncertain(rejected))
                 : CompletableFuture.failedFuture(failure));
+  }
+
+  /** Adds to the error of an outage that an attempt may have run. The first peer does that. */
+  private RejectedException asUncertain(RejectedException error) {
+    if (isTooFewInSync(error)) {
+      return new RejectedException(
+          ReplicaRoutingAndConsistencyRules.tooFewLogged(id, dependencies.sets().of(id)));
+    }
+    var rejection = error.rejection();
+    return handover.isEmpty()
+            && (rejection instanceof Rejection.Unavailable
+                || rejection instanceof Rejection.ShardUnavailable)
+        ? new RejectedException(rejection.about("the update's result is unknown"))
+        : error;
   }
 
   /** Like {@link #run}, for a write of which an earlier attempt may have run. */
@@ -219,6 +231,10 @@ public final class LeaderWriteRouter {
   /** Lists the candidates by the current catalog and health, and tries the first. */
   private CompletionStage<UpdateResult> startRound() {
     var set = dependencies.sets().of(id);
+    var refusal = dependencies.lead().refusal(id, localWrite.order(set));
+    if (refusal.isPresent()) {
+      return retryLater(refusal.get());
+    }
     var order =
         ReplicaRoutingAndConsistencyRules.leaders(
             set, ordering(set), peer -> dependencies.peers().fitness(PeerUse.LEAD, peer));

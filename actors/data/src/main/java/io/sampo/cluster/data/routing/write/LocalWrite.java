@@ -29,9 +29,12 @@ record LocalWrite(
     if (set.settings().isLinearizable() || options.ordering() == Ordering.STRONG) {
       return LeaderWrite.Order.EXCLUSIVE;
     }
+    if (write instanceof ShardWriteRequest.Points points && points.compareAndSet()) {
+      return LeaderWrite.Order.COMPARE_AND_SET;
+    }
     // Repetitions of a key may arrive at the same time through different peers.
     boolean needsOneLeader =
-        write instanceof ShardWriteRequest.Points(var part, _, var writeId, _)
+        write instanceof ShardWriteRequest.Points(var part, _, var writeId, _, _)
             && (ReplicaWriteRequestFactory.readsPoints(part)
                 || LocalPointWrite.editsExpiringPoints(part, set)
                 || (writeId != null && writeId.request().hasKey()));

@@ -53,7 +53,7 @@ public final class ReshardingWriteFence {
               && (term == 0
                   ? StandbyRules.role(state, shard.collection()).isEmpty()
                   : term == StandbyRules.writerTerm(state, shard.collection()));
-      case ShardWriteRequest.Points(var part, var ring, _, _) ->
+      case ShardWriteRequest.Points(var part, var ring, _, _, _) ->
           divided == null
               ? ring == null
               : Objects.requireNonNullElse(ring, 0L) == divided.ring()

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Inspects and narrows the points that an update selects. */
 public final class UpdateSelections {
@@ -55,6 +56,30 @@ public final class UpdateSelections {
     return selector != null
         && selector.keys().stream().distinct().count() > 1
         && !editedIds(request).isEmpty();
+  }
+
+  /** Returns true if the update changes points that it names only if they meet a condition. */
+  public static boolean isCompareAndSet(UpdateRequest request) {
+    var filter = request.filter();
+    if (filter == null || !hasFilter(request)) {
+      return request.hasCondition();
+    }
+    return namesPoints(filter) && !leaves(filter).allMatch(Condition.HasId.class::isInstance);
+  }
+
+  /** Ids that a filter only excludes do not name the points of an update. */
+  private static boolean namesPoints(Filter filter) {
+    return new Filter(filter.should(), filter.must(), null, filter.minShould())
+        .conditions()
+        .anyMatch(condition ->
+            condition instanceof Condition.HasId
+                || (condition instanceof Condition.Sub(var inner) && namesPoints(inner)));
+  }
+
+  private static Stream<Condition> leaves(Filter filter) {
+    return filter
+        .conditions()
+        .flatMap(one -> one instanceof Condition.Sub(var inner) ? leaves(inner) : Stream.of(one));
   }
 
   static boolean hasFilter(UpdateRequest request) {

@@ -178,8 +178,8 @@ class ShardCodecTest {
     var id = new WriteId(new RequestId(1, 2, 0, 3L), List.of(), 0);
     for (var write :
         List.of(
-            new ShardWriteRequest.Points(upsert, null, null, new ShardKey.Name("größe")),
-            new ShardWriteRequest.Points(upsert, 4L, id, new ShardKey.Num(-1)))) {
+            new ShardWriteRequest.Points(upsert, null, null).withTarget(new ShardKey.Name("größe")),
+            new ShardWriteRequest.Points(upsert, 4L, id).withTarget(new ShardKey.Num(-1)))) {
       var ask = new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, null);
       var request = new RequestEnvelope(new UUID(1, 2), 3, "Update", 4_000, ask);
 

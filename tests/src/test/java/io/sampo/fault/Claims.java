@@ -1,0 +1,150 @@
+package io.sampo.fault;
+
+import io.sampo.fault.ConsistencyViolation.Kind;
+import io.sampo.peers.LocalCluster;
+import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/**
+ * Clients on all peers that compete for jobs by compare-and-set, in a collection without settings.
+ * Each claim also sets a key of its own, so that a loser's effect shows whatever its timestamp.
+ */
+final class Claims implements AutoCloseable {
+  private static final int JOBS = 3_000;
+  private static final int CLIENTS_PER_PEER = 2;
+
+  /** A new job is offered this often, and the clients choose among the last {@link #OPEN} ones. */
+  private static final Duration PERIOD = Duration.ofMillis(100);
+
+  private static final int OPEN = 40;
+  private static final Duration LIMIT = Duration.ofSeconds(8);
+
+  private final LocalCluster cluster;
+  private final ReplicatedCollection jobs;
+  private final Random random;
+  private final Queue<Claim> claims = new ConcurrentLinkedQueue<>();
+  private final List<Thread> clients = new ArrayList<>();
+  private final CountDownLatch over = new CountDownLatch(1);
+
+  /** A claim and its HTTP status, which is 0 without a response. */
+  private record Claim(long job, long number, int status, Peer peer) {
+    Map<String, Long> payload() {
+      return Map.of("n", number, "by" + number, number);
+    }
+  }
+
+  Claims(LocalCluster cluster, long seed) {
+    this.cluster = cluster;
+    this.random = new Random(seed);
+    jobs = ReplicatedCollection.createUnset(cluster);
+    var ids = LongStream.range(0, JOBS).boxed().collect(Collectors.toSet());
+    var offer =
+        new PointWrite(RecordedWrite.Kind.UPSERT, ids, 0, 0).request(jobs.name(), "wait=true");
+    cluster.awaitTrue(
+        "jobs",
+        HistoryRound.HANG_LIMIT,
+        () -> offer.send(cluster.peer(0).process().url(), LIMIT).isOk());
+  }
+
+  void start() {
+    long startNanos = System.nanoTime();
+    for (var peer : cluster.peers()) {
+      for (int i = 0; i < CLIENTS_PER_PEER; i++) {
+        clients.add(Thread.ofPlatform().start(() -> compete(peer, startNanos)));
+      }
+    }
+  }
+
+  private void compete(Peer peer, long startNanos) {
+    try {
+      while (!over.await(PERIOD.toMillis(), TimeUnit.MILLISECONDS)) {
+        long job =
+            ((System.nanoTime() - startNanos) / PERIOD.toNanos() + random.nextInt(OPEN)) % JOBS;
+        claims.add(claim(peer, job, random.nextLong(1, Integer.MAX_VALUE)));
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Claim claim(Peer peer, long job, long number) {
+    var body =
+        """
+        {"payload": {"n": %2$d, "by%2$d": %2$d},
+         "filter": {"must": [{"has_id": [%1$d]}, {"key": "n", "match": {"value": 0}}]}}
+        """
+            .formatted(job, number);
+    var path = "/collections/%s/points/payload?wait=true&timeout=2".formatted(jobs.name());
+    var outcome =
+        new PointRequest("POST", path, Map.of(), body)
+            .requiringChange()
+            .send(peer.process().url(), LIMIT);
+    int status = outcome instanceof RequestOutcome.Responded given ? given.status() : 0;
+    return new Claim(job, number, status, peer);
+  }
+
+  int won() {
+    return (int) claims.stream().filter(claim -> claim.status() == 200).count();
+  }
+
+  /** Compares the claims with the settled jobs, and deletes those. */
+  List<ConsistencyViolation> check() {
+    jobs.awaitActive();
+    jobs.awaitEqual();
+    var found =
+        cluster.await(
+            "the jobs",
+            HistoryRound.HANG_LIMIT,
+            () -> PointReads.scrolled(cluster.peer(0).process().url(), jobs.name(), LIMIT));
+    var wrong = new ArrayList<ConsistencyViolation>();
+    claims.stream()
+        .collect(Collectors.groupingBy(Claim::job))
+        .forEach((job, ofJob) -> {
+          var payload = Optional.ofNullable(found.get(job)).map(ExpectedPoint::payload);
+          if (payload.filter(last -> isExplained(last, ofJob)).isEmpty()) {
+            wrong.add(
+                ConsistencyViolation.of(
+                    payload.isEmpty() ? Kind.LOST : Kind.SECOND_WINNER,
+                    "job %d is %s after %s".formatted(job, payload, ofJob)));
+          }
+        });
+    jobs.drop();
+    return wrong;
+  }
+
+  /** Without a winner, one claim whose result is unknown may have taken the job. */
+  private static boolean isExplained(Map<String, Long> payload, List<Claim> claims) {
+    var winners = claims.stream().filter(claim -> claim.status() == 200).toList();
+    if (!winners.isEmpty()) {
+      return winners.size() == 1 && payload.equals(winners.getFirst().payload());
+    }
+    return payload.equals(Map.of("n", 0L))
+        ? claims.stream().noneMatch(claim -> claim.status() == 409)
+        : claims.stream()
+            .anyMatch(claim -> claim.status() != 409 && payload.equals(claim.payload()));
+  }
+
+  @Override
+  public void close() {
+    over.countDown();
+    try {
+      for (var client : clients) {
+        client.join();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

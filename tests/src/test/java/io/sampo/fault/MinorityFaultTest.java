@@ -1,0 +1,105 @@
+package io.sampo.fault;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sampo.fault.RecordedWrite.Kind;
+import io.sampo.peers.Clusters;
+import io.sampo.peers.Peer;
+import io.sampo.peers.RequestOutcome;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Tests what a peer without a majority does under default settings. */
+@Timeout(400)
+@Tag("extended")
+class MinorityFaultTest {
+  private static final Duration LIMIT = Duration.ofSeconds(90);
+
+  @RegisterExtension final Clusters clusters = new Clusters();
+
+  @Test
+  void aPeerThatIsCutOffServesOnlyReadsThatAllowPartialResults() {
+    var cluster = clusters.sharedCuttable();
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
+    var alone = cluster.followers().getFirst();
+    cluster.awaitTrue("a write", LIMIT, () -> collection.upsert(alone, 1, 1, "weak").isOk());
+
+    cluster.network().isolate(alone.number());
+    cluster.awaitTrue("an unready peer", LIMIT, () -> !alone.isReady());
+
+    assertThat(status(collection.retrieve(alone, 1))).isEqualTo(503);
+    assertThat(status(write(collection, alone, Kind.UPSERT, 2, 0))).isEqualTo(503);
+    var count = "/collections/%s/points/count?allow_partial=true".formatted(collection.name());
+    assertThat(alone.call("POST", count, "{}", LIMIT).path("count").asInt()).isEqualTo(1);
+    cluster.network().heal();
+    cluster.awaitHealth();
+    cluster.awaitTrue("a read", LIMIT, () -> collection.number(alone, 1).isPresent());
+    assertThat(collection.number(alone, 1)).contains(1L);
+  }
+
+  @Test
+  @Tag("long")
+  void aPeerThatStartsAloneIsReadyAndServesNoPoints() {
+    var cluster = clusters.direct(3);
+    cluster.start();
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
+    cluster.peers().forEach(Peer::kill);
+
+    var first = cluster.peer(0);
+    first.start(LIMIT);
+
+    assertThat(status(collection.retrieve(first, 1))).isEqualTo(503);
+    assertThat(status(write(collection, first, Kind.UPSERT, 1, 0))).isEqualTo(503);
+    assertThat(first.isReady()).isTrue();
+  }
+
+  @Test
+  void oneOfTwoPeersTakesACompareAndSetOnlyIfTheOtherHasStoppedInOrder() {
+    var cluster = clusters.direct(2);
+    cluster.start();
+    var collection = ReplicatedCollection.createUnset(cluster);
+    var staying = cluster.peer(0);
+    var other = cluster.peer(1);
+    cluster.awaitTrue("a write", LIMIT, () -> write(collection, staying, Kind.UPSERT, 1, 0).isOk());
+
+    other.kill();
+    cluster.awaitTrue("a write", LIMIT, () -> write(collection, staying, Kind.UPSERT, 2, 0).isOk());
+    assertThat(status(write(collection, staying, Kind.SET_N_IF, 3, 2))).isEqualTo(503);
+    assertThat(status(write(collection, staying, Kind.INSERT, 3, 0))).isEqualTo(503);
+    var byFilter = "{\"filter\": {\"must\": [{\"key\": \"n\", \"match\": {\"value\": 9}}]}}";
+    var path = "/collections/%s/points/delete?timeout=2".formatted(collection.name());
+    var deletion = new PointRequest("POST", path, Map.of(), byFilter);
+    var url = staying.process().url();
+    cluster.awaitTrue("a deletion", LIMIT, () -> deletion.send(url, LIMIT).isOk());
+    assertThat(status(deletion.requiringChange().send(url, LIMIT))).isEqualTo(503);
+    assertThat(staying.isReady()).isTrue();
+
+    other.start(LIMIT);
+    cluster.awaitHealth();
+    collection.awaitActive();
+    other.terminate();
+    cluster.awaitTrue(
+        "a claim", LIMIT, () -> write(collection, staying, Kind.SET_N_IF, 4, 2).isOk());
+
+    other.start(LIMIT);
+    collection.awaitActive();
+    collection.awaitEqual();
+    assertThat(collection.number(other, 1)).contains(4L);
+  }
+
+  private static RequestOutcome write(
+      ReplicatedCollection collection, Peer peer, Kind kind, long value, long expected) {
+    return new PointWrite(kind, Set.of(1L), value, expected)
+        .request(collection.name(), "wait=true&timeout=2")
+        .send(peer.process().url(), LIMIT);
+  }
+
+  private static int status(RequestOutcome outcome) {
+    return outcome instanceof RequestOutcome.Responded given ? given.status() : 0;
+  }
+}
