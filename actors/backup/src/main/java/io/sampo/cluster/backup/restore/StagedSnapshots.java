@@ -161,13 +161,21 @@ public final class StagedSnapshots {
   /** Returns the shards whose points have priority: those of other peers, and of listeners. */
   private Set<ShardId> keptShards(CollectionEntry entry, RestorePlan plan) {
     return plan.targets(entry).stream()
-        .filter(shard -> RestoreRules.unfilled(entry, shard).isEmpty())
+        .filter(shard -> isFilled(entry, shard))
         .filter(shard ->
             entry
                     .holders(shard, ReplicaState::mayLeadWrites)
                     .anyMatch(peer -> !peer.equals(files.self()))
                 || replicaFiles.incarnations().hasListenerPoints(entry, shard))
         .collect(Collectors.toSet());
+  }
+
+  /** Tools upload the snapshots of all peers at once, so the first one may still be running. */
+  private static boolean isFilled(CollectionEntry entry, ShardId shard) {
+    return RestoreRules.unfilled(entry)
+        .or(() -> entry.keyOf(shard).flatMap(key -> RestoreRules.unfilled(entry, key)))
+        .or(() -> RestoreRules.unfilled(entry, shard))
+        .isEmpty();
   }
 
   /** Opens a snapshot that was staged before a restart. */
