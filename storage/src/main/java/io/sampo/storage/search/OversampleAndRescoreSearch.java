@@ -6,6 +6,7 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorFieldStorage;
 import io.sampo.storage.segment.scoring.SearchCostModel;
 import java.util.HashSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Oversamples candidates by quantized score and rescores them with the original vectors.
@@ -14,6 +15,7 @@ import java.util.HashSet;
  * @param wanted number of candidates to rescore
  * @param query the preprocessed query vector
  * @param segment index of the segment in the searched list, recorded in hits
+ * @param fallback {@code null} if no other rows than the candidates may be read
  */
 record OversampleAndRescoreSearch(
     SegmentSearchStrategy estimating,
@@ -21,7 +23,8 @@ record OversampleAndRescoreSearch(
     int wanted,
     VectorFieldStorage vectors,
     VectorValue query,
-    int segment)
+    int segment,
+    @Nullable UnquantizedFallback fallback)
     implements SegmentSearchStrategy {
   /**
    * Minimum rows that a parallel task scans for each candidate that it rescores. Every task
@@ -52,10 +55,13 @@ record OversampleAndRescoreSearch(
   public void finish(TopHits best, UsageCounter tally) {
     if (estimating instanceof GraphSearch walk && walk.isTooNarrow(best)) {
       best.drop(segment);
-      new OversampleAndRescoreSearch(walk.widest(), exact, wanted, vectors, query, segment)
+      new OversampleAndRescoreSearch(
+              walk.widest(), exact, wanted, vectors, query, segment, fallback)
           .search(0, 1, best, tally);
     }
-    closeTie(best, tally);
+    if (fallback == null || !fallback.repeat(segment, best, tally)) {
+      closeTie(best, tally);
+    }
   }
 
   void closeTie(TopHits best, UsageCounter tally) {
@@ -76,12 +82,16 @@ record OversampleAndRescoreSearch(
   float rescore(TopHits candidates, TopHits hits, UsageCounter tally) {
     var scorer = vectors.scorer(query);
     float worst = Float.POSITIVE_INFINITY;
+    float lowestEstimate = Float.POSITIVE_INFINITY;
+    double squaredErrors = 0;
     var estimatesOfWorst = new HashSet<Float>(); // copies of one vector have the same
     for (int i = 0; i < candidates.size(); i++) {
       if (candidates.segment(i) == segment) {
         float score = scorer.score(candidates.row(i));
         hits.offer(score, segment, candidates.row(i));
         tally.vectorsCompared(vectors.averageBytes());
+        lowestEstimate = Math.min(lowestEstimate, candidates.score(i));
+        squaredErrors += Math.pow(score - candidates.score(i), 2);
         if (score < worst) {
           worst = score;
           estimatesOfWorst.clear();
@@ -94,11 +104,19 @@ record OversampleAndRescoreSearch(
     if (candidates.size() >= wanted && estimatesOfWorst.size() >= MIN_TIED_VECTORS) {
       hits.markOpenTie(worst);
     }
+    if (candidates.size() >= wanted && fallback != null) {
+      fallback.onRescored(lowestEstimate, Math.sqrt(squaredErrors / wanted));
+    }
     return worst;
   }
 
   @Override
   public void describe(SegmentReport report) {
+    var repeated = fallback == null ? null : fallback.repeated();
+    if (repeated != null) {
+      repeated.describe(report);
+      return;
+    }
     estimating.describe(report);
     report.last().set(ProfileDetail.RESCORED_ROWS, wanted);
   }

@@ -57,6 +57,7 @@ import org.roaringbitmap.RoaringBitmap;
 /// 6. The main graph, or that of a payload value, replaces the scan if it costs less or if the
 ///    request asks for ACORN. The scan remains its fallback.
 /// 7. Packed codes of a recurring filter replace either if they cost much less.
+/// 8. A rescored search without `oversampling` has an {@link UnquantizedFallback}.
 ///
 /// ## Invariants
 ///
@@ -66,7 +67,8 @@ import org.roaringbitmap.RoaringBitmap;
 ///   shard's share of the collection does for the default beam ({@link HnswSearchBeamWidth}).
 /// - A search of quantized vectors is planned for the merged limit and the full beam, whatever the
 ///   shard's share. Their errors can put a hit far behind the shard's limit, and the coordinator
-///   cannot notice a hit that was never rescored. Only the response is cut to that limit.
+///   cannot notice a hit that was never rescored. Only the response is cut to that limit, and only
+///   its hits decide on the fallback.
 /// - An exact search has no cold segment, and uses no graph.
 /// - The score of a hit comes from verified bytes, and an exact search reads no others ({@link
 ///   SearchVerifier}).
@@ -329,7 +331,8 @@ public final class SearchPlan {
             scoring.scorers());
     var estimating = cheapest(multi, wanted, new GraphScoringMode.Multivectors(scoring), scan);
     return isRescored
-        ? new OversampleAndRescoreSearch(estimating, rows, wanted, multi, query.vector(), segment)
+        ? new OversampleAndRescoreSearch(
+            estimating, rows, wanted, multi, query.vector(), segment, null)
         : withVerifiedIndex(estimating);
   }
 
@@ -360,19 +363,27 @@ public final class SearchPlan {
     }
     var quantized = graph == null || QuantizationPolicy.areIgnored(params) ? null : graph.compact();
     int limit = query.search().limit();
+    Supplier<SegmentSearchStrategy> unquantized =
+        () ->
+            preferPackedCodes(
+                dense, cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense)));
     if (quantized == null) {
-      var chosen = cheapest(dense, limit, new GraphScoringMode.Vectors(), scan(rows, dense));
-      return preferPackedCodes(dense, chosen);
+      return unquantized.get();
     }
     boolean isRescored = QuantizationPolicy.areRescored(quantized.bits(), params);
-    int wanted =
-        Math.min(
-            view.bound(),
-            QuantizationPolicy.oversampled(isRescored ? countRescored() : limit, params));
+    boolean aimsAtRecall = isRescored && !QuantizationPolicy.setsOversampling(params);
+    long candidates =
+        aimsAtRecall
+            ? countRescored(quantized) * (quantized.bits() == 1 ? COARSE_RESCORING_FACTOR : 1)
+            : QuantizationPolicy.oversampled(isRescored ? countRescored() : limit, params);
+    int wanted = (int) Math.min(view.bound(), candidates);
     var estimating =
         cheapest(dense, wanted, new GraphScoringMode.Quantized(), scan(dense, quantized, wanted));
+    var fallback =
+        aimsAtRecall && wanted < view.bound() ? new UnquantizedFallback(unquantized) : null;
     return isRescored
-        ? new OversampleAndRescoreSearch(estimating, rows, wanted, dense, query.vector(), segment)
+        ? new OversampleAndRescoreSearch(
+            estimating, rows, wanted, dense, query.vector(), segment, fallback)
         : withVerifiedIndex(estimating);
   }
 
@@ -628,7 +639,7 @@ public final class SearchPlan {
           PlanOption.CANDIDATE_SCAN,
           estimates.costNanos() < Math.min(rows.costNanos(), least + lookupNanos))) {
         return new OversampleAndRescoreSearch(
-            estimates, rows, countRescored(ranking), dense, query.vector(), segment);
+            estimates, rows, countRescored(ranking), dense, query.vector(), segment, null);
       }
     }
     if (!policy.uses(PlanOption.BINARY_SCAN, least < rows.costNanos())) {

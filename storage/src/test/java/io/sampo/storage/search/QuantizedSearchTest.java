@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -225,12 +226,36 @@ class QuantizedSearchTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"ONE_BIT", "TWO_BITS"})
+  void coarseCodesKeepTheRecallUnlessTheSearchSetsItsOversampling(Encoding encoding) {
+    quantize(new QuantizationConfig.Binary(null, null, encoding, null));
+
+    assertThat(found(Filter.ALL, SearchParams.DEFAULT).recall()).isGreaterThan(0.95);
+    assertThat(found(Filter.ALL, params(false, true, null)).recall()).isGreaterThan(0.95);
+    assertThat(found(Filter.ALL, params(false, null, 1.0)).recall()).isLessThan(0.9);
+  }
+
+  @Test
+  void codesThatRankWellNeedNoSecondSearch() {
+    quantize(new QuantizationConfig.Scalar(null, null, null));
+    var query = vector(random);
+    var bytes =
+        Stream.of(params(false, true, null), params(false, true, 1.0))
+            .map(params -> new ShardVectorSearchRequest("", query, Filter.ALL, params, null, 100))
+            .map(this::bytesOf)
+            .toList();
+
+    assertThat(bytes.getFirst()).isEqualTo(bytes.getLast());
+  }
+
+  /** Each rescoring sets its oversampling, because a fallback is judged by the shard's limit. */
+  @ParameterizedTest
   @MethodSource("kinds")
   void aShardsShareOfTheLimitLosesNoneOfItsBestHits(QuantizationConfig kind) {
     quantize(kind);
     var few = LongStream.range(0, 900).mapToObj(PointId::num).collect(Collectors.toSet());
     var settings =
-        List.of(SearchParams.DEFAULT, params(false, false, null), params(false, true, 2.0));
+        List.of(params(false, null, 1.0), params(false, false, null), params(false, true, 2.0));
     for (int limit : List.of(10, 100, 1_000)) {
       var share = new ShardShare(1.0 / 12, limit, ShardShare.ALONE);
       for (var filter : List.of(Filter.ALL, Filter.must(new Condition.HasId(few)))) {
@@ -293,7 +318,7 @@ class QuantizedSearchTest {
     assertThat(ignored.recall()).isGreaterThan(0.97);
     assertThat(ignored.error()).isCloseTo(0, within(1e-5));
     assertThat(bytesPerSearch(params(true, null, null)))
-        .isGreaterThan(3 * bytesPerSearch(params(false, true, null)));
+        .isGreaterThan(3 * bytesPerSearch(params(false, true, 1.0)));
   }
 
   @Test

@@ -65,6 +65,11 @@ public final class QuantizationPolicy {
     return wanted == null ? bits <= FEW_BITS : wanted;
   }
 
+  /** Returns true if the search itself chooses how many candidates to fetch. */
+  public static boolean setsOversampling(SearchParams params) {
+    return params.quantization() != null && params.quantization().oversampling() != null;
+  }
+
   /** Returns the number of candidates to fetch: the limit times the oversampling factor. */
   public static int oversampled(int limit, SearchParams params) {
     var factor = params.quantization() == null ? null : params.quantization().oversampling();
