@@ -146,7 +146,8 @@ public final class MultivectorFieldStorage extends GraphIndexedFieldStorage {
   public long rowScoringNanos(VectorValue query) {
     long scoringCostBytes =
         averageBytes() / strideBytes * encoding.scoringCostBytes(field().size());
-    return SearchCostModel.rows(VectorField.multi(query).rows(), scoringCostBytes, true);
+    int scans = MaxSim.countScans(field().distance(), VectorField.multi(query));
+    return SearchCostModel.rows(scans, scoringCostBytes, true);
   }
 
   @Override

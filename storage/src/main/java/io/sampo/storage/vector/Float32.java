@@ -7,7 +7,7 @@ import java.nio.ByteOrder;
 /** The {@code float32} encoding, which stores values unchanged. */
 record Float32() implements DenseVectorEncoding {
   static final Float32 INSTANCE = new Float32();
-  private static final ValueLayout.OfFloat FLOAT =
+  static final ValueLayout.OfFloat FLOAT =
       ValueLayout.JAVA_FLOAT_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
   @Override

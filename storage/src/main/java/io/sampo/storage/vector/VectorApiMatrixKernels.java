@@ -6,7 +6,10 @@ import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The SIMD loops of {@link BlockNeighborFinder}. All arrays are padded to whole registers. */
+/**
+ * The SIMD loops of {@link BlockNeighborFinder} and {@link MaxSimMatrix}. All arrays that are
+ * loaded into registers are padded to whole ones.
+ */
 final class VectorApiMatrixKernels {
   private static final VectorSpecies<Float> FLOATS =
       FloatVector.SPECIES_PREFERRED.length() > 16
@@ -82,6 +85,52 @@ final class VectorApiMatrixKernels {
     c1.intoArray(products[row + 2], column + LANES);
     d0.intoArray(products[row + 3], column);
     d1.intoArray(products[row + 3], column + LANES);
+  }
+
+  /**
+   * Computes one tile of dot products, and raises {@code best[column]} and the following values to
+   * the highest product of their column.
+   *
+   * @param rows consecutive vectors, of which the tile has those from {@code row} on
+   * @param last the last of the vectors. It fills an incomplete tile, which changes no maximum.
+   * @param panel the tile's columns, interleaved by dimension
+   */
+  static void raise(float[] rows, int row, int last, float[] panel, float[] best, int column) {
+    int dimension = panel.length / TILE_COLUMNS;
+    int a = row * dimension;
+    int b = Math.min(row + 1, last) * dimension;
+    int c = Math.min(row + 2, last) * dimension;
+    int d = Math.min(row + 3, last) * dimension;
+    var a0 = FloatVector.zero(FLOATS);
+    var a1 = a0;
+    var b0 = a0;
+    var b1 = a0;
+    var c0 = a0;
+    var c1 = a0;
+    var d0 = a0;
+    var d1 = a0;
+    for (int i = 0; i < dimension; i++) {
+      var left = FloatVector.fromArray(FLOATS, panel, i * TILE_COLUMNS);
+      var right = FloatVector.fromArray(FLOATS, panel, i * TILE_COLUMNS + LANES);
+      var value = FloatVector.broadcast(FLOATS, rows[a + i]);
+      a0 = left.fma(value, a0);
+      a1 = right.fma(value, a1);
+      value = FloatVector.broadcast(FLOATS, rows[b + i]);
+      b0 = left.fma(value, b0);
+      b1 = right.fma(value, b1);
+      value = FloatVector.broadcast(FLOATS, rows[c + i]);
+      c0 = left.fma(value, c0);
+      c1 = right.fma(value, c1);
+      value = FloatVector.broadcast(FLOATS, rows[d + i]);
+      d0 = left.fma(value, d0);
+      d1 = right.fma(value, d1);
+    }
+    a0.max(b0)
+        .max(c0.max(d0))
+        .max(FloatVector.fromArray(FLOATS, best, column))
+        .intoArray(best, column);
+    int next = column + LANES;
+    a1.max(b1).max(c1.max(d1)).max(FloatVector.fromArray(FLOATS, best, next)).intoArray(best, next);
   }
 
   /**

@@ -1,10 +1,13 @@
 package io.sampo.storage.quantization;
 
 import com.sun.management.ThreadMXBean;
+import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.BlockNeighborFinder;
 import io.sampo.storage.vector.CosineNormalizer;
+import io.sampo.storage.vector.DenseVectorEncoding;
 import io.sampo.storage.vector.DistanceKernels;
+import io.sampo.storage.vector.MaxSim;
 import io.sampo.storage.vector.ScalarKernels;
 import io.sampo.storage.vector.VectorApiAvailability;
 import io.sampo.storage.vector.VectorApiKernels;
@@ -46,6 +49,7 @@ final class KernelProbe {
     System.out.println("cosine " + normalisedHash());
     var memory = Arena.global().allocateFrom(ValueLayout.JAVA_FLOAT, vector(1024));
     probeFloats(memory);
+    probeMaxSim(memory.asSlice(0, 7L * DIMENSION * Float.BYTES));
     probeSigns(memory);
     probeLevels(memory);
     if (BlockNeighborFinder.isSupported()) {
@@ -94,6 +98,21 @@ final class KernelProbe {
     }
     var unit = CosineNormalizer.normalised(query);
     probe("normalised", unit[0], COSINE_SCRATCH_BYTES, () -> CosineNormalizer.normalised(unit)[0]);
+  }
+
+  /** Neither the query's vectors nor the point's fill their last tile. */
+  private static void probeMaxSim(MemorySegment point) {
+    var query = new VectorValue.Multi(vector(33 * DIMENSION), DIMENSION);
+    var scores = new float[(int) (point.byteSize() / Float.BYTES / DIMENSION)];
+    double expected = 0;
+    for (int from = 0; from < query.flat().length; from += DIMENSION) {
+      var one = Arrays.copyOfRange(query.flat(), from, from + DIMENSION);
+      new ScalarKernels().scan(Distance.DOT, one, point, 0, scores.length, scores);
+      Arrays.sort(scores);
+      expected += scores[scores.length - 1];
+    }
+    var maxSim = new MaxSim(Distance.DOT, DenseVectorEncoding.of(null), query);
+    probeStable("max sim", expected, () -> maxSim.score(point));
   }
 
   private static void probeSigns(MemorySegment block) {

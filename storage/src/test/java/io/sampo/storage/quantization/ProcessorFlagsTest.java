@@ -30,6 +30,13 @@ class ProcessorFlagsTest {
             "cosine " + KernelProbe.normalisedHash());
   }
 
+  @Test
+  @Tag("extended")
+  @EnabledOnOs(architectures = {"amd64", "x86_64"})
+  void simdKernelsWithAvx2AllocateNothing() throws Exception {
+    assertThat(probe("-XX:UseAVX=2")).isNotEmpty().noneMatch(line -> line.startsWith("fails"));
+  }
+
   /** The virtual processor {@code x86-64-v2}, which has no FMA. */
   @ParameterizedTest
   @CsvSource("-XX:UseAVX=0, AdaptiveDistanceKernels")
