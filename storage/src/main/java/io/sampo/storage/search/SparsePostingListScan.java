@@ -15,7 +15,8 @@ import org.roaringbitmap.PeekableIntIterator;
  * a score of 0 are not hits.
  *
  * <p>It skips no postings. On BM25 vectors, MaxScore saved at most a tenth for the top 10, and lost
- * more than that for the top 100, because a lookup costs as much as many additions.
+ * more than that for the top 100, because a lookup costs as much as many additions. It did no
+ * better on learned vectors with queries of 40 dimensions.
  */
 final class SparsePostingListScan implements SegmentSearchStrategy {
 
