@@ -5,22 +5,14 @@ import io.airlift.compress.zstd.ZstdInputStream;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.zip.Deflater;
-import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPInputStream;
-import java.util.zip.GZIPOutputStream;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.stream.javadsl.Compression;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.util.ByteString;
 import org.brotli.dec.BrotliInputStream;
 
 /**
@@ -86,56 +78,8 @@ enum ContentEncoding {
     };
   }
 
-  private boolean isWritten() {
+  boolean isWritten() {
     return this == GZIP || this == DEFLATE;
-  }
-
-  /** Compresses a response body at the fastest level, because the result is never reused. */
-  byte[] encode(byte[] body) {
-    var bytes = new ByteArrayOutputStream(body.length / 4 + 64);
-    try (var out = encoder(bytes)) {
-      out.write(body);
-    } catch (IOException e) {
-      throw new IllegalStateException("memory cannot fail", e);
-    }
-    return bytes.toByteArray();
-  }
-
-  /** Returns a flow that compresses a streamed body. */
-  Flow<ByteString, ByteString, NotUsed> compression() {
-    return switch (this) {
-      case GZIP -> Compression.gzip(Deflater.BEST_SPEED);
-      case DEFLATE -> Compression.deflate(Deflater.BEST_SPEED, /* nowrap= */ false);
-      case BR, ZSTD -> throw new IllegalStateException("responses are not written in " + token());
-    };
-  }
-
-  private OutputStream encoder(OutputStream out) throws IOException {
-    return switch (this) {
-      case GZIP -> new QuickGzip(out);
-      case DEFLATE -> new QuickDeflate(out);
-      case BR, ZSTD -> throw new IllegalStateException("answers are not written in " + token());
-    };
-  }
-
-  private static final class QuickGzip extends GZIPOutputStream {
-    QuickGzip(OutputStream out) throws IOException {
-      super(out, BUFFER_BYTES);
-      def.setLevel(Deflater.BEST_SPEED);
-    }
-  }
-
-  /** A deflate stream that frees its native compressor on close. */
-  private static final class QuickDeflate extends DeflaterOutputStream {
-    QuickDeflate(OutputStream out) {
-      super(out, new Deflater(Deflater.BEST_SPEED), BUFFER_BYTES);
-    }
-
-    @Override
-    public void close() throws IOException {
-      super.close();
-      def.end();
-    }
   }
 
   /** Decompresses a body into the buffer, whose limit bounds the output. */

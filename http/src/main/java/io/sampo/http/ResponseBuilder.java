@@ -110,7 +110,8 @@ record ResponseBuilder(
   private static HttpResponse streamed(HttpRequest request, Source<ByteString, NotUsed> text) {
     var encoding = encoding(request, Integer.MAX_VALUE);
     var chunks = text.filter(ByteString::nonEmpty);
-    var body = encoding.isEmpty() ? chunks : chunks.via(encoding.get().compression());
+    var body =
+        encoding.isEmpty() ? chunks : new ResponseCompressor(encoding.get()).compress(chunks);
     var response =
         HttpResponse.create()
             .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_JSON, body));
@@ -206,7 +207,7 @@ record ResponseBuilder(
     if (encoding.isEmpty()) {
       return response.withEntity(entity(text));
     }
-    var compressed = ByteString.fromArrayUnsafe(encoding.get().encode(text.toArrayUnsafe()));
+    var compressed = new ResponseCompressor(encoding.get()).compress(text);
     return encoded(response.withEntity(entity(compressed)), encoding.get());
   }
 

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.zip.Deflater;
+import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -82,7 +83,8 @@ class ContentEncodingTest {
 
   static byte[] encoded(ContentEncoding encoding, byte[] body) throws IOException {
     return switch (encoding) {
-      case GZIP, DEFLATE -> encoding.encode(body);
+      case GZIP, DEFLATE ->
+          new ResponseCompressor(encoding).compress(ByteString.fromArray(body)).toArray();
       case BR ->
           Base64.getDecoder().decode(body.length == TEXT.length ? BROTLI_TEXT : BROTLI_ZEROS);
       case ZSTD -> {

@@ -1,0 +1,119 @@
+package io.sampo.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ResponseCompressorTest {
+  private static final ActorSystem SYSTEM = ActorSystem.create("compressor");
+
+  private final Random random = new Random(3);
+
+  @AfterAll
+  static void stop() {
+    SYSTEM.terminate();
+    SYSTEM.getWhenTerminated().toCompletableFuture().join();
+  }
+
+  private ByteString numbers(int count) {
+    var values = Stream.generate(() -> Float.toString((float) random.nextGaussian() / 40));
+    return ByteString.fromString(values.limit(count).collect(Collectors.joining(",")));
+  }
+
+  private ByteString noise(int length) {
+    var bytes = new byte[length];
+    random.nextBytes(bytes);
+    return ByteString.fromArray(bytes);
+  }
+
+  private static ByteString decoded(ContentEncoding encoding, ByteString body) {
+    return ByteString.fromArray(ContentEncodingTest.decode(encoding, body.toArray(), 1 << 22));
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GZIP", "DEFLATE"})
+  void bodiesComeBackWhateverTheirLength(ContentEncoding encoding) {
+    var bodies = new ArrayList<>(List.of(noise(0), numbers(1), numbers(30_000)));
+    for (int length = 8_170; length < 8_200; length++) {
+      bodies.add(noise(length)); // the flush ends around the end of a buffer
+    }
+    for (var body : bodies) {
+      var compressed = new ResponseCompressor(encoding).compress(body);
+
+      assertThat(decoded(encoding, compressed).equals(body)).as("%d bytes", body.length()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"GZIP", "DEFLATE"})
+  void streamedPartsOfNumbersAndTextAreOneBody(ContentEncoding encoding) {
+    var text = ByteString.fromString("{\"title\":\"Sampo\"},".repeat(900));
+    var parts = List.of(numbers(9_000), text, noise(1), numbers(3), text);
+
+    var compressed =
+        new ResponseCompressor(encoding)
+            .compress(Source.from(parts))
+            .runFold(ByteString.emptyByteString(), ByteString::concat, SYSTEM)
+            .toCompletableFuture()
+            .join();
+
+    assertThat(decoded(encoding, compressed).toArray())
+        .isEqualTo(parts.stream().reduce(ByteString::concat).orElseThrow().toArray());
+  }
+
+  /** The text repeats, so a match would reach across the numbers if zlib were allowed to. */
+  @Test
+  void numbersMayLieAnywhereBetweenText() {
+    var text = ByteString.fromString("{\"title\":\"Sampo\",\"vector\":[".repeat(100));
+    for (int round = 0; round < 100; round++) {
+      var body = ByteString.emptyByteString();
+      for (int part = 0; part < 4; part++) {
+        body =
+            body.concat(text.take(random.nextInt(text.length())))
+                .concat(numbers(random.nextInt(600)))
+                .concat(noise(random.nextInt(20)));
+      }
+      var compressed = new ResponseCompressor(ContentEncoding.GZIP).compress(body);
+
+      assertThat(decoded(ContentEncoding.GZIP, compressed).equals(body))
+          .as("round %d", round)
+          .isTrue();
+    }
+  }
+
+  @Test
+  void aNumberBlockHoldsAnyBytes() {
+    for (int length = 0; length < 300; length++) {
+      var text = new byte[length];
+      for (int i = 0; i < length; i++) {
+        text[i] = (byte) (':' + i);
+      }
+      var stream = NumberBlock.of(text, 0, length).concat(ByteString.fromInts(3, 0));
+
+      assertThat(decoded(ContentEncoding.DEFLATE, stream).toArray()).isEqualTo(text);
+    }
+  }
+
+  @Test
+  void onlyTextIsSearchedForRepetitions() {
+    assertThat(sizeRatio(numbers(5_000))).isLessThan(0.5);
+    assertThat(sizeRatio(ByteString.fromString("0.125,".repeat(5_000)))).isBetween(0.3, 0.5);
+    assertThat(sizeRatio(ByteString.fromString("{\"id\":125},".repeat(5_000)))).isLessThan(0.05);
+  }
+
+  private static double sizeRatio(ByteString body) {
+    return (double) new ResponseCompressor(ContentEncoding.GZIP).compress(body).length()
+        / body.length();
+  }
+}
