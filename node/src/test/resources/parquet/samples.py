@@ -22,7 +22,7 @@ TABLE = pa.table(
 DELTAS = {"id": "DELTA_BINARY_PACKED", "text": "DELTA_BYTE_ARRAY", "at.x": "BYTE_STREAM_SPLIT"}
 
 
-def write(name, table=TABLE, **options):
+def write(name: str, table: pa.Table = TABLE, **options: object) -> None:
     defaults = {"row_group_size": 40, "store_schema": False, "data_page_version": "1.0"}
     pq.write_table(table, f"{name}.parquet", **(defaults | options))
 

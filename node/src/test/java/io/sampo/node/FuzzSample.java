@@ -61,10 +61,9 @@ record FuzzSample(String name, String content, List<Integer> landmarks, Toleranc
     // With a comma in its header, a table with decimal commas is as regular for that delimiter.
     Tolerance delimited =
         (mutation, lost, invented) ->
-            (mutation.offset() < header.length() && mutation.inserted().contains(",")
-                    ? VALUES
-                    : OWN_LINES)
-                .explains(mutation, lost, invented);
+            (mutation.offset() < header.length() && mutation.inserted().contains(","))
+                ? Math.abs(lost - invented) <= mutation.lines()
+                : OWN_LINES.explains(mutation, lost, invented);
     return List.of(
         new FuzzSample("quoted.csv", quoted, OWN_LINES),
         new FuzzSample("excel.csv", header + lines("%1$s;row %1$s;%1$s,5\r\n"), delimited),
