@@ -57,6 +57,7 @@ class StoredNamesTest {
           "KeptDeletion",
           "KeptDeletion.Definition",
           "PossibleLoss",
+          "StoreHandover",
           "StoredBackupSchedule.Definition",
           "StoredBackupSchedule.LastRun",
           "ScheduleSessions",
