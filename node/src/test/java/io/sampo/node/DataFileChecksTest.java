@@ -126,6 +126,13 @@ class DataFileChecksTest {
   }
 
   @Test
+  void anArrayWithoutItsMagicNumberIsNotReadAsText() throws IOException {
+    var array = FuzzSample.numpy().getFirst().content();
+
+    assertRejected(write("a.npy", "x".repeat(3000) + array.substring(1)), "a binary file");
+  }
+
+  @Test
   void theChecksumOfAZipEntryIsVerified() throws IOException {
     var zip = new StringBuilder(FuzzSample.csv().getLast().content());
     int checksum = zip.indexOf("PK\1\2") + 16;

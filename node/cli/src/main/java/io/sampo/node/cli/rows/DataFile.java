@@ -237,7 +237,8 @@ final class DataFile implements AutoCloseable {
   private RowReader readText(BufferedReader text, TextOptions options, Consumer<String> warnings)
       throws IOException, DataException {
     var start = TextDecoder.peek(text, SAMPLE_CHARS);
-    if (start.chars().filter(c -> c < '\t').count() > 8 + start.length() / 20) {
+    int toleratedControls = name.matches("(?is).*\\.(npy|parquet)") ? 0 : 8 + start.length() / 20;
+    if (start.chars().filter(c -> c < '\t').count() > toleratedControls) {
       reject(
           ForeignFormats.ofName(name).or(() -> Optional.of("a binary file of an unknown format")));
     }
