@@ -117,13 +117,14 @@ class ModulesTest {
         .check(ProductClasses.ALL);
   }
 
+  /** {@code ConfigCommand} is a command itself, which lives beside the settings that it checks. */
   @Test
   void theServerUsesTheCommandsOnlyToStartThem() {
     noClasses()
         .that()
         .resideOutsideOfPackage("io.sampo.node.cli..")
         .and()
-        .haveNameNotMatching("io.sampo.node.(Main|CommandLineParser)\\b.*")
+        .haveNameNotMatching("io.sampo.node.(Main|CommandLineParser|ConfigCommand)\\b.*")
         .should()
         .dependOnClassesThat()
         .resideInAPackage("io.sampo.node.cli..")
