@@ -128,6 +128,7 @@ declare namespace Api {
   interface Plan {
     auto: "off" | "plan" | "on";
     steps: Step[];
+    draining?: { peer_id: number; error?: string }[];
   }
 
   interface Step {

@@ -5,7 +5,7 @@ import { ask } from "../ui/dialog.js";
 import { li, p, ul } from "../ui/dom.js";
 import { loaded, useGet } from "../ui/resource.js";
 import { usePages } from "../ui/table.js";
-import { badge, button, captioned, card, segmented } from "../ui/widgets.js";
+import { badge, button, captioned, card, notice, segmented } from "../ui/widgets.js";
 import { changeShards } from "./actions.js";
 import { peerName, withPeerNames } from "./model.js";
 /** @import { Resource } from "../ui/resource.js" */
@@ -34,6 +34,14 @@ export function Balancer({ overview }) {
       (can.manage()
         ? segmented("Balancing", MODES, mode, switchMode)
         : badge("plain", MODES[mode])),
+    plan.data?.draining?.map(
+      ({ peer_id, error }) =>
+        error &&
+        notice(
+          "warn",
+          `The drain of ${peerName(overview, peer_id)} waits: ${withPeerNames(overview, error)}`,
+        ),
+    ),
     loaded(plan, "the plan", ({ auto }) =>
       steps.length
         ? ul(

@@ -2,8 +2,11 @@ import { li, p, ul } from "../ui/dom.js";
 import { plural } from "../ui/format.js";
 import { badge, captioned, card } from "../ui/widgets.js";
 
+/** Begins the name of a sparse vector that holds the hash of another vector's text. */
+export const HASH_PREFIX = "sampo_hash_";
+
 /**
- * Lists a collection's vectors. The unnamed one has an empty name.
+ * Lists a collection's vectors, except for hashes. The unnamed one has an empty name.
  * @param {Api.Config} config
  * @returns {{name: string, label: string, dense?: Api.VectorParams}[]}
  */
@@ -17,7 +20,9 @@ export function vectorsOf({ params: { vectors = {}, sparse_vectors } }) {
       label: name || "Unnamed vector",
       dense,
     })),
-    ...Object.keys(sparse_vectors ?? {}).map((name) => ({ name, label: name })),
+    ...Object.keys(sparse_vectors ?? {})
+      .filter((name) => !name.startsWith(HASH_PREFIX))
+      .map((name) => ({ name, label: name })),
   ];
 }
 

@@ -1,6 +1,7 @@
 // The dialog that edits a payload, and keeps the vectors of its texts up to date.
 import { ApiError, path, request } from "../api/client.js";
 import { asText, isObject, parseObject, pretty } from "../api/json.js";
+import { HASH_PREFIX } from "../collections/vectors.js";
 import { ask } from "../ui/dialog.js";
 import { jsonInput } from "../ui/fields.js";
 import { isSame, toPatch } from "./patch.js";
@@ -8,8 +9,6 @@ import { pointName, reloadPoint } from "./requests.js";
 import { textSearchOf } from "./text-search.js";
 /** @import { TextSearch } from "./text-search.js" */
 
-/** Starts the name of a vector in which `sampo embed` keeps the hashes of the texts it embedded. */
-const HASH_PREFIX = "sampo_hash_";
 const CONFLICT =
   "The point has changed since you opened it. Copy what you typed, and open it again.";
 

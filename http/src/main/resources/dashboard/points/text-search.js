@@ -5,7 +5,6 @@ import { quoteKey } from "./filter.js";
 
 /**
  * @typedef {object} TextSearch
- * @property {string} field the path of the payload field with the text
  * @property {[vector: string, document: object, paths: string[]][]} vectors each with its model
  *   and options, and the paths of the fields that it embeds
  * @property {number} candidates the limit of a prefetch
@@ -35,8 +34,7 @@ export function textSearchOf(config, maxLimit) {
       vectors.push([name, document, paths]);
   }
   const candidates = Math.min(CANDIDATES, maxLimit);
-  const path = vectors[0]?.[2][0];
-  return path === undefined ? undefined : { field: path, vectors, candidates };
+  return vectors.length > 0 ? { vectors, candidates } : undefined;
 }
 
 /**
@@ -47,7 +45,7 @@ export function textSearchOf(config, maxLimit) {
  * @param {string} reranker a model's name, or empty
  * @returns {object}
  */
-export function toTextQuery({ field, vectors, candidates: limit }, text, only, reranker) {
+export function toTextQuery({ vectors, candidates: limit }, text, only, reranker) {
   const chosen = vectors.filter(([name]) => name === only);
   const searches = (chosen.length > 0 ? chosen : vectors).map(([using, document]) => ({
     using,
@@ -58,5 +56,7 @@ export function toTextQuery({ field, vectors, candidates: limit }, text, only, r
       ? { prefetch: searches.map((each) => ({ ...each, limit })), query: { fusion: "rrf" } }
       : { ...searches[0] };
   if (!reranker) return found;
+  const paths = [...new Set(vectors.flatMap(([, , embedded]) => embedded))];
+  const field = paths.length > 1 ? paths : paths[0];
   return { prefetch: { ...found, limit }, query: { text, model: reranker, options: { field } } };
 }

@@ -59,7 +59,7 @@ class PrintedJsonTest {
 
     assertThat(json("restore --status"))
         .isEqualTo(
-            "[{'collection':'r','source':'tape','name':null,'stage':'rewinding','shards_done':0,'shards_total':2,'collections_done':0,'collections_total':0,'creates_collection':false,'error':null}]");
+            "[{'collection':'r','source':'tape','name':null,'stage':'rewinding','shards_done':0,'shards_total':2,'collections_done':0,'collections_total':0,'creates_collection':false,'error':null,'missing_shards':[]}]");
     assertThat(json("restore --ranges " + ID.replace("'", "")))
         .isEqualTo("[{'id':" + ID + "," + ranges + ",'end_reason':null}]}]");
     assertThat(json("restore --at latest --as r"))
