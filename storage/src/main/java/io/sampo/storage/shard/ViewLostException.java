@@ -12,9 +12,12 @@ public final class ViewLostException extends RejectedException {
   private static final long serialVersionUID = 1;
 
   public ViewLostException() {
-    super(
-        new Rejection.ShardUnavailable(
-            "a shard could not keep the versions of its points for the whole read"));
+    this("a shard could not keep the versions of its points for the whole read");
+  }
+
+  /** For a read that must start again for another reason, which is expected to pass. */
+  public ViewLostException(String reason) {
+    super(new Rejection.ShardUnavailable(reason));
   }
 
   /** Returns true if this is the cause of a future's failure. */

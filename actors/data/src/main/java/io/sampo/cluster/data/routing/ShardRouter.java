@@ -25,6 +25,7 @@ import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -40,6 +41,7 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReader;
+import io.sampo.storage.shard.ViewLostException;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -268,7 +270,10 @@ public final class ShardRouter {
     if (options.missing() == null
         && peers.health(dependencies.sets().self()).contact() != PeerHealth.Contact.HEARD
         && !peers.reach().actsAlone()) {
-      throw new RejectedException(CUT_OFF);
+      // With a majority in reach, the metadata arrive after an election, so the read is repeated.
+      throw peers.reach() == Reach.MINORITY
+          ? new RejectedException(CUT_OFF)
+          : new ViewLostException("this peer has not yet received the metadata");
     }
     if (options.byId() && dependencies.sets().of(id).settings().isLinearizable()) {
       return new LinearizableReader(id, this, dependencies);
