@@ -92,7 +92,7 @@ class MovedFilesTest {
     try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
         var second =
             TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
-      first.create(1, null, null);
+      first.create(1, 1, null);
       write(first, 0, 5000);
       long written = 5000;
       // Polling could miss a short transfer.
@@ -134,7 +134,7 @@ class MovedFilesTest {
     try (var first = TestNode.start(folder, 1, FreePortAllocator.next(), Optional.empty(), 0);
         var second =
             TestNode.start(folder, 2, FreePortAllocator.next(), Optional.of(first.uri()), 0)) {
-      first.create(1, null, null);
+      first.create(1, 1, null);
       write(first, 0, 5000);
       var from = holder(first).equals(first.id()) ? first : second;
       var to = from.equals(first) ? second : first;
@@ -189,7 +189,7 @@ class MovedFilesTest {
     try (var running = new Peers()) {
       running.start(1, ports[0], Optional.empty());
       running.start(2, ports[1], Optional.of(running.of(1).uri()));
-      running.of(1).create(1, null, null);
+      running.of(1).create(1, 1, null);
       write(running.of(1), 0, 5000);
       long source = holder(running.of(1)).value();
       transfer(running.of(1), running.of(source), running.of(3 - source), true);
