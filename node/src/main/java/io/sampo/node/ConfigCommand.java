@@ -6,8 +6,10 @@ import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.config.ConfigError;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
+import io.sampo.node.startup.PortAvailabilityCheck;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +60,12 @@ final class ConfigCommand {
           case ConfigLoadResult.Invalid(var faults) ->
               new Result(
                   false, faults.stream().map(ConfigError::text).toList(), List.of(), List.of());
-          // A start only logs these errors, but they mean that the node is open by mistake.
-          case ConfigLoadResult.Valid(_, var notes, var warnings, var errors) ->
-              new Result(errors.isEmpty(), errors, warnings, notes);
+          case ConfigLoadResult.Valid(var settings, var notes, var warnings, var logged) -> {
+            // A start only logs these errors, but they mean that the node is open by mistake.
+            var errors = new ArrayList<>(logged);
+            errors.addAll(PortAvailabilityCheck.clashes(settings));
+            yield new Result(errors.isEmpty(), errors, warnings, notes);
+          }
         };
       } catch (InvalidPathException e) {
         return new Result(false, List.of(String.valueOf(e.getMessage())), List.of(), List.of());

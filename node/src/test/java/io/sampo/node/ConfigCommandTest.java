@@ -26,6 +26,7 @@ class ConfigCommandTest {
         "service: {http_port: many}      | 2 | service.http_port",
         "service: {apikey: secret}       | 2 | service.apikey",
         "service: {enable_tls: true}     | 2 | tls.cert",
+        "service: {grpc_port: 6333}      | 2 | service.grpc_port are both 6333",
         "service: [                      | 2 | c.yaml"
       })
   void reportsWhatAStartWould(String yaml, int exit, String text) throws Exception {

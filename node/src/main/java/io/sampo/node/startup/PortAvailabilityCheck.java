@@ -10,7 +10,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.BindException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -34,7 +36,8 @@ public final class PortAvailabilityCheck {
       for (var entry : of(settings).entrySet()) {
         var key = entry.getKey();
         int port = entry.getValue();
-        var host = isForPeers(key) ? settings.peerHost() : settings.get(ServiceKeys.HOST);
+        var host = host(settings, key);
+
         boolean staysOpen = settings.get(ClusterKeys.ENABLED) && port != 0 && CLIENTS.contains(key);
         try {
           (staysOpen ? kept : tested).add(ReservedPorts.reserve(ListenAddress.of(host, port)));
@@ -49,6 +52,24 @@ public final class PortAvailabilityCheck {
       tested.forEach(PortAvailabilityCheck::close);
     }
     return () -> kept.forEach(PortAvailabilityCheck::close);
+  }
+
+  /** Returns an error for each setting that repeats another's address. Binds nothing. */
+  public static List<String> clashes(NodeSettings settings) {
+    var errors = new ArrayList<String>();
+    var users = new HashMap<Map.Entry<String, Integer>, ConfigKey<?>>();
+    of(settings)
+        .forEach((key, port) -> {
+          var first = users.putIfAbsent(Map.entry(host(settings, key), port), key);
+          if (first != null && port != 0) {
+            errors.add("%s and %s are both %d".formatted(first, key, port));
+          }
+        });
+    return errors;
+  }
+
+  private static String host(NodeSettings settings, ConfigKey<?> key) {
+    return isForPeers(key) ? settings.peerHost() : settings.get(ServiceKeys.HOST);
   }
 
   private static Map<ConfigKey<?>, Integer> of(NodeSettings settings) {

@@ -1,6 +1,7 @@
 package io.sampo.node.cli;
 
 import io.sampo.cluster.api.backup.BackupsApi;
+import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.BackupClient;
 import io.sampo.node.cli.admin.Membership;
@@ -40,6 +41,19 @@ final class BackupCommands {
 
   private static final String IF_UNFINISHED =
       "The server may still finish. Check with 'sampo backup list'.";
+
+  /** Finds a backup, and warns if a peer that may have it, or a later one, is down. */
+  static Backup find(Session session, String name, List<String> collections)
+      throws CommandFailure, AdminException, InterruptedException {
+    return new BackupClient(session.client().withWarnings(session::warn))
+        .find(name, collections)
+        .orElseThrow(() ->
+            CommandFailure.failed(
+                name.equals(BackupsApi.LATEST) && !collections.isEmpty()
+                    ? "No backup has " + TerminalTextFormatter.list(collections)
+                    : "Backup " + name + " not found",
+                "Run 'sampo backup list'. " + WHERE_STORED));
+  }
 
   /** A backup as {@code --json} prints it. */
   private record Result(
@@ -143,6 +157,9 @@ final class BackupCommands {
     CommandExitCode run(Session session)
         throws CommandFailure, AdminException, InterruptedException {
       Membership.read(session.client());
+      if (name.equals(BackupsApi.LATEST)) {
+        name = find(session, name, List.of()).name();
+      }
       var verified =
           operation.await(
               session,

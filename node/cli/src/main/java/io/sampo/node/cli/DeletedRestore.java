@@ -13,6 +13,7 @@ import io.sampo.node.cli.terminal.Table;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -58,8 +59,8 @@ final class DeletedRestore {
       session.result(all, table.lines());
       return CommandExitCode.OK;
     }
-    var named =
-        all.stream().filter(one -> one.collection().equals(name) && matchesKey(one)).toList();
+    var named = withKey(all.stream().filter(one -> one.collection().equals(name)).toList());
+
     var found =
         named.isEmpty()
             ? all.stream().filter(one -> name.equals(Long.toString(one.id()))).toList()
@@ -102,11 +103,19 @@ final class DeletedRestore {
         "Restored %s into '%s'.".formatted(describe(newest), target));
   }
 
-  /** Purging a collection includes the keys that were deleted from it. */
-  private boolean matchesKey(Deleted one) {
-    return key == null
-        ? purges || one.shardKey() == null
-        : one.shardKey() != null && List.of(key, '"' + key + '"').contains(keyOf(one));
+  /**
+   * Selects by the key. Purging a collection includes the keys that were deleted from it. A bare 7
+   * means the string "7" only if no number 7 has been deleted.
+   */
+  private List<Deleted> withKey(List<Deleted> deletions) {
+    if (key == null) {
+      return deletions.stream().filter(one -> purges || one.shardKey() == null).toList();
+    }
+    var byKey =
+        deletions.stream()
+            .filter(one -> one.shardKey() != null)
+            .collect(Collectors.groupingBy(DeletedRestore::keyOf));
+    return byKey.getOrDefault(key, byKey.getOrDefault('"' + key + '"', List.of()));
   }
 
   private static String keyOf(Deleted one) {

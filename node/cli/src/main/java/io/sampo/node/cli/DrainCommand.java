@@ -166,6 +166,7 @@ final class DrainCommand extends AdminCommand {
         peer.up()
             ? "Another peer takes over the backups, archives and snapshots on its disk."
             : "It is down, so the backups, archives and snapshots that are only on its disk will be lost.");
+    lines.add("Deleted collections and keys with a shard only on it can no longer be restored.");
     if (!check.losingReplicas().isEmpty()) {
       lines.add(
           "With %s left, these collections will have fewer replicas: %s"

@@ -66,8 +66,10 @@ final class RebalanceCommand extends AdminCommand {
             poller -> new Rebalancer(client, poller).run());
     return session.succeed(
         Map.of("steps", steps),
-        "Carried out %s. Nothing is left to do."
-            .formatted(TerminalTextFormatter.count(steps, "step")));
+        steps == 0
+            ? "Nothing is left to do."
+            : "Carried out %s. Nothing is left to do."
+                .formatted(TerminalTextFormatter.count(steps, "step")));
   }
 
   private static List<String> describe(BalanceReport plan) {

@@ -177,13 +177,7 @@ final class RestoreCommand extends AdminCommand {
   private CommandExitCode restore(Session session)
       throws CommandFailure, AdminException, InterruptedException {
     var backups = new BackupClient(session.client().withWarnings(session::warn));
-    var backup =
-        backups
-            .find(name, collections)
-            .orElseThrow(() ->
-                CommandFailure.failed(
-                    "Backup " + name + " not found",
-                    "Run 'sampo backup list'. " + BackupCommands.WHERE_STORED));
+    var backup = BackupCommands.find(session, name, collections);
     name = backup.name();
     var selected = select(backup);
     if (target == null) {

@@ -55,7 +55,11 @@ final class SlowCommand extends AdminCommand {
         .terminal()
         .note(
             (requests.isEmpty()
-                    ? "This peer has received no slow request. "
+                    ? "This peer has received no slow request%s. "
+                        .formatted(
+                            collections.isEmpty()
+                                ? ""
+                                : " for " + TerminalTextFormatter.list(collections))
                     : "--json adds each one's profile. ")
                 + "Each peer keeps its own list; ask another with --url.");
     return CommandExitCode.OK;

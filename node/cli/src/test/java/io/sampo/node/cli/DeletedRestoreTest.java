@@ -20,9 +20,9 @@ class DeletedRestoreTest {
     var times = "'deleted_at': '2026-03-01T14:05:00Z', 'expires_at': '2026-03-02T14:05:00Z'";
     server.results(
         "GET /deleted",
-        "[{'id': 9, 'collection': 'c', 'shard_key': 'ann', %s}, {'id': 8, 'collection': 'c', 'shard_key': 5, %1$s}, {'id': 7, 'collection': 'c', %1$s}, {'id': 3, 'collection': 'c', %1$s}]"
+        "[{'id': 10, 'collection': 'c', 'shard_key': '5', %s}, {'id': 9, 'collection': 'c', 'shard_key': 'ann', %1$s}, {'id': 8, 'collection': 'c', 'shard_key': 5, %1$s}, {'id': 7, 'collection': 'c', %1$s}, {'id': 3, 'collection': 'c', %1$s}]"
             .formatted(times));
-    for (int id : new int[] {9, 8, 7, 3}) {
+    for (int id : new int[] {10, 9, 8, 7, 3}) {
       server.results("POST /deleted/" + id + "/restore", "true");
       server.results("DELETE /deleted/" + id, "true");
     }
@@ -39,6 +39,8 @@ class DeletedRestoreTest {
     "3 --deleted --as a&b, /deleted/3/restore?as=a%26b",
     "c --deleted --shard-key ann, /deleted/9/restore?as=c",
     "c --deleted --shard-key 5, /deleted/8/restore?as=c",
+    "c --deleted --shard-key \"5\", /deleted/10/restore?as=c",
+    "c --deleted --shard-key 5 --purge --yes, DELETE /deleted/8",
     "c --deleted --shard-key ann --purge --yes, DELETE /deleted/9"
   })
   void actsOnTheNewestMatch(String arguments, String request) throws Exception {
@@ -73,6 +75,6 @@ class DeletedRestoreTest {
     assertThat(server.writes()).isEmpty();
 
     restore("c --deleted --purge --yes").assertExit(0);
-    assertThat(server.writes()).hasSize(4);
+    assertThat(server.writes()).hasSize(5);
   }
 }

@@ -149,16 +149,7 @@ public final class UndoRules {
         new CatalogCommand.CreateCollection(
             start.name(), start.uuid(), source.config(), Map.of(), ReplicaState.PARTIAL);
     var rejection = into == null ? decide.apply(creation).rejection() : validate(into, source);
-    for (var shard : source.shardIds()) {
-      if (rejection.isEmpty()
-          && !replicas(source, shard, start.peers()).containsValue(ReplicaState.PARTIAL)) {
-        rejection =
-            Optional.of(
-                new Rejection.BadRequest(
-                    "No peer of the cluster had shard %s of %s in sync when it was deleted"
-                        .formatted(shard, source.name())));
-      }
-    }
+    rejection = rejection.or(() -> validateHolders(source, start.peers()));
     if (rejection.isPresent()) {
       return CatalogCommandDecision.reject(rejection.get());
     }
@@ -191,6 +182,17 @@ public final class UndoRules {
         true,
         new DeletionUndone(since - 1, kept.id(), start.name(), start.uuid(), start.peers()),
         new CatalogEvent.RestoreChanged(since, start.name(), restore));
+  }
+
+  /** Rejects the restore of what was deleted if these peers lack the files of a shard. */
+  public static Optional<Rejection> validateHolders(CollectionEntry source, List<Long> peers) {
+    return source.shardIds().stream()
+        .filter(shard -> !replicas(source, shard, peers).containsValue(ReplicaState.PARTIAL))
+        .findFirst()
+        .map(shard ->
+            new Rejection.BadRequest(
+                "No peer of the cluster had shard %s of %s in sync when it was deleted. If one that has left had it, let that peer join again with its data"
+                    .formatted(shard, source.name())));
   }
 
   /**

@@ -111,10 +111,16 @@ public record DeletionService(
             dependencies.peers().staying().stream().map(PeerId::value).toList(),
             dependencies.ids().get(),
             dependencies.self());
+    var source = kept.entry(state);
+    var lost = UndoRules.validateHolders(source, start.peers());
+    if (lost.isPresent()) {
+      return RejectedException.failed(lost.get());
+    }
     var forker = new CollectionForker(dependencies);
+
     return RejectedException.catching(
             () -> {
-              forker.check(kept.entry(state));
+              forker.check(source);
               return forker.run(start, start.job(), name, timeout);
             })
         .thenApply(done -> {
