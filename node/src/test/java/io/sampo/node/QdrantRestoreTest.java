@@ -117,7 +117,11 @@ class QdrantRestoreTest {
     files.computeIfPresent(
         "1/replica_state.json", (_, it) -> patched(it, "\"Active\"", "\"Dead\""));
     restore("halves", tar(files, ""));
-    assertThat(points("halves").size()).isBetween(300, 600);
+    var count = "POST /collections/halves/points/count";
+    assertThat(node.send(count, "{}", "Content-Type", "application/json").statusCode())
+        .isEqualTo(503);
+    assertThat(result(count + "?allow_partial=true", "{}").get("count").asInt())
+        .isBetween(300, 600);
 
     assertThat(recover("halves/shards/0", shard, "")).contains("belongs to shard 1");
     assertThat(recover("halves/shards/0", tar(new SyntheticShard().files(), ""), ""))
@@ -133,17 +137,20 @@ class QdrantRestoreTest {
     var ring = new HashRing(List.of(new ShardId(5), new ShardId(8)));
     var files = new TreeMap<String, byte[]>();
     new SyntheticShard().files().forEach((path, content) -> files.put("5/" + path, content));
-    files.put("8/replica_state.json", SyntheticShard.json("{'is_local': false}"));
+
     files.put("shard_key_mapping.json", SyntheticShard.json("{'k': [5, 8]}"));
     files.put(
         "config.json",
         SyntheticShard.json(
             "{'params': {'vectors': {'v': {'size': 1, 'distance': 'Dot'}}, 'sharding_method': 'custom'}}"));
-    restore("share", tar(files, ""));
+    var whole = new TreeMap<>(files);
+    new SyntheticShard().files().forEach((path, content) -> whole.put("8/" + path, content));
+    restore("share", tar(whole, ""));
     var later = IntStream.range(0, 20).mapToObj(id -> "{'id': " + id + ", 'vector': {}}").toList();
     result(
         "PUT /collections/share/points?wait=true", "{'shard_key': 'k', 'points': " + later + "}");
 
+    files.put("8/replica_state.json", SyntheticShard.json("{'is_local': false}"));
     restore("share", tar(files, ""));
 
     assertThat(points("share"))

@@ -270,8 +270,8 @@ public final class ShardRouter {
     if (options.missing() == null
         && peers.health(dependencies.sets().self()).contact() != PeerHealth.Contact.HEARD
         && !peers.reach().actsAlone()) {
-      // With a majority in reach, the metadata arrive after an election, so the read is repeated.
-      throw peers.reach() == Reach.MINORITY
+      // Just after a start, the first heartbeats or an election are pending, so the read repeats.
+      throw peers.reach() == Reach.MINORITY && !peers.mayHaveMissedMetadata()
           ? new RejectedException(CUT_OFF)
           : new ViewLostException("this peer has not yet received the metadata");
     }
