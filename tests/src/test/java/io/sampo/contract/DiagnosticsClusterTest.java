@@ -73,7 +73,7 @@ class DiagnosticsClusterTest {
     ok(
         "PUT",
         COLLECTION,
-        "{'vectors':{'size':2,'distance':'Dot','on_disk':true},'sparse_vectors':{'s':{}},'shard_number':2}");
+        "{'vectors':{'size':2,'distance':'Dot','on_disk':true},'sparse_vectors':{'s':{}},'shard_number':2,'replication_factor':1}");
     ok("PUT", COLLECTION + "/index?wait=true", "{'field_name':'k','field_schema':'keyword'}");
     ok("PUT", COLLECTION + "/points?wait=true", points(DIMENSION));
   }
@@ -169,6 +169,7 @@ class DiagnosticsClusterTest {
         path,
         """
         {'vectors': {'size': %d, 'distance': 'Dot', 'on_disk': true}, 'shard_number': 1,
+         'replication_factor': 1,
          'optimizers_config': {'indexing_threshold': 1}, 'hnsw_config': {'m': 4, 'ef_construct': 8},
          'quantization_config': {'scalar': {'type': 'int8'}}}
         """

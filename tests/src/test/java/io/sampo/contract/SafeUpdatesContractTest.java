@@ -256,7 +256,7 @@ class SafeUpdatesContractTest {
 
   @Test
   void deletionThatListsPointsChangesOnlyThoseThatMatchItsFilter() throws IOException {
-    var collection = Collection.create("listed");
+    var collection = Collection.create("filtered_list");
     collection.upsert(200, point(1, "upsert"));
     var both = "{'points': [1], 'filter': {'must': [{'has_id': [%d]}]}}";
 
