@@ -86,11 +86,17 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>software.amazon.awssdk</groupId><artifactId>bom</artifactId><version>${aws-sdk.version}</version><type>pom</type><scope>import</scope></dependency>
 
-      <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-runtime</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-io</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-keyvalue</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-wal</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-engine</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-qdrant</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-shard-actors</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-transfer-fsm</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-api</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.sampo</groupId><artifactId>sampo-listener</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.sampo</groupId><artifactId>sampo-socket</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.sampo</groupId><artifactId>sampo-control</artifactId><version>${project.version}</version></dependency>

@@ -8,7 +8,7 @@
 
   <modules>
     <module>api</module>
-    <module>listener</module>
+    <module>socket</module>
     <module>wire</module>
     <module>raft</module>
     <module>control</module>

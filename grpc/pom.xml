@@ -6,7 +6,7 @@
   <description>The gRPC interface.</description>
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-api</artifactId></dependency>
-    <dependency><groupId>io.sampo</groupId><artifactId>sampo-listener</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-socket</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-grpc-runtime_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_2.13</artifactId></dependency>

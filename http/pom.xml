@@ -6,7 +6,8 @@
   <description>The REST interface and the dashboard.</description>
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-api</artifactId></dependency>
-    <dependency><groupId>io.sampo</groupId><artifactId>sampo-listener</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-socket</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-qdrant</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-http_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-stream_2.13</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>

@@ -6,7 +6,8 @@
   <description>Shard replicas and their replication.</description>
 
   <dependencies>
-    <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-engine</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-wal</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-typed_2.13</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-actor-testkit-typed_2.13</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-persistence-testkit_2.13</artifactId><scope>test</scope></dependency>

@@ -10,6 +10,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.sampo</groupId><artifactId>sampo-data</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-qdrant</artifactId></dependency>
     <!-- Snapshots in S3. The JDK's HTTP client is enough for their few large requests. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId>

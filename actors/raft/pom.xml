@@ -9,7 +9,7 @@
     <fixtures.private>false</fixtures.private>
   </properties>
   <dependencies>
-    <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-keyvalue</artifactId></dependency>
     <dependency><groupId>io.microraft</groupId><artifactId>microraft</artifactId></dependency>
     <dependency><groupId>com.google.code.findbugs</groupId><artifactId>jsr305</artifactId><scope>provided</scope></dependency>
   </dependencies>

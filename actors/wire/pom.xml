@@ -8,7 +8,7 @@
     <fixtures.private>false</fixtures.private>
   </properties>
   <dependencies>
-    <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-io</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-handler</artifactId></dependency>
   </dependencies>
 </project>

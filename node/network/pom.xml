@@ -5,7 +5,8 @@
   <artifactId>sampo-network</artifactId>
   <description>Certificates and proxies, for the server and the commands.</description>
   <dependencies>
-    <dependency><groupId>io.sampo</groupId><artifactId>sampo-storage</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-runtime</artifactId></dependency>
+    <dependency><groupId>io.sampo</groupId><artifactId>sampo-model</artifactId></dependency>
     <dependency><groupId>org.apache.pekko</groupId><artifactId>pekko-pki_2.13</artifactId></dependency>
     <dependency><groupId>com.hierynomus</groupId><artifactId>asn-one</artifactId></dependency>
   </dependencies>

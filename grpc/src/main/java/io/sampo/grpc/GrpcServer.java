@@ -5,7 +5,7 @@ import io.sampo.cluster.api.NodeApi;
 import io.sampo.cluster.api.places.RequestPlaces;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
-import io.sampo.cluster.listener.ConnectionAges;
+import io.sampo.cluster.socket.ConnectionAges;
 import io.sampo.grpc.call.GrpcHandlerDependencies;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.call.GrpcRouter;

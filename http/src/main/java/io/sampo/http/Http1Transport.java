@@ -1,7 +1,7 @@
 package io.sampo.http;
 
-import io.sampo.cluster.listener.ClientListener;
-import io.sampo.cluster.listener.OpenConnection;
+import io.sampo.cluster.socket.ClientListener;
+import io.sampo.cluster.socket.OpenConnection;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.pekko.NotUsed;

@@ -1,6 +1,6 @@
 package io.sampo.http;
 
-import io.sampo.cluster.listener.ConnectionAges;
+import io.sampo.cluster.socket.ConnectionAges;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.pekko.http.javadsl.model.HttpRequest;

@@ -1,7 +1,7 @@
 package io.sampo.http;
 
-import static io.sampo.cluster.listener.Requests.clientOf;
-import static io.sampo.cluster.listener.Requests.headersOf;
+import static io.sampo.cluster.socket.Requests.clientOf;
+import static io.sampo.cluster.socket.Requests.headersOf;
 
 import io.sampo.cluster.api.access.AccessLostException;
 import io.sampo.cluster.api.access.AuditEvent;
@@ -22,8 +22,8 @@ import io.sampo.cluster.api.requests.RequestProfile;
 import io.sampo.cluster.api.requests.RequestProfiler;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
-import io.sampo.cluster.listener.OpenConnection;
-import io.sampo.cluster.listener.ResponseMemoryReleaser;
+import io.sampo.cluster.socket.OpenConnection;
+import io.sampo.cluster.socket.ResponseMemoryReleaser;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestErrorException;

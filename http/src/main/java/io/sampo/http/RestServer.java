@@ -5,7 +5,7 @@ import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
-import io.sampo.cluster.listener.ConnectionAges;
+import io.sampo.cluster.socket.ConnectionAges;
 import io.sampo.http.routes.ArchiveRoutes;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ChangeRoutes;

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,45 +20,50 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Enforces the table of modules, so that a new dependency in a pom cannot change it unnoticed. */
 class ModulesTest {
-  /** A module's directory and package, and the modules that it imports directly. */
+  /** A module's directory, a pattern of its packages, and the modules that it imports directly. */
   enum Part {
-    RUNTIME("storage", "runtime"),
-    STORAGE("storage", "storage", RUNTIME),
-    SHARD("shard-actors", "shard", STORAGE),
+    RUNTIME("storage/runtime", "runtime"),
+    MODEL("storage/model", "storage.(model|schema|payload|operation|hash|digest)"),
+    IO("storage/io", "storage.(io|memory|system)", RUNTIME, MODEL),
+    KEYVALUE("storage/keyvalue", "storage.keyvalue", IO),
+    WAL("storage/wal", "storage.journal", KEYVALUE),
+    ENGINE("storage/engine", "storage", IO),
+    QDRANT("storage/qdrant", "storage.qdrant", ENGINE),
+    SHARD("shard-actors", "shard", ENGINE, WAL),
     TRANSFER("transfer-fsm", "transfer", SHARD),
     API("actors/api", "cluster.api", TRANSFER),
-    LISTENER("actors/listener", "cluster.listener", STORAGE),
-    WIRE("actors/wire", "cluster.wire", STORAGE),
-    RAFT("actors/raft", "cluster.raft", STORAGE),
+    SOCKET("actors/socket", "cluster.socket", RUNTIME, MODEL),
+    WIRE("actors/wire", "cluster.wire", IO),
+    RAFT("actors/raft", "cluster.raft", KEYVALUE),
     CONTROL("actors/control", "cluster.control", API, WIRE, RAFT),
     DATA("actors/data", "cluster.data", CONTROL),
     PLACEMENT("actors/placement", "cluster.placement", DATA),
-    BACKUP("actors/backup", "cluster.backup", DATA),
+    BACKUP("actors/backup", "cluster.backup", DATA, QDRANT),
     STANDBY("actors/standby", "cluster.standby", DATA),
     INFERENCE("actors/inference", "cluster.inference", DATA),
     MONITORING("actors/monitoring", "cluster.monitoring", DATA),
     PEER("actors/peer", "cluster.peer", PLACEMENT, BACKUP, STANDBY, INFERENCE, MONITORING),
-    HTTP("http", "http", API, LISTENER),
-    GRPC("grpc", "grpc", API, LISTENER),
-    NETWORK("node/network", "node.network", STORAGE),
+    HTTP("http", "http", API, SOCKET, QDRANT),
+    GRPC("grpc", "grpc", API, SOCKET),
+    NETWORK("node/network", "node.network", RUNTIME, MODEL),
     CLI("node/cli", "node.cli", NETWORK, BACKUP, HTTP),
     NODE("node", "node", PEER, HTTP, GRPC, CLI),
     JUNIT("node/junit", "junit");
 
     private final String directory;
-    private final String prefix;
+    private final Pattern prefix;
     private final Part[] imports;
 
-    Part(String directory, String name, Part... imports) {
+    Part(String directory, String packages, Part... imports) {
       this.directory = directory;
-      this.prefix = "io.sampo." + name + ".";
+      this.prefix = Pattern.compile(("io.sampo." + packages + ".").replace(".", "\\."));
       this.imports = imports;
     }
 
     static Part of(String className) {
       return Arrays.stream(values())
-          .filter(part -> className.startsWith(part.prefix))
-          .max(Comparator.comparingInt(part -> part.prefix.length()))
+          .filter(part -> part.prefix.matcher(className).lookingAt())
+          .max(Comparator.comparingInt(part -> part.prefix.pattern().length()))
           .orElseThrow(() -> new AssertionError(className + " is in no module"));
     }
 

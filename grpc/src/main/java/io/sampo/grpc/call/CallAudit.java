@@ -4,7 +4,7 @@ import io.sampo.cluster.api.access.AuditEvent;
 import io.sampo.cluster.api.access.AuthResult;
 import io.sampo.cluster.api.access.ClientSecuritySettings;
 import io.sampo.cluster.api.access.RequestAudit;
-import io.sampo.cluster.listener.Requests;
+import io.sampo.cluster.socket.Requests;
 import java.util.Optional;
 import org.apache.pekko.http.javadsl.model.AttributeKey;
 import org.apache.pekko.http.javadsl.model.HttpRequest;

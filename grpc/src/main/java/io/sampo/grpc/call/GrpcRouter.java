@@ -1,7 +1,7 @@
 package io.sampo.grpc.call;
 
-import static io.sampo.cluster.listener.Requests.clientOf;
-import static io.sampo.cluster.listener.Requests.headersOf;
+import static io.sampo.cluster.socket.Requests.clientOf;
+import static io.sampo.cluster.socket.Requests.headersOf;
 
 import io.grpc.Status;
 import io.sampo.cluster.api.access.AuthResult;

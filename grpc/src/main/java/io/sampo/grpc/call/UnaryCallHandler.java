@@ -13,7 +13,7 @@ import io.sampo.cluster.api.points.MissingShards;
 import io.sampo.cluster.api.points.RequestContext;
 import io.sampo.cluster.api.points.RequestHeaders;
 import io.sampo.cluster.api.requests.RequestProfiler;
-import io.sampo.cluster.listener.ResponseMemoryReleaser;
+import io.sampo.cluster.socket.ResponseMemoryReleaser;
 import io.sampo.grpc.transport.Cancellation;
 import io.sampo.storage.memory.AllocationTracker;
 import io.sampo.storage.memory.MemoryBudget;

@@ -1,6 +1,6 @@
 package io.sampo.grpc.transport;
 
-import io.sampo.cluster.listener.ConnectionAges;
+import io.sampo.cluster.socket.ConnectionAges;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;

@@ -1,8 +1,8 @@
 package io.sampo.grpc.transport;
 
-import io.sampo.cluster.listener.ClientListener;
-import io.sampo.cluster.listener.ConnectionAges;
-import io.sampo.cluster.listener.OpenConnection;
+import io.sampo.cluster.socket.ClientListener;
+import io.sampo.cluster.socket.ConnectionAges;
+import io.sampo.cluster.socket.OpenConnection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

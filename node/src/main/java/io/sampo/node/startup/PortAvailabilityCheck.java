@@ -2,7 +2,7 @@ package io.sampo.node.startup;
 
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.api.settings.ServiceKeys;
-import io.sampo.cluster.listener.ReservedPorts;
+import io.sampo.cluster.socket.ReservedPorts;
 import io.sampo.node.config.NodeSettings;
 import io.sampo.runtime.ListenAddress;
 import io.sampo.runtime.settings.ConfigKey;

@@ -16,7 +16,7 @@ class CheckoutFoldersTest {
 
   @BeforeEach
   void createModule() throws IOException {
-    Files.createDirectories(checkout.resolve("storage/src/main/java/io/sampo"));
+    Files.createDirectories(checkout.resolve("storage/engine/src/main/java/io/sampo"));
     Files.createFile(checkout.resolve("storage/pom.xml"));
   }
 
@@ -52,7 +52,7 @@ class CheckoutFoldersTest {
 
   @Test
   void anotherProjectsModuleKeepsTheDefault() throws IOException {
-    Files.delete(checkout.resolve("storage/src/main/java/io/sampo"));
+    Files.delete(checkout.resolve("storage/engine/src/main/java/io/sampo"));
 
     assertThat(load(Map.of()).settings().storagePath()).isEqualTo(checkout.resolve("storage"));
   }
