@@ -86,7 +86,7 @@ class MetricsReferenceTest {
     assertThat(find("alert: (\\w+)", Files.readString(MONITORING.resolve("alerts.yaml"))))
         .isNotEmpty()
         .isEqualTo(
-            find("### (Sampo\\w+)", Files.readString(Path.of("../docs/operations/monitoring.md"))))
+            find("`(Sampo\\w+)`", Files.readString(Path.of("../docs/operations/monitoring.md"))))
         .isEqualTo(
             find("alertname: (\\w+)", Files.readString(MONITORING.resolve("alerts.test.yaml"))));
   }
