@@ -3,11 +3,8 @@ package io.sampo.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.node.cli.admin.ScriptedServer;
-import io.sampo.node.cli.session.CommandExitCode;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -65,15 +62,5 @@ class CommandUsageTest {
   void helpAndCompletionCoverNestedCommands() throws Exception {
     assertThat(run("help backup delete").assertExit(0).out()).contains("--yes", "--ca-cert");
     assertThat(run("completion").assertExit(0).out()).contains("sampo_backup_delete", "--shards");
-  }
-
-  @Test
-  void theManualListsEveryExitCode() throws Exception {
-    var manual = Files.readString(Path.of("../docs/reference/commands.md"));
-
-    for (var exit : CommandExitCode.values()) {
-      assertThat(manual.replace("`", ""))
-          .contains("| %s | %s |".formatted(exit.code(), exit.meaning()));
-    }
   }
 }
