@@ -105,9 +105,4 @@ public interface ReplicaClient {
    */
   CompletionStage<Page> page(
       PeerId peer, ReplicaId replica, @Nullable PointId after, int most, Duration limit);
-
-  /** Returns the client of a standalone node. */
-  static ReplicaClient none() {
-    return new StandaloneReplicaClient();
-  }
 }

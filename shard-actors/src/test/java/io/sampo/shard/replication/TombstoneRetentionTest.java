@@ -8,6 +8,9 @@ import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.memory.MemoryBudget;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,7 +24,13 @@ class TombstoneRetentionTest {
   private final ReplicaRegistry replicas =
       new ReplicaRegistry(
           SystemScheduler.INSTANCE, MemoryBudget.unlimited(), _ -> Optional.empty());
-  private final ReplicaClient client = ReplicaClient.none();
+  private final ReplicaClient client =
+      (ReplicaClient)
+          Proxy.newProxyInstance(
+              getClass().getClassLoader(),
+              new Class<?>[] {ReplicaClient.class},
+              (_, _, _) ->
+                  RejectedException.failed(new Rejection.ShardUnavailable("there is no peer")));
   private final TombstoneRetention deletions =
       new TombstoneRetention(
           sets,

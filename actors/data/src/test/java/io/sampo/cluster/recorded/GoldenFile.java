@@ -3,6 +3,7 @@ package io.sampo.cluster.recorded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.cluster.data.remote.codec.ReadRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Array;
@@ -104,6 +105,9 @@ public record GoldenFile<T>(
     }
     var parts = new StringJoiner(" ", "(", ")");
     switch (value) {
+      case ReadRequest.Read(var read) -> {
+        return shown(read, missing); // it travels without its wrapper
+      }
       case Record some ->
           Arrays.stream(some.getClass().getRecordComponents())
               .filter(part -> !TypeVariants.isDerived(part))

@@ -15,6 +15,7 @@ import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.Lineage;
+import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.placement.operator.StandaloneClusterApi;
@@ -151,7 +152,7 @@ record StandaloneMetadataServices(
 
   @Override
   public ReplicaClient client(PeerId self, Executor executor) {
-    return ReplicaClient.none();
+    return PeerReplicationClient.alone(self);
   }
 
   @Override

@@ -2,10 +2,10 @@ package io.sampo.cluster.data.routing;
 
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
+import io.sampo.cluster.data.remote.client.PeerReplicationClient;
 import io.sampo.runtime.SystemScheduler;
 import io.sampo.shard.hosting.RegistryFixture;
 import io.sampo.shard.replication.ClusterMembershipView;
-import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.shard.replication.ReplicaSetTracker;
 import io.sampo.shard.replication.ReplicationComponents;
 import io.sampo.storage.model.PeerId;
@@ -29,7 +29,7 @@ public final class StubReplication {
             (_, _, _, _) -> CompletableFuture.failedFuture(new TimeoutException("no coordinator")),
             peers,
             RegistryFixture.empty(),
-            ReplicaClient.none(),
+            PeerReplicationClient.alone(self),
             () -> {},
             SystemScheduler.INSTANCE,
             Runnable::run));

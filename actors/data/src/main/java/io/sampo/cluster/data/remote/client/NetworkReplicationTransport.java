@@ -4,6 +4,7 @@ import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Batch;
+import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.InterimAndFinalResponse;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRequestException;
@@ -17,7 +18,10 @@ import java.util.function.Function;
 
 /** Sends replicated operations over the peer network; {@code executor} encodes large batches. */
 record NetworkReplicationTransport(
-    PeerNetwork network, ClusterStateHolder metadata, Executor executor)
+    PeerNetwork network,
+    ClusterStateHolder metadata,
+    Executor executor,
+    RemoteCallMetricsRecorder calls)
     implements ReplicationTransport {
   /** Batches up to this size are encoded on the sending thread. */
   private static final int MAX_INLINE_BYTES = 256 << 10;
@@ -30,9 +34,16 @@ record NetworkReplicationTransport(
         CompletableFuture.supplyAsync(
             () -> ReplicationCodec.write(batch), here ? Runnable::run : executor);
     return peer -> {
+      var running = calls.update(peer, batch.replica());
       var asked = body.thenApply(bytes -> ask(peer, bytes, batch.await(), limit));
+      var logged =
+          asked.thenCompose(InterimAndFinalResponse::first).thenApply(ReplicationCodec::results);
+      var _ =
+          logged.whenComplete((all, failure) ->
+              running.end(
+                  failure == null && all.stream().allMatch(result -> result.refusal().isEmpty())));
       return new ReplicationBatchResults(
-          asked.thenCompose(InterimAndFinalResponse::first).thenApply(ReplicationCodec::results),
+          logged,
           asked.thenCompose(InterimAndFinalResponse::last).thenApply(ReplicationCodec::results));
     };
   }

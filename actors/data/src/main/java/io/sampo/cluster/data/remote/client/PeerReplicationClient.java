@@ -2,6 +2,7 @@ package io.sampo.cluster.data.remote.client;
 
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
+import io.sampo.cluster.data.remote.codec.ReplicationBatchResults;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec;
 import io.sampo.cluster.data.remote.codec.ReplicationCodec.Result;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
@@ -22,6 +23,7 @@ import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.transfer.model.StepResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,7 +40,6 @@ public final class PeerReplicationClient implements ReplicaClient {
   private final ShardTransport requests;
   private final LongSupplier catalogIndex;
   private final PeerId self;
-  private final RemoteCallMetricsRecorder calls;
 
   /**
    * Creates a client that uses the peer network.
@@ -54,15 +55,14 @@ public final class PeerReplicationClient implements ReplicaClient {
       Executor executor,
       RemoteCallMetricsRecorder calls) {
     this(
-        new NetworkReplicationTransport(network, metadata, executor),
+        new NetworkReplicationTransport(network, metadata, executor, calls),
         requests,
         () -> metadata.catalog().state().index(),
-        self,
-        calls);
+        self);
   }
 
   /**
-   * Creates a client with custom transports, for simulations.
+   * Creates a client with other transports.
    *
    * @param catalogIndex the catalog index that this peer has applied
    */
@@ -70,13 +70,27 @@ public final class PeerReplicationClient implements ReplicaClient {
       ReplicationTransport copies,
       ShardTransport requests,
       LongSupplier catalogIndex,
-      PeerId self,
-      RemoteCallMetricsRecorder calls) {
+      PeerId self) {
     this.copies = copies;
     this.requests = requests;
     this.catalogIndex = catalogIndex;
     this.self = self;
-    this.calls = calls;
+  }
+
+  /**
+   * Returns the client of a standalone node, which reaches no peer. A former member's catalog lists
+   * other replicas, which must become Dead like any that fail.
+   */
+  public static ReplicaClient alone(PeerId self) {
+    return new PeerReplicationClient(
+        (_, _) -> peer -> new ReplicationBatchResults(noSuchPeer(peer), noSuchPeer(peer)),
+        (peer, _, _, _, _) -> noSuchPeer(peer),
+        () -> 0,
+        self);
+  }
+
+  private static <T> CompletionStage<T> noSuchPeer(PeerId peer) {
+    return RejectedException.failed(new Rejection.ShardUnavailable("there is no peer " + peer));
   }
 
   @Override
@@ -95,13 +109,11 @@ public final class PeerReplicationClient implements ReplicaClient {
     List<List<RemoteWriteCompletionFutures>> sent = new ArrayList<>();
     operations.forEach(_ -> sent.add(new ArrayList<>()));
     for (var peer : peers) {
-      var running = calls.update(peer, replica);
+
       var results = route.apply(peer);
       var logged = results.logged();
       var applied = results.applied();
-      logged.whenComplete((all, failure) ->
-          running.end(
-              failure == null && all.stream().allMatch(result -> result.refusal().isEmpty())));
+
       for (int i = 0; i < operations.size(); i++) {
         sent.get(i)
             .add(

@@ -7,10 +7,10 @@ import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
+import io.sampo.cluster.data.remote.codec.RequestHeader;
 import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardRequest;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
-import io.sampo.cluster.data.remote.codec.TenantCodec;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.NoResponseException;
@@ -31,7 +31,6 @@ import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ProfileDetail;
-import io.sampo.storage.model.ProfileStep;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -239,13 +238,15 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
       byte[] request,
       RemoteReadLimits limits,
       BiFunction<Long, byte[], CompletionStage<byte[]>> transmit) {
-    var body = TenantCodec.write(request, limits.tenant());
+
     var memory = limits.memory();
-    memory.grow(body.length);
+    memory.grow(request.length);
     var step = limits.profile().begin("remote").set(ProfileDetail.TO_PEER, peer.value());
+    var body =
+        new RequestHeader(step.isRecorded() ? step.level() : null, limits.tenant())
+            .prepend(request);
     // Reserve memory asynchronously, because this code may run on a network event loop.
-    return step.endAfter(
-            exchange(peer, shard, body, at -> transmit.apply(at, askForProfile(body, step))))
+    return step.endAfter(exchange(peer, shard, body, at -> transmit.apply(at, body)))
         .thenCompose(response ->
             memory
                 .growAsync(MessageHeapEstimator.toDecode(response.length, limits.maxItems()))
@@ -261,10 +262,6 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
           }
           return read;
         });
-  }
-
-  private static byte[] askForProfile(byte[] body, ProfileStep step) {
-    return step.isRecorded() ? ProfileCodec.writeRequest(body, step.level()) : body;
   }
 
   /** Sends an encoded request; fails with a {@code RejectedException} that names the peer. */

@@ -57,10 +57,12 @@ record RemoteReadLimits(
       return maxResponseBytes(inner);
     }
     long contentBytes =
-        request instanceof ReadRequest.Find || request instanceof ReadRequest.Complete
+        request instanceof ReadRequest.Read(var read)
+                && (read instanceof ShardReadRequest.Search
+                    || read instanceof ShardReadRequest.LoadContent)
             ? maxContentBytes
             : 0;
-    return request instanceof ReadRequest.ForHits && contentBytes != Deadline.ALL_CONTENT
+    return request.responseType().hasHits() && contentBytes != Deadline.ALL_CONTENT
         ? contentBytes + maxItems * MessageHeapEstimator.ENCODED_ITEM_BYTES
         : Long.MAX_VALUE;
   }

@@ -3,9 +3,11 @@ package io.sampo.cluster.data.remote.codec;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CodecModule;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -29,6 +31,13 @@ final class CompactCborModule extends CodecModule {
         (payload, cbor) -> cbor.writeBinary(payload.cbor()),
         cbor -> new Payload(cbor.getBinaryValue()));
     codec(PointId.class, CompactCborModule::writeId, CompactCborModule::readId);
+    codec(
+        ReadRequest.Read.class,
+        (request, cbor) ->
+            ((ObjectMapper) cbor.getCodec())
+                .writerFor(ShardReadRequest.class)
+                .writeValue(cbor, request.read()),
+        cbor -> new ReadRequest.Read(cbor.readValueAs(ShardReadRequest.class)));
   }
 
   private static byte[] bytes(float[] values) {

@@ -4,13 +4,13 @@ import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Profile;
 import io.sampo.storage.model.ProfileDetail;
-import io.sampo.storage.model.ProfileStep;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -19,19 +19,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The prefixes with which a shard request asks for a profile, and its response carries one. Their
- * first bytes differ from those of all other shard messages.
+ * The prefix with which a response carries the profile that a {@link RequestHeader} has asked for.
+ * Its first byte differs from those of all other shard messages.
  */
 public final class ProfileCodec {
-  private static final byte REQUEST = 9;
   private static final byte RESPONSE = 10;
-  private static final int REQUEST_PREFIX_BYTES = 2;
-
-  /** A prefix copies the message, which for a large one is done only on demand. */
-  private static final int MAX_BASIC_BYTES = 256 << 10;
 
   private static final byte NUMBER = 0;
   private static final byte TEXT = 1;
@@ -41,38 +35,6 @@ public final class ProfileCodec {
       Stream.of(ProfileDetail.values()).collect(Collectors.toMap(Enum::name, detail -> detail));
 
   private ProfileCodec() {}
-
-  /** Returns the request with a prefix that asks for a profile, unless it is too large. */
-  public static byte[] writeRequest(byte[] request, ProfileStep.Level level) {
-    int maxBytes =
-        level == ProfileStep.Level.BASIC
-            ? MAX_BASIC_BYTES
-            : PeerNetwork.MAX_MESSAGE_BYTES - REQUEST_PREFIX_BYTES;
-    byte code =
-        switch (level) {
-          case BASIC -> 0;
-          case DETAILED -> 1;
-          case EXPLAINED -> 2;
-        };
-    return request.length > maxBytes ? request : join(new byte[] {REQUEST, code}, request);
-  }
-
-  /** Returns the level that a request asks for, or {@code null} if it has no prefix. */
-  public static ProfileStep.@Nullable Level readLevel(byte[] request) {
-    if (request.length < REQUEST_PREFIX_BYTES || request[0] != REQUEST) {
-      return null;
-    }
-    return switch (request[1]) {
-      case 1 -> ProfileStep.Level.DETAILED;
-      case 2 -> ProfileStep.Level.EXPLAINED;
-      default -> ProfileStep.Level.BASIC;
-    };
-  }
-
-  /** Removes the prefix from a request that has one. */
-  public static byte[] readRequest(byte[] request) {
-    return Arrays.copyOfRange(request, REQUEST_PREFIX_BYTES, request.length);
-  }
 
   /** Returns the response with the profile before it, unless both exceed a message. */
   public static byte[] writeResponse(byte[] response, Profile profile) {
@@ -86,7 +48,10 @@ public final class ProfileCodec {
     }
     return response.length > PeerNetwork.MAX_MESSAGE_BYTES - prefix.size()
         ? response
-        : join(prefix.toByteArray(), response);
+        : ByteBuffer.allocate(prefix.size() + response.length)
+            .put(prefix.toByteArray())
+            .put(response)
+            .array();
   }
 
   /** Returns the response without its profile, which is passed to {@code profiles}. */
@@ -101,12 +66,6 @@ public final class ProfileCodec {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot decode a profile", e);
     }
-  }
-
-  private static byte[] join(byte[] prefix, byte[] message) {
-    var joined = Arrays.copyOf(prefix, prefix.length + message.length);
-    System.arraycopy(message, 0, joined, prefix.length, message.length);
-    return joined;
   }
 
   private static void write(Profile.Step step, DataOutputStream out) throws IOException {

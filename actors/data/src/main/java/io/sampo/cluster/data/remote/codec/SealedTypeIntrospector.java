@@ -39,12 +39,18 @@ public final class SealedTypeIntrospector extends NopAnnotationIntrospector {
   @Override
   public @Nullable TypeResolverBuilder<?> findTypeResolver(
       MapperConfig<?> config, AnnotatedClass type, JavaType baseType) {
-    return isSealed(type.getRawType())
-        ? new StdTypeResolverBuilder()
+    if (!isSealed(type.getRawType())) {
+      return null;
+    }
+    var byName =
+        new StdTypeResolverBuilder()
             .init(JsonTypeInfo.Id.NAME, null)
             .inclusion(JsonTypeInfo.As.PROPERTY)
-            .typeProperty(KIND)
-        : null;
+            .typeProperty(KIND);
+    // Any other name is that of a ShardReadRequest, whose deserializer needs to see it again.
+    return ShardRequest.class.isAssignableFrom(type.getRawType())
+        ? byName.defaultImpl(ReadRequest.Read.class).typeIdVisibility(true)
+        : byName;
   }
 
   @Override

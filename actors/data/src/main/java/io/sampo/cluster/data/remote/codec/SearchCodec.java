@@ -13,6 +13,7 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.BufferUnderflowException;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The big-endian wire format of searches and their hits, the most frequent peer messages. Rare
  * fields are embedded as CBOR. The first byte distinguishes these messages from a CBOR map.
  */
-public final class SearchCodec {
+final class SearchCodec {
   private static final byte REQUEST = 1;
   private static final byte HITS = 2;
 
@@ -56,7 +57,7 @@ public final class SearchCodec {
   private SearchCodec() {}
 
   /** Returns whether the message is a search request. */
-  public static boolean isRequest(byte[] bytes) {
+  static boolean isRequest(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] == REQUEST || bytes[0] == LEASED_REQUEST);
   }
 
@@ -71,7 +72,9 @@ public final class SearchCodec {
       case RequestEnvelope request when request.ask() instanceof ReadRequest.Search(var search) ->
           request(request, search, PayloadSelector.NONE, VectorSelector.NONE, false);
       case RequestEnvelope call
-          when call.ask() instanceof ReadRequest.Find(var search, var payload, var vectors) ->
+          when call.ask()
+              instanceof
+              ReadRequest.Read(ShardReadRequest.Search(var search, var payload, var vectors)) ->
           request(call, search, payload, vectors, true);
       case ShardResponse.Hits(var points) -> {
         var out = new ByteWriter(FIRST_BYTES).int8(HITS).int32(points.size());
@@ -189,7 +192,9 @@ public final class SearchCodec {
         shard,
         operation,
         limitMillis,
-        finds ? new ReadRequest.Find(search, payload, vectors) : new ReadRequest.Search(search),
+        finds
+            ? new ReadRequest.Read(new ShardReadRequest.Search(search, payload, vectors))
+            : new ReadRequest.Search(search),
         contentBytes == Deadline.ALL_CONTENT ? null : contentBytes,
         lease);
   }

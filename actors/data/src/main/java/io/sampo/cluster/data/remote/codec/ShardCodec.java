@@ -2,6 +2,7 @@ package io.sampo.cluster.data.remote.codec;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
@@ -13,13 +14,15 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.storage.model.FacetPage;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ScoredPoint;
+import io.sampo.storage.shard.ShardReadRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 
 /**
  * Encodes and decodes shard requests and responses. It uses CBOR, except for searches ({@link
@@ -32,6 +35,17 @@ public final class ShardCodec {
   @JsonIgnoreProperties("prefetch")
   private interface HitMixin {}
 
+  /** Omits what is derived, and optional fields that are not set. */
+  @JsonIgnoreProperties("bare")
+  @SuppressWarnings("unused") // Jackson reads the annotations
+  private interface ReadMixin {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    boolean mayDraw();
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    FacetPage page();
+  }
+
   private ShardCodec() {}
 
   private static ObjectMapper mapper() {
@@ -41,6 +55,7 @@ public final class ShardCodec {
             .addModule(CatalogCodec.values())
             .addModule(new CompactCborModule())
             .addMixIn(ScoredPoint.class, HitMixin.class)
+            .addMixIn(ShardReadRequest.class, ReadMixin.class)
             .build();
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));
@@ -77,20 +92,17 @@ public final class ShardCodec {
   }
 
   /** Returns a CBOR request's type name without decoding the rest; empty for other messages. */
-  public static Optional<String> kindOfRequest(byte[] bytes) {
-    if (SearchCodec.matches(bytes) || WriteCodec.matches(bytes)) {
-      return Optional.empty();
-    }
+  static String nameOfRequest(byte[] bytes) {
     try (var parser = CBOR.createParser(bytes)) {
       for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
         if (token == JsonToken.FIELD_NAME
             && parser.currentName().equals(SealedTypeIntrospector.KIND)) {
-          return Optional.ofNullable(parser.nextTextValue());
+          return Objects.requireNonNullElse(parser.nextTextValue(), "");
         }
       }
-      return Optional.empty();
+      return "";
     } catch (IOException _) {
-      return Optional.empty(); // the full decoding reports the error
+      return ""; // the full decoding reports the error
     }
   }
 

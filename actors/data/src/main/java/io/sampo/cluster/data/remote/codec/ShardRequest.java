@@ -16,7 +16,7 @@ public sealed interface ShardRequest<R>
   }
 
   /** Encodes the result of this request once it is available. */
-  default CompletionStage<ShardResponse> respond(CompletionStage<R> result) {
+  default CompletionStage<ShardResponse> respond(CompletionStage<? extends R> result) {
     return result.thenApply(responseType()::encode);
   }
 

@@ -28,6 +28,7 @@ import io.sampo.storage.model.PointRecord;
 import io.sampo.storage.model.ReplicatedPoint;
 import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.model.UpdateResult;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import io.sampo.transfer.files.FileTransferProgress;
 import io.sampo.transfer.model.StepResult;
@@ -109,21 +110,16 @@ public final class ShardResponseMapper<R> {
     this.decoder = decoder;
   }
 
-  @SuppressWarnings("unchecked") // the compiler checks each case through `answering`
+  @SuppressWarnings("unchecked") // `answering` checks each case; the reader of a Read casts
   static <R> ShardResponseMapper<R> forRequest(ShardRequest<R> request) {
     return (ShardResponseMapper<R>) select(request);
   }
 
   private static ShardResponseMapper<?> select(ShardRequest<?> request) {
     return switch (request) {
-      case ReadRequest.ForHits r -> HITS.answering(r);
-      case ReadRequest.ForRecords r -> RECORDS.answering(r);
-      case ReadRequest.Facet r -> FACETS.answering(r);
-      case ReadRequest.Count r -> COUNT.answering(r);
-      case ReadRequest.Matching r -> IDS.answering(r);
+      case ReadRequest.Read(var read) -> select(read);
+      case ReadRequest.Search r -> HITS.answering(r);
       case ReadRequest.States r -> STATES.answering(r);
-      case ReadRequest.StatesAmong r -> STATES.answering(r);
-      case ReadRequest.GetDigest r -> DIGEST.answering(r);
       case ReadRequest.GetStats r -> STATS.answering(r);
       case ReadRequest.GetVisibility r -> VISIBILITY.answering(r);
       case ReadRequest.Metered r -> of(ShardResponse.Metered.class).answering(r);
@@ -150,6 +146,32 @@ public final class ShardResponseMapper<R> {
       case FeedRequest.ReadPoints r -> VERSIONED_RECORDS.answering(r);
       case FeedRequest.ReadStamps r -> STATES.answering(r);
     };
+  }
+
+  private static ShardResponseMapper<?> select(ShardReadRequest<?> read) {
+    return switch (read) {
+      case ShardReadRequest.Search _,
+          ShardReadRequest.LoadContent _,
+          ShardReadRequest.Sample _,
+          ShardReadRequest.ByExamples _,
+          ShardReadRequest.SearchText _,
+          ShardReadRequest.EvaluateFormula _ ->
+          HITS;
+      case ShardReadRequest.Retrieve _,
+          ShardReadRequest.Scroll _,
+          ShardReadRequest.OrderedScrollRead _ ->
+          RECORDS;
+      case ShardReadRequest.Facet _ -> FACETS;
+      case ShardReadRequest.Count _ -> COUNT;
+      case ShardReadRequest.MatchingIds _ -> IDS;
+      case ShardReadRequest.ReadPointStates _ -> STATES;
+      case ShardReadRequest.ComputeDigest _ -> DIGEST;
+    };
+  }
+
+  /** Returns true if the response is a list of scored points. */
+  public boolean hasHits() {
+    return equals(HITS);
   }
 
   /** Returns this mapper. A call compiles only if the request has the same result type. */

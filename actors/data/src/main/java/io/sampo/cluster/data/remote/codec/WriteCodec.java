@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * already routed. The first byte distinguishes these messages from CBOR maps and {@link
  * SearchCodec}.
  */
-public final class WriteCodec {
+final class WriteCodec {
   private static final byte REQUEST = 3;
   private static final byte UPDATED = 4;
 
@@ -70,7 +70,7 @@ public final class WriteCodec {
   private WriteCodec() {}
 
   /** Returns whether the message is an upsert request. */
-  public static boolean isRequest(byte[] bytes) {
+  static boolean isRequest(byte[] bytes) {
     return bytes.length > 0
         && (bytes[0] == REQUEST
             || bytes[0] == RING_REQUEST
@@ -79,7 +79,7 @@ public final class WriteCodec {
   }
 
   /** Returns whether the message carries points that migrate to another shard. */
-  public static boolean isMoved(byte[] bytes) {
+  static boolean isMoved(byte[] bytes) {
     return bytes.length > 0 && (bytes[0] == MOVED || bytes[0] == FENCED_MOVED);
   }
 

@@ -74,9 +74,10 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
   private static ReadTicket ticket(
       RequestEnvelope envelope, ReadRequest<?> request, Tenant tenant) {
     boolean isInternal =
-        request instanceof ReadRequest.Matching
-            || request instanceof ReadRequest.GetDigest
-            || request instanceof ReadRequest.StatesAmong
+        (request instanceof ReadRequest.Read(var read)
+                && (read instanceof ShardReadRequest.MatchingIds
+                    || read instanceof ShardReadRequest.ComputeDigest
+                    || read instanceof ShardReadRequest.ReadPointStates))
             || (request instanceof ReadRequest.States states && states.stampsOf() == null);
     return isInternal ? ReadTicket.INTERNAL : ReadTicket.ofPeer(envelope.collection(), tenant);
   }
@@ -85,39 +86,10 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
     var replica = call.replica();
     var deadline = call.deadline();
     return switch (request) {
-      case ReadRequest.Search r -> serve(call, r, ShardReadRequest.Search.bare(r.search()));
-      case ReadRequest.Find r ->
-          serve(call, r, new ShardReadRequest.Search(r.search(), r.payload(), r.vectors()));
-      case ReadRequest.Complete r ->
-          serve(call, r, new ShardReadRequest.LoadContent(r.hits(), r.payload(), r.vectors()));
-      case ReadRequest.Retrieve r ->
-          serve(call, r, new ShardReadRequest.Retrieve(r.ids(), r.payload(), r.vectors()));
-      case ReadRequest.Scroll r ->
-          serve(
-              call,
-              r,
-              new ShardReadRequest.Scroll(
-                  r.from(), r.limit(), r.filter(), r.payload(), r.vectors()));
-      case ReadRequest.Ordered r ->
-          serve(
-              call,
-              r,
-              new ShardReadRequest.OrderedScrollRead(
-                  r.order(), r.limit(), r.filter(), r.payload(), r.vectors()));
-      case ReadRequest.Sample r ->
-          serve(call, r, new ShardReadRequest.Sample(r.seed(), r.filter(), r.limit(), r.mayDraw()));
-      case ReadRequest.ByExamples r -> serve(call, r, new ShardReadRequest.ByExamples(r.search()));
-      case ReadRequest.Ranked r -> serve(call, r, new ShardReadRequest.SearchText(r.search()));
-      case ReadRequest.Evaluate r ->
-          serve(
-              call,
-              r,
-              new ShardReadRequest.EvaluateFormula(
-                  r.formula(), r.defaults(), r.candidates(), r.scoreThreshold(), r.limit()));
-      case ReadRequest.Facet r ->
-          serve(call, r, new ShardReadRequest.Facet(r.key(), r.filter(), r.limit(), r.page()));
-      case ReadRequest.Count r -> serve(call, r, new ShardReadRequest.Count(r.filter(), r.exact()));
-      case ReadRequest.Matching r -> serve(call, r, new ShardReadRequest.MatchingIds(r.filter()));
+      case ReadRequest.Read r when r.read() instanceof ShardReadRequest.ComputeDigest digest ->
+          r.respond(readInTurn(replica.reads().data(), digest, deadline));
+      case ReadRequest.Read r -> r.respond(read(call, r.read()));
+      case ReadRequest.Search r -> r.respond(read(call, ShardReadRequest.Search.bare(r.search())));
       case ReadRequest.States r when r.stampsOf() != null ->
           r.respond(stamps(call, Objects.requireNonNull(r.stampsOf())));
       case ReadRequest.States r -> {
@@ -126,11 +98,7 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
         var states = new ShardReadRequest.ReadPointStates(r.after(), r.limit());
         yield r.respond(readInTurn(replica.reads().data(), states, unreserved));
       }
-      case ReadRequest.StatesAmong r ->
-          serve(call, r, new ShardReadRequest.ReadPointStates(r.after(), r.limit(), r.among()));
-      case ReadRequest.GetDigest r ->
-          r.respond(
-              readInTurn(replica.reads().data(), new ShardReadRequest.ComputeDigest(), deadline));
+
       case ReadRequest.GetStats r when r.awaitsIndexing() ->
           r.respond(
               replica
@@ -146,11 +114,6 @@ record ReadHandler(LocalReplicaLookup replicas, LeasedViews<View> leases, Execut
                 .thenApply(response -> new ShardResponse.Metered(response, usage.sums())));
       }
     };
-  }
-
-  private <A> CompletionStage<ShardResponse> serve(
-      Call call, ReadRequest<A> request, ShardReadRequest<A> read) {
-    return request.respond(read(call, read));
   }
 
   /** Returns a state without content for each id, even for those that the replica never saw. */

@@ -10,12 +10,11 @@ import io.sampo.cluster.data.remote.codec.ProfileCodec;
 import io.sampo.cluster.data.remote.codec.ReadRequest;
 import io.sampo.cluster.data.remote.codec.ReplicationRequest;
 import io.sampo.cluster.data.remote.codec.RequestEnvelope;
-import io.sampo.cluster.data.remote.codec.SearchCodec;
+import io.sampo.cluster.data.remote.codec.RequestHeader;
+import io.sampo.cluster.data.remote.codec.RequestLane;
 import io.sampo.cluster.data.remote.codec.ShardCodec;
 import io.sampo.cluster.data.remote.codec.ShardResponse;
-import io.sampo.cluster.data.remote.codec.TenantCodec;
 import io.sampo.cluster.data.remote.codec.TransferRequest;
-import io.sampo.cluster.data.remote.codec.WriteCodec;
 import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
@@ -40,6 +39,8 @@ import io.sampo.storage.shard.ReadRound;
 import io.sampo.storage.shard.ViewLostException;
 import io.sampo.transfer.files.ReplicaFileCopier;
 import io.sampo.transfer.points.FilteredPointSender;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -152,27 +153,29 @@ public final class ShardServer {
   }
 
   private CompletionStage<byte[]> respondToOne(byte[] message) {
-    var level = ProfileCodec.readLevel(message);
-    if (level == null) {
-      return respond(message, ProfileStep.NONE);
+    var in = ByteBuffer.wrap(message);
+    var header = RequestHeader.read(in);
+    var body =
+        in.position() == 0 ? message : Arrays.copyOfRange(message, in.position(), in.limit());
+    if (header.level() == null) {
+      return respond(body, header.tenant(), ProfileStep.NONE);
     }
-    var recorder = new ProfileRecorder("peer", self, level);
-    return respond(ProfileCodec.readRequest(message), recorder.root())
+    var recorder = new ProfileRecorder("peer", self, header.level());
+    return respond(body, header.tenant(), recorder.root())
         .thenApply(response ->
             recorder.root().wantsDetails()
                 ? ProfileCodec.writeResponse(response, recorder.snapshot())
                 : response);
   }
 
-  private CompletionStage<byte[]> respond(byte[] message, ProfileStep step) {
-    Tenant tenant = TenantCodec.readTenant(message);
-    var body = TenantCodec.readRequest(message);
+  private CompletionStage<byte[]> respond(byte[] body, Tenant tenant, ProfileStep step) {
+    var lane = RequestLane.of(body);
     var received = CompletableFuture.completedFuture(body);
     // Searches and upserts continue on their own executors, so a thread hop here would only add
     // latency.
     boolean inline =
-        (SearchCodec.isRequest(body) && body.length <= MAX_INLINE_SEARCH_BYTES)
-            || (WriteCodec.isRequest(body) && body.length <= MAX_INLINE_WRITE_BYTES);
+        (lane == RequestLane.SEARCH && body.length <= MAX_INLINE_SEARCH_BYTES)
+            || (lane == RequestLane.UPSERT && body.length <= MAX_INLINE_WRITE_BYTES);
     var reservation = budget.open(MemoryBudget.Use.REQUEST);
     var memory = ChildMemoryReservation.buffered(reservation);
     var response =
@@ -183,7 +186,7 @@ public final class ShardServer {
                   step.dequeue();
                   return dispatch(body, tenant, memory, step);
                 },
-                executor(body));
+                executor(lane));
     return step.endAfter(response)
         .thenApply(reply -> encode(reply, memory))
         .exceptionally(failure -> ShardCodec.write(rejected(failure), ShardResponse.class))
@@ -202,14 +205,14 @@ public final class ShardServer {
     return bytes;
   }
 
-  private Executor executor(byte[] body) {
-    if (WriteCodec.isMoved(body)) {
-      return migrations;
-    }
-    if (!ManagementRequestClassifier.matches(body)) {
-      return reads;
-    }
-    return ManagementRequestClassifier.isWithdrawal(body) ? Runnable::run : management;
+  /** Only reads and writes queue behind searches. */
+  private Executor executor(RequestLane lane) {
+    return switch (lane) {
+      case SEARCH, UPSERT, OTHER -> reads;
+      case MIGRATION -> migrations;
+      case MANAGEMENT -> management;
+      case WITHDRAWAL -> Runnable::run;
+    };
   }
 
   private CompletionStage<ShardResponse> dispatch(
@@ -243,12 +246,11 @@ public final class ShardServer {
       if (!(Futures.cause(failure) instanceof TimeoutException)) {
         return CompletableFuture.failedFuture(failure);
       }
+      Object request = envelope.ask() instanceof ReadRequest.Read(var read) ? read : envelope.ask();
       var message =
           "%s request for shard %d of collection %s timed out"
               .formatted(
-                  envelope.ask().getClass().getSimpleName(),
-                  envelope.shard(),
-                  envelope.collection());
+                  request.getClass().getSimpleName(), envelope.shard(), envelope.collection());
       LOG.warn("Another peer's {}", message);
       throw new RejectedException(new Rejection.Unavailable(message));
     });

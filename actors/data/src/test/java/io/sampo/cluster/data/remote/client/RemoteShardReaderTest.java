@@ -29,7 +29,9 @@ class RemoteShardReaderTest {
   private final RemoteShardReader view =
       new RemoteShardReader((request, operation, limit, _) -> {
         assertThat(request)
-            .isEqualTo(new ReadRequest.Retrieve(IDS, PayloadSelector.ALL, VectorSelector.NONE));
+            .isEqualTo(
+                new ReadRequest.Read(
+                    new ShardReadRequest.Retrieve(IDS, PayloadSelector.ALL, VectorSelector.NONE)));
         assertThat(operation).isEqualTo("Retrieve");
         limits.add(limit);
         return CompletableFuture.completedFuture(

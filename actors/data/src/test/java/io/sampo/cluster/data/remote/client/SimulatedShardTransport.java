@@ -17,7 +17,6 @@ import io.sampo.cluster.data.routing.replica.RemoteShardClient;
 import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
 import io.sampo.cluster.data.routing.write.PointsMovedException;
-import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
@@ -34,7 +33,6 @@ import io.sampo.storage.shard.WriteVisibilityWatermark;
 import io.sampo.transfer.port.ShardTransferClusterClient;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,12 +76,7 @@ public final class SimulatedShardTransport implements ShardTransport, Replicatio
 
   /** Returns the real replica client, using this transport. */
   public ReplicaClient client(Catalog catalog, PeerId self) {
-    return new PeerReplicationClient(
-        this,
-        this,
-        () -> catalog.state().index(),
-        self,
-        new RemoteCallMetricsRecorder(InstantSource.system(), () -> 0));
+    return new PeerReplicationClient(this, this, () -> catalog.state().index(), self);
   }
 
   /** Returns the real transfer port, using this transport. */

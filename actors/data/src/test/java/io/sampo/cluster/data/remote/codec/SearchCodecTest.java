@@ -17,6 +17,7 @@ import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardShare;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.ByteBuffer;
@@ -52,7 +53,9 @@ class SearchCodecTest {
     return Stream.of(
         new ReadRequest.Search(usual),
         new ReadRequest.Search(usual.withShare(SHARE)),
-        new ReadRequest.Find(usual.withShare(SHARE), PayloadSelector.ALL, VectorSelector.NONE),
+        new ReadRequest.Read(
+            new ShardReadRequest.Search(
+                usual.withShare(SHARE), PayloadSelector.ALL, VectorSelector.NONE)),
         new ReadRequest.Search(
             new ShardVectorSearchRequest(
                 "ü", SPARSE, FILTER, params(null, true, false), -0.5f, Integer.MAX_VALUE)),
@@ -73,12 +76,15 @@ class SearchCodecTest {
                     FILTER),
                 null,
                 1)),
-        new ReadRequest.Find(usual, PayloadSelector.ALL, VectorSelector.NONE),
-        new ReadRequest.Find(usual, PayloadSelector.NONE, VectorSelector.ALL),
-        new ReadRequest.Find(
-            usual,
-            new PayloadSelector.Exclude(List.of(JsonPath.of("a.b"))),
-            new VectorSelector.Named(List.of("", "v"))));
+        new ReadRequest.Read(
+            new ShardReadRequest.Search(usual, PayloadSelector.ALL, VectorSelector.NONE)),
+        new ReadRequest.Read(
+            new ShardReadRequest.Search(usual, PayloadSelector.NONE, VectorSelector.ALL)),
+        new ReadRequest.Read(
+            new ShardReadRequest.Search(
+                usual,
+                new PayloadSelector.Exclude(List.of(JsonPath.of("a.b"))),
+                new VectorSelector.Named(List.of("", "v")))));
   }
 
   private static SearchParams params(@Nullable Long ef, boolean exact, boolean indexedOnly) {
@@ -159,7 +165,12 @@ class SearchCodecTest {
   @Test
   void otherMessagesUseAnotherEncoding() {
     var request =
-        new RequestEnvelope(new UUID(1, 1), 0, "Count", 1, new ReadRequest.Count(Filter.ALL, true));
+        new RequestEnvelope(
+            new UUID(1, 1),
+            0,
+            "Count",
+            1,
+            new ReadRequest.Read(new ShardReadRequest.Count(Filter.ALL, true)));
 
     assertThat(SearchCodec.write(request)).isNull();
     assertThat(SearchCodec.write(new ShardResponse.Amount(3))).isNull();

@@ -3,7 +3,6 @@ package io.sampo.cluster.data.remote.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.cluster.data.remote.server.ManagementRequestClassifier;
 import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
@@ -38,6 +37,7 @@ import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.time.Duration;
 import java.util.Arrays;
@@ -87,21 +87,25 @@ class ShardCodecTest {
     return Stream.of(
         new ReadRequest.GetStats(false),
         new ReadRequest.GetStats(true),
-        new ReadRequest.Retrieve(
-            List.of(NUMBER, NAME),
-            new PayloadSelector.Include(List.of(JsonPath.of("a.b"))),
-            new VectorSelector.Named(List.of("", "v"))),
-        new ReadRequest.Scroll(null, 10, FILTER, PayloadSelector.ALL, VectorSelector.NONE),
-        new ReadRequest.Ordered(
-            new OrderBy(JsonPath.of("o"), OrderBy.Direction.DESC, new OrderValue.Real(1.5)),
-            3,
-            Filter.ALL,
-            PayloadSelector.NONE,
-            VectorSelector.ALL),
-        new ReadRequest.Count(FILTER, true),
-        new ReadRequest.Matching(Filter.ALL),
+        new ReadRequest.Read(
+            new ShardReadRequest.Retrieve(
+                List.of(NUMBER, NAME),
+                new PayloadSelector.Include(List.of(JsonPath.of("a.b"))),
+                new VectorSelector.Named(List.of("", "v")))),
+        new ReadRequest.Read(
+            new ShardReadRequest.Scroll(
+                null, 10, FILTER, PayloadSelector.ALL, VectorSelector.NONE)),
+        new ReadRequest.Read(
+            new ShardReadRequest.OrderedScrollRead(
+                new OrderBy(JsonPath.of("o"), OrderBy.Direction.DESC, new OrderValue.Real(1.5)),
+                3,
+                Filter.ALL,
+                PayloadSelector.NONE,
+                VectorSelector.ALL)),
+        new ReadRequest.Read(new ShardReadRequest.Count(FILTER, true)),
+        new ReadRequest.Read(new ShardReadRequest.MatchingIds(Filter.ALL)),
         new ReadRequest.States(NAME, 100),
-        new ReadRequest.GetDigest(),
+        new ReadRequest.Read(new ShardReadRequest.ComputeDigest()),
         new ReplicationRequest.Write(
             new ShardWriteRequest.Barrier(7),
             true,
@@ -130,15 +134,25 @@ class ShardCodecTest {
     var request = new RequestEnvelope(new UUID(1, 2), 3, "@", 4_000, ask);
 
     assertThat(
-            ManagementRequestClassifier.matches(ShardCodec.write(request, RequestEnvelope.class)))
+            RequestLane.of(ShardCodec.write(request, RequestEnvelope.class))
+                == RequestLane.MANAGEMENT)
         .isEqualTo(
             ask instanceof ReadRequest.GetStats || ask instanceof ReplicationRequest.ReadWal);
   }
 
   @Test
   void anUndecodableMessageIsNotAManagementRequest() {
-    assertThat(ManagementRequestClassifier.matches(new byte[0])).isFalse();
-    assertThat(ManagementRequestClassifier.matches(new byte[] {(byte) 0xbf, 0x61})).isFalse();
+    assertThat(RequestLane.of(new byte[0])).isEqualTo(RequestLane.OTHER);
+    assertThat(RequestLane.of(new byte[] {(byte) 0xbf, 0x61})).isEqualTo(RequestLane.OTHER);
+  }
+
+  @Test
+  void aWithdrawalIsToldFromOtherManagementRequests() {
+    var request =
+        new RequestEnvelope(new UUID(1, 2), 3, "Fencing", 4, new ReplicationRequest.Withdraw());
+
+    assertThat(RequestLane.of(ShardCodec.write(request, RequestEnvelope.class)))
+        .isEqualTo(RequestLane.WITHDRAWAL);
   }
 
   static Stream<ShardRequest<?>> questionsWithArrays() {
@@ -151,7 +165,8 @@ class ShardCodecTest {
                 SearchParams.DEFAULT,
                 Float.NEGATIVE_INFINITY,
                 5)),
-        new ReadRequest.Complete(hits(), PayloadSelector.ALL, VectorSelector.ALL),
+        new ReadRequest.Read(
+            new ShardReadRequest.LoadContent(hits(), PayloadSelector.ALL, VectorSelector.ALL)),
         new ReplicationRequest.ReadWal(7, new byte[] {1, 2}, 100),
         new ReplicationRequest.Write(
             new ShardWriteRequest.Points(
