@@ -474,9 +474,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   @Override
   public Optional<Removal> removal() {
-    var remaining =
-        metadata.state().peers().known().values().stream()
-            .filter(peer -> !peer.memberId().peer().equals(parts.self()));
+    var remaining = metadata.state().peers().others(parts.self()).stream();
     return removed
         ? Optional.of(new Removal(remaining.map(PeerRegistry.Peer::uri).toList()))
         : Optional.empty();

@@ -76,8 +76,7 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
   }
 
   private Stream<PeerRegistry.Peer> others() {
-    return metadata.state().peers().known().values().stream()
-        .filter(peer -> !peer.memberId().peer().equals(self));
+    return metadata.state().peers().others(self).stream();
   }
 
   /** The file may be from a release that supported older peers than this one does. */

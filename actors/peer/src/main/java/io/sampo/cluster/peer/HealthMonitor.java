@@ -6,7 +6,6 @@ import io.sampo.cluster.control.formation.PeerLivenessTracker;
 import io.sampo.cluster.control.membership.ConsensusHealth;
 import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
@@ -103,11 +102,7 @@ final class HealthMonitor {
   /** Runs the steps, and returns what the next heartbeat reports. */
   PeerHealth.Report check(RaftMemberStatus view, PeerHealth.Contact contact, long nowNanos) {
     var own = dependencies.own();
-    var others =
-        dependencies.metadata().state().peers().known().values().stream()
-            .map(PeerRegistry.Peer::memberId)
-            .filter(member -> !member.peer().equals(view.self().peer()))
-            .toList();
+    var others = dependencies.metadata().state().peers().otherMembers(view.self().peer());
     var disk = own.checkDisk(nowNanos);
     own.update(contact(view, contact), disk, metadata(view, disk, others, nowNanos), nowNanos);
     if (own.get().metadata() == PeerHealth.Metadata.BEHIND) {

@@ -232,9 +232,7 @@ record HeartbeatMembershipView(
   /** Returns the latest heartbeats of all other live peers. */
   private Stream<Heartbeat> heartbeats() {
     long now = scheduler.nanoTime();
-    return metadata.state().peers().known().values().stream()
-        .map(PeerRegistry.Peer::memberId)
-        .filter(member -> !member.peer().equals(self))
+    return metadata.state().peers().otherMembers(self).stream()
         .map(member -> liveness.heartbeat(member, now))
         .flatMap(Optional::stream);
   }

@@ -75,10 +75,7 @@ final class PeerAuthActivator {
                   .map(peer -> PeerAddress.of(peer.uri()).host())
                   .collect(Collectors.toSet()));
       auth.members(
-          peers.known().values().stream()
-              .filter(peer -> !peer.memberId().peer().equals(self))
-              .map(PeerRegistry.Peer::member)
-              .collect(Collectors.toSet()));
+          peers.others(self).stream().map(PeerRegistry.Peer::member).collect(Collectors.toSet()));
     }
   }
 }

@@ -2,7 +2,6 @@ package io.sampo.cluster.peer;
 
 import io.sampo.cluster.control.formation.HeartbeatExchange;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
-import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.cluster.wire.PeerRpcService;
@@ -19,10 +18,7 @@ record RegisteredPeers(PeerId self, ClusterStateHolder metadata, PeerNetwork net
 
   @Override
   public List<MemberId> others() {
-    return metadata.state().peers().known().values().stream()
-        .map(PeerRegistry.Peer::memberId)
-        .filter(member -> !member.peer().equals(self))
-        .toList();
+    return metadata.state().peers().otherMembers(self);
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -32,8 +31,7 @@ public record ArrivalRequest(UUID collection, List<ShardId> shards, long index) 
   }
 
   public CatalogCommand toCommand() {
-    return new CatalogCommand.SetKey(
-        KEY, new String(CatalogCodec.write(this, ArrivalRequest.class), StandardCharsets.UTF_8));
+    return new CatalogCommand.SetKey(KEY, CatalogCodec.text(this));
   }
 
   /** Returns true if every replica that is in sync has reported. */

@@ -3,7 +3,6 @@ package io.sampo.cluster.control.catalog;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -95,6 +94,6 @@ public record Arrivals(UUID collection, long peer, Map<Integer, Long> indexes) {
   }
 
   String toJson() {
-    return new String(CatalogCodec.write(this, Arrivals.class), StandardCharsets.UTF_8);
+    return CatalogCodec.text(this);
   }
 }

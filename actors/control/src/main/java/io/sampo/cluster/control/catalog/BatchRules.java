@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
@@ -8,26 +9,34 @@ import java.util.function.BiFunction;
 final class BatchRules {
   private BatchRules() {}
 
-  /** Returns the events of all commands, or the first rejection. */
   static CatalogCommandDecision decide(
       CatalogState state,
       CatalogCommand.Batch batch,
       BiFunction<CatalogState, CatalogCommand, CatalogCommandDecision> decideOne) {
+    // ReshardingReplicaStateRules aligns the replicas of only one collection per change.
+    return inOrder(
+        state,
+        batch.commands(),
+        (now, command) ->
+            now.collection(command.collection()).map(CollectionEntry::resharding).isPresent()
+                ? TransferRules.reject("A collection in the batch is being resharded")
+                : decideOne.apply(now, command));
+  }
+
+  /** Returns the events of all commands, or the first rejection. */
+  static <C> CatalogCommandDecision inOrder(
+      CatalogState state,
+      List<C> commands,
+      BiFunction<CatalogState, C, CatalogCommandDecision> decideOne) {
     var events = new ArrayList<CatalogEvent>();
     var now = state;
-    for (var command : batch.commands()) {
-      // ReshardingReplicaStateRules aligns the replicas of only one collection per change.
-      if (now.collection(command.collection()).map(CollectionEntry::resharding).isPresent()) {
-        return TransferRules.reject("A collection in the batch is being resharded");
-      }
+    for (var command : commands) {
       var decision = decideOne.apply(now, command);
       if (decision.rejection().isPresent()) {
         return CatalogCommandDecision.reject(decision.rejection().get());
       }
-      for (var event : decision.events()) {
-        events.add(event);
-        now = CatalogStateMachine.evolve(now, event);
-      }
+      events.addAll(decision.events());
+      now = now.after(decision.events());
     }
     return new CatalogCommandDecision(events, true, Optional.empty());
   }

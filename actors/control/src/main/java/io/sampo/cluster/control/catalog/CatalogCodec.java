@@ -10,11 +10,12 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.Module;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.SnakeCaseStrategy;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.sampo.cluster.api.collections.AliasAction;
-import io.sampo.cluster.control.catalog.CatalogCommand.ChangeAliases;
+import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
@@ -23,16 +24,23 @@ import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.QuantizationConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The JSON codec for catalog state, events and commands in the log, on disk and between peers.
- * Unknown fields are ignored for forward compatibility. A {@code kind} field identifies subtypes,
- * and its values are part of the format.
+ * Unknown fields are ignored for forward compatibility. A {@code kind} field identifies a subtype
+ * by its simple name in snake case, so these names are part of the format.
  */
 public final class CatalogCodec {
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
   private interface ByKind {}
+
+  /** A kind never changes, so a renamed record is added here. */
+  private static final Map<Class<?>, String> RENAMED =
+      Map.of(CatalogCommand.ReviveShard.Renewal.Promote.class, "promote_replica");
 
   private static final ObjectMapper JSON = newMapper();
 
@@ -43,35 +51,38 @@ public final class CatalogCodec {
     var mapper =
         JsonMapper.builder(factory())
             .configure(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES, false)
-            .addMixIn(CatalogEvent.class, ByKind.class)
-            .addMixIn(CatalogCommand.class, ByKind.class)
-            .addMixIn(CatalogCommand.ReviveShard.Renewal.class, ByKind.class)
-            .addMixIn(RestoreEntry.Source.class, ByKind.class)
-            .addMixIn(AliasAction.class, ByKind.class)
-            .addMixIn(QuantizationConfig.class, ByKind.class)
-            .addMixIn(QuantizationDiff.class, ByKind.class)
-            .addMixIn(OptimizationThreads.class, ByKind.class)
-            .addMixIn(NewVector.class, ByKind.class)
-            .addMixIn(CatalogCommand.ReviveShard.class, OmitUnsetCatalogFieldsMixin.class)
-            .addMixIn(CatalogCommand.CreateShardKey.class, OmitUnsetCatalogFieldsMixin.class)
-            .addMixIn(RestoreEntry.class, OmitUnsetCatalogFieldsMixin.class)
             .addModule(new CatalogJacksonModule())
             .addModule(new SimpleModule().addDeserializer(Object.class, new UserValue()))
             .build();
-    events(mapper);
-    commands(mapper);
-    mapper.registerSubtypes(
-        new NamedType(QuantizationConfig.Scalar.class, "scalar"),
-        new NamedType(QuantizationConfig.Product.class, "product"),
-        new NamedType(QuantizationConfig.Binary.class, "binary"),
-        new NamedType(QuantizationConfig.Turbo.class, "turbo"),
-        new NamedType(QuantizationDiff.Disabled.class, "disabled"),
-        new NamedType(QuantizationDiff.Replace.class, "replace"),
-        new NamedType(OptimizationThreads.Auto.class, "auto"),
-        new NamedType(OptimizationThreads.Fixed.class, "fixed"),
-        new NamedType(NewVector.Dense.class, "dense"),
-        new NamedType(NewVector.Sparse.class, "sparse"));
+    nameKinds(
+        mapper,
+        CatalogEvent.class,
+        CatalogCommand.class,
+        CatalogCommand.ReviveShard.Renewal.class,
+        RestoreEntry.Source.class,
+        AliasAction.class,
+        QuantizationConfig.class,
+        QuantizationDiff.class,
+        OptimizationThreads.class,
+        NewVector.class);
     return mapper;
+  }
+
+  /** Gives the records of these sealed interfaces a {@code kind} field. */
+  public static void nameKinds(ObjectMapper mapper, Class<?>... types) {
+    for (var type : types) {
+      mapper.addMixIn(type, ByKind.class);
+      register(mapper, type);
+    }
+  }
+
+  private static void register(ObjectMapper mapper, Class<?> type) {
+    if (type.isSealed()) {
+      List.of(type.getPermittedSubclasses()).forEach(permitted -> register(mapper, permitted));
+    } else {
+      var name = SnakeCaseStrategy.INSTANCE.translate(type.getSimpleName());
+      mapper.registerSubtypes(new NamedType(type, RENAMED.getOrDefault(type, name)));
+    }
   }
 
   /**
@@ -107,97 +118,24 @@ public final class CatalogCodec {
     return new CatalogJacksonModule();
   }
 
-  private static void events(ObjectMapper mapper) {
-    mapper.registerSubtypes(
-        new NamedType(CatalogEvent.CollectionCreated.class, "collection_created"),
-        new NamedType(CatalogEvent.CollectionReconfigured.class, "collection_reconfigured"),
-        new NamedType(CatalogEvent.CollectionDeleted.class, "collection_deleted"),
-        new NamedType(CatalogEvent.DeletionKept.class, "deletion_kept"),
-        new NamedType(CatalogEvent.DeletionUndone.class, "deletion_undone"),
-        new NamedType(CatalogEvent.IndexCreated.class, "index_created"),
-        new NamedType(CatalogEvent.IndexDropped.class, "index_dropped"),
-        new NamedType(CatalogEvent.ShardKeyCreated.class, "shard_key_created"),
-        new NamedType(CatalogEvent.ShardKeyDropped.class, "shard_key_dropped"),
-        new NamedType(CatalogEvent.AliasSet.class, "alias_set"),
-        new NamedType(CatalogEvent.AliasRemoved.class, "alias_removed"),
-        new NamedType(CatalogEvent.ReplicaStateSet.class, "replica_state_set"),
-        new NamedType(CatalogEvent.LeaderElected.class, "leader_elected"),
-        new NamedType(CatalogEvent.IncarnationRaised.class, "incarnation_raised"),
-        new NamedType(CatalogEvent.TransferStarted.class, "transfer_started"),
-        new NamedType(CatalogEvent.TransferFinished.class, "transfer_finished"),
-        new NamedType(CatalogEvent.TransferAborted.class, "transfer_aborted"),
-        new NamedType(CatalogEvent.ReshardingStarted.class, "resharding_started"),
-        new NamedType(
-            CatalogEvent.MultiShardReshardingStarted.class, "multi_shard_resharding_started"),
-        new NamedType(CatalogEvent.ReshardingAdvanced.class, "resharding_advanced"),
-        new NamedType(CatalogEvent.ReshardingEnded.class, "resharding_ended"),
-        new NamedType(CatalogEvent.RestoreChanged.class, "restore_changed"),
-        new NamedType(CatalogEvent.CollectionForked.class, "collection_forked"),
-        new NamedType(CatalogEvent.PeerRemovalStarted.class, "peer_removal_started"),
-        new NamedType(CatalogEvent.PeerRemoved.class, "peer_removed"),
-        new NamedType(CatalogEvent.PeerReplaced.class, "peer_replaced"),
-        new NamedType(CatalogEvent.KeySet.class, "key_set"),
-        new NamedType(CatalogEvent.KeyRemoved.class, "key_removed"));
-  }
-
-  private static void commands(ObjectMapper mapper) {
-    mapper.registerSubtypes(
-        new NamedType(CatalogCommand.CreateCollection.class, "create_collection"),
-        new NamedType(CatalogCommand.UpdateCollection.class, "update_collection"),
-        new NamedType(CatalogCommand.DeleteCollection.class, "delete_collection"),
-        new NamedType(CatalogCommand.RestoreDeleted.class, "restore_deleted"),
-        new NamedType(CatalogCommand.PurgeDeleted.class, "purge_deleted"),
-        new NamedType(ChangeAliases.class, "change_aliases"),
-        new NamedType(AliasAction.Create.class, "create"),
-        new NamedType(AliasAction.Delete.class, "delete"),
-        new NamedType(AliasAction.Rename.class, "rename"),
-        new NamedType(CatalogCommand.CreateIndex.class, "create_index"),
-        new NamedType(CatalogCommand.DropIndex.class, "drop_index"),
-        new NamedType(CatalogCommand.CreateVector.class, "create_vector"),
-        new NamedType(CatalogCommand.DropVector.class, "drop_vector"),
-        new NamedType(CatalogCommand.CreateShardKey.class, "create_shard_key"),
-        new NamedType(CatalogCommand.DropShardKey.class, "drop_shard_key"),
-        new NamedType(CatalogCommand.SetReplicaStates.class, "set_replica_states"),
-        new NamedType(CatalogCommand.DeclareDead.class, "declare_dead"),
-        new NamedType(CatalogCommand.ClaimLeadership.class, "claim_leadership"),
-        new NamedType(CatalogCommand.StartTransfer.class, "start_transfer"),
-        new NamedType(CatalogCommand.RecoverReplica.class, "recover_replica"),
-        new NamedType(CatalogCommand.CopyPoints.class, "copy_points"),
-        new NamedType(CatalogCommand.OpenTransfer.class, "open_transfer"),
-        new NamedType(CatalogCommand.FinishTransfer.class, "finish_transfer"),
-        new NamedType(CatalogCommand.AbortTransfer.class, "abort_transfer"),
-        new NamedType(CatalogCommand.ReplaceTransfer.class, "replace_transfer"),
-        new NamedType(CatalogCommand.Batch.class, "batch"),
-        new NamedType(CatalogCommand.ChangeStandby.class, "change_standby"),
-        new NamedType(CatalogCommand.MirrorConfig.class, "mirror_config"),
-        new NamedType(CatalogCommand.StartResharding.class, "start_resharding"),
-        new NamedType(CatalogCommand.AdvanceResharding.class, "advance_resharding"),
-        new NamedType(CatalogCommand.EndResharding.class, "end_resharding"),
-        new NamedType(CatalogCommand.AbortResharding.class, "abort_resharding"),
-        new NamedType(CatalogCommand.StartRestore.class, "start_restore"),
-        new NamedType(CatalogCommand.AdvanceRestore.class, "advance_restore"),
-        new NamedType(CatalogCommand.AbortRestore.class, "abort_restore"),
-        new NamedType(RestoreEntry.Source.Backup.class, "backup"),
-        new NamedType(RestoreEntry.Source.Snapshot.class, "snapshot"),
-        new NamedType(RestoreEntry.Source.Fork.class, "fork"),
-        new NamedType(RestoreEntry.Source.Archive.class, "archive"),
-        new NamedType(CatalogCommand.StartFork.class, "start_fork"),
-        new NamedType(CatalogCommand.DropReplica.class, "drop_replica"),
-        new NamedType(CatalogCommand.ReviveShard.class, "revive_shard"),
-        new NamedType(CatalogCommand.ReviveShard.Renewal.Restore.class, "restore"),
-        new NamedType(CatalogCommand.ReviveShard.Renewal.Recreate.class, "recreate"),
-        new NamedType(CatalogCommand.ReviveShard.Renewal.Promote.class, "promote_replica"),
-        new NamedType(CatalogCommand.RemovePeer.class, "remove_peer"),
-        new NamedType(CatalogCommand.ReplacePeer.class, "replace_peer"),
-        new NamedType(CatalogCommand.SetKey.class, "set_key"));
-  }
-
   /**
    * Serializes a value to JSON as the given type. For a sealed type, the JSON includes a {@code
    * kind} field that names the subtype.
    */
   public static byte[] write(Object value, Class<?> as) {
     return JsonMappers.bytes(JSON.writerFor(as), value);
+  }
+
+  /** Returns a record's JSON, as the value of a metadata key. */
+  public static String text(Object value) {
+    return new String(write(value, value.getClass()), StandardCharsets.UTF_8);
+  }
+
+  /** Returns the codec of a message to another peer that embeds catalog types. */
+  public static <T> PeerCodec<T> peerCodec(Class<T> type) {
+    return PeerCodec.of(
+        value -> write(value, type),
+        body -> JsonMappers.read(JSON, body, type, "a peer's message"));
   }
 
   /**

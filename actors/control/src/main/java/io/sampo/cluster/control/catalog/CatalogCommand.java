@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
@@ -62,7 +63,7 @@ public sealed interface CatalogCommand {
    *
    * @param keptFrom the time in milliseconds, if it is to be a {@link KeptDeletion}; otherwise 0
    */
-  record DeleteCollection(String name, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptFrom)
+  record DeleteCollection(String name, @JsonInclude(Include.NON_DEFAULT) long keptFrom)
       implements CatalogCommand {
     public DeleteCollection(String name) {
       this(name, 0);
@@ -113,9 +114,9 @@ public sealed interface CatalogCommand {
       ShardKey key,
       List<List<PeerId>> placement,
       ReplicaState initial,
-      boolean restored,
-      @Nullable List<PeerId> listed,
-      @Nullable Integer ownFactor)
+      @JsonInclude(Include.NON_DEFAULT) boolean restored,
+      @JsonInclude(Include.NON_NULL) @Nullable List<PeerId> listed,
+      @JsonInclude(Include.NON_NULL) @Nullable Integer ownFactor)
       implements CatalogCommand {
     public CreateShardKey(
         String collection, ShardKey key, List<List<PeerId>> placement, ReplicaState initial) {
@@ -129,7 +130,7 @@ public sealed interface CatalogCommand {
 
   /** Deletes a shard key with its shards. {@link DeleteCollection} describes {@code keptFrom}. */
   record DropShardKey(
-      String collection, ShardKey key, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long keptFrom)
+      String collection, ShardKey key, @JsonInclude(Include.NON_DEFAULT) long keptFrom)
       implements CatalogCommand {
     public DropShardKey(String collection, ShardKey key) {
       this(collection, key, 0);
@@ -176,7 +177,7 @@ public sealed interface CatalogCommand {
       PeerId to,
       boolean sync,
       TransferMethod method,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean requested)
+      @JsonInclude(Include.NON_DEFAULT) boolean requested)
       implements Batchable {
     /** Creates the command for a transfer that no operator has requested. */
     public StartTransfer(
@@ -202,7 +203,7 @@ public sealed interface CatalogCommand {
       ShardId shard,
       PeerId from,
       PeerId to,
-      @Nullable ShardTransferSettings policy)
+      @JsonInclude(Include.NON_NULL) @Nullable ShardTransferSettings policy)
       implements Batchable {}
 
   /**
@@ -259,8 +260,8 @@ public sealed interface CatalogCommand {
       boolean up,
       @Nullable ShardKey key,
       List<PeerId> peers,
-      @Nullable Resize resize,
-      boolean fenced)
+      @JsonInclude(Include.NON_NULL) @Nullable Resize resize,
+      @JsonInclude(Include.NON_DEFAULT) boolean fenced)
       implements CatalogCommand {
     /**
      * Changes the number of shards from {@code from} to {@code to}.
@@ -298,9 +299,7 @@ public sealed interface CatalogCommand {
    * @param versions by source shard, as in {@link MigratedShard}; empty without a change stream
    */
   record EndResharding(
-      UUID collection,
-      long number,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> versions)
+      UUID collection, long number, @JsonInclude(Include.NON_EMPTY) Map<Integer, String> versions)
       implements CatalogCommand {
     public EndResharding {
       versions = versions == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(versions));
@@ -354,8 +353,8 @@ public sealed interface CatalogCommand {
       long since,
       RestoreEntry.Step next,
       @Nullable Rejection error,
-      Map<ShardId, List<PeerId>> failed,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<Integer> missing)
+      @JsonInclude(Include.NON_EMPTY) Map<ShardId, List<PeerId>> failed,
+      @JsonInclude(Include.NON_NULL) @Nullable List<Integer> missing)
       implements CatalogCommand {
 
     public AdvanceRestore {
@@ -379,7 +378,8 @@ public sealed interface CatalogCommand {
    *
    * @param collection the collection's id
    */
-  record ReviveShard(UUID collection, ShardId shard, PeerId peer, Renewal renewal)
+  record ReviveShard(
+      UUID collection, ShardId shard, PeerId peer, @JsonInclude(Include.NON_NULL) Renewal renewal)
       implements CatalogCommand {
     /** A change of a shard's incarnation. */
     public sealed interface Renewal {
@@ -405,7 +405,7 @@ public sealed interface CatalogCommand {
        * @param arrival an arrival that the replica has recorded, and that is reported with this
        *     change; 0 if none
        */
-      record Promote(List<PeerId> lost, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long arrival)
+      record Promote(List<PeerId> lost, @JsonInclude(Include.NON_DEFAULT) long arrival)
           implements Renewal {}
     }
   }
@@ -417,9 +417,7 @@ public sealed interface CatalogCommand {
    * @param requiredKey a metadata key without which the command does nothing and yields false
    */
   record RemovePeer(
-      PeerId peer,
-      boolean force,
-      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String requiredKey)
+      PeerId peer, boolean force, @JsonInclude(Include.NON_NULL) @Nullable String requiredKey)
       implements CatalogCommand {
     public RemovePeer(PeerId peer, boolean force) {
       this(peer, force, null);

@@ -28,7 +28,7 @@ public record CatalogCommandDecision(
     return new CatalogCommandDecision(List.of(events), result, Optional.empty());
   }
 
-  static CatalogCommandDecision reject(Rejection rejection) {
+  public static CatalogCommandDecision reject(Rejection rejection) {
     return new CatalogCommandDecision(List.of(), false, Optional.of(rejection));
   }
 }

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 public sealed interface CatalogEvent {
   long index();
 
+  /** An event that may change the states of one collection's replicas. */
+  sealed interface OfReplicas extends CatalogEvent {
+    String collection();
+  }
+
   /** A collection was created with its shards. */
   record CollectionCreated(long index, CollectionEntry entry) implements CatalogEvent {}
 
@@ -61,7 +66,7 @@ public sealed interface CatalogEvent {
   record AliasRemoved(long index, String alias) implements CatalogEvent {}
 
   record ReplicaStateSet(long index, String collection, int shard, long peer, ReplicaState state)
-      implements CatalogEvent {}
+      implements OfReplicas {}
 
   /** A replica became its shard's leader. The event's index is the new epoch. */
   record LeaderElected(long index, String collection, int shard, long peer)
@@ -78,24 +83,24 @@ public sealed interface CatalogEvent {
 
   /** A transfer started. Its target replica entered the state that the transfer method requires. */
   record TransferStarted(long index, String collection, TransferEntry transfer)
-      implements CatalogEvent {}
+      implements OfReplicas {}
 
   /**
    * A transfer finished, and its target replica became Active. If the transfer was a shard move,
    * the source replica was removed.
    */
-  record TransferFinished(long index, String collection, long number) implements CatalogEvent {}
+  record TransferFinished(long index, String collection, long number) implements OfReplicas {}
 
   /**
    * A transfer was aborted. The target replica was removed if the transfer was a shard move, and
    * was marked Dead otherwise.
    */
-  record TransferAborted(long index, String collection, long number) implements CatalogEvent {}
+  record TransferAborted(long index, String collection, long number) implements OfReplicas {}
 
   /** Resharding started; {@code replicas} holds the new shard's replica states by peer. */
   record ReshardingStarted(
       long index, String collection, ReshardingEntry resharding, Map<Long, ReplicaState> replicas)
-      implements CatalogEvent {}
+      implements OfReplicas {}
 
   /**
    * Resharding by more than one shard started. It has its own event type so that an older release
@@ -108,18 +113,18 @@ public sealed interface CatalogEvent {
       String collection,
       ReshardingEntry resharding,
       Map<Integer, Map<Long, ReplicaState>> added)
-      implements CatalogEvent {}
+      implements OfReplicas {}
 
   /** Resharding entered another stage. */
   record ReshardingAdvanced(long index, String collection, ReshardingStage stage)
-      implements CatalogEvent {}
+      implements OfReplicas {}
 
   /** Resharding ended. The shards dropped by a scale-down or an aborted scale-up were removed. */
   record ReshardingEnded(
       long index,
       String collection,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<Integer, String> versions)
-      implements CatalogEvent {
+      implements OfReplicas {
     public ReshardingEnded {
       versions = versions == null ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(versions));
     }

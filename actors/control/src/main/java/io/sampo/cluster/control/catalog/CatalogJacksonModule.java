@@ -73,7 +73,7 @@ final class CatalogJacksonModule extends CodecModule {
 
   /** Omits the indexes that are derived from the other fields. */
   @JsonIgnoreProperties({"lookup", "replicaIndex"})
-  private interface IndexedMixin extends OmitUnsetCatalogFieldsMixin {}
+  private interface IndexedMixin {}
 
   /** Reads a persistent map like any other map. */
   @SuppressWarnings("unused") // Jackson reads the annotations
@@ -86,11 +86,6 @@ final class CatalogJacksonModule extends CodecModule {
     super("sampo-values");
     setMixInAnnotation(FieldSchema.TextParams.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(FieldSchema.Params.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(TransferEntry.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(CatalogCommand.RecoverReplica.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(CatalogCommand.StartResharding.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(CatalogCommand.AdvanceRestore.class, OmitUnsetCatalogFieldsMixin.class);
-    setMixInAnnotation(ReshardingEntry.class, OmitUnsetCatalogFieldsMixin.class);
     setMixInAnnotation(CatalogState.class, IndexedMixin.class);
     setMixInAnnotation(CollectionEntry.class, IndexedMixin.class);
     setMixInAnnotation(PersistentMap.class, PersistentMapMixin.class);

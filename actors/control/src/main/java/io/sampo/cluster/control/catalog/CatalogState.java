@@ -125,6 +125,15 @@ public record CatalogState(
     return deletions;
   }
 
+  /** Returns the catalog that these events would leave. */
+  public CatalogState after(List<CatalogEvent> events) {
+    var state = this;
+    for (var event : events) {
+      state = CatalogStateMachine.evolve(state, event);
+    }
+    return state;
+  }
+
   CatalogState with(CollectionEntry entry) {
     return withCollection(index + 1, entry.name(), entry);
   }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
@@ -47,11 +49,11 @@ public record CollectionEntry(
     List<TransferEntry> transfers,
     ShardKeyList keys,
     int lastKeyed,
-    @Nullable ReshardingEntry resharding,
-    long ring,
-    long lastResharding,
-    @Nullable RestoreEntry restore,
-    PersistentMap<Integer, ShardEpochs> epochs,
+    @JsonInclude(Include.NON_NULL) @Nullable ReshardingEntry resharding,
+    @JsonInclude(Include.NON_DEFAULT) long ring,
+    @JsonInclude(Include.NON_DEFAULT) long lastResharding,
+    @JsonInclude(Include.NON_NULL) @Nullable RestoreEntry restore,
+    @JsonInclude(Include.NON_EMPTY) PersistentMap<Integer, ShardEpochs> epochs,
     ReplicaIndex replicaIndex) {
 
   /** A collection with more shards is unlikely to have an equal, and costs more to compare. */

@@ -100,15 +100,10 @@ public final class LastReplicaRule {
   /** Describes the first shard that the events leave without a good copy. */
   private static Optional<String> lostCopy(
       CatalogState state, List<CatalogEvent> events, Predicate<PeerId> reachable) {
-    if (events.stream()
-        .allMatch(event -> ReplicaStateTransitionValidator.collection(event).isEmpty())) {
+    if (events.stream().noneMatch(CatalogEvent.OfReplicas.class::isInstance)) {
       return Optional.empty();
     }
-    var next = state;
-    for (var event : events) {
-      next = CatalogStateMachine.evolve(next, event);
-    }
-    for (var change : next.changesSince(state)) {
+    for (var change : state.after(events).changesSince(state)) {
       var before = change.before();
       var after = change.after();
       if (before == null || after == null) {

@@ -1,7 +1,6 @@
 package io.sampo.cluster.control.catalog;
 
 import io.sampo.shard.model.ReplicaId;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -27,8 +26,7 @@ public record PossibleLoss(ReplicaId shard, String cause) {
   }
 
   public CatalogCommand.SetKey record() {
-    return new CatalogCommand.SetKey(
-        key(), new String(CatalogCodec.write(this, PossibleLoss.class), StandardCharsets.UTF_8));
+    return new CatalogCommand.SetKey(key(), CatalogCodec.text(this));
   }
 
   public CatalogCommand acknowledge() {

@@ -32,7 +32,7 @@ final class ReplicaCommandRules {
    * replica from which a shard can be recovered.
    */
   static CatalogCommandDecision setStates(CatalogState state, SetReplicaStates set) {
-    var found = TransferRules.entry(state, set.collection());
+    var found = state.collection(set.collection());
     if (found.isEmpty()) {
       return CatalogCommandDecision.accept(false);
     }
@@ -85,7 +85,8 @@ final class ReplicaCommandRules {
    */
   static CatalogCommandDecision declareDead(CatalogState state, DeclareDead dead) {
     var by =
-        TransferRules.entry(state, dead.collection())
+        state
+            .collection(dead.collection())
             .flatMap(entry -> entry.stateAt(dead.by(), dead.shard()));
     if (!dead.by().equals(dead.peer()) && by.isPresent() && !by.get().mayLeadWrites()) {
       return CatalogCommandDecision.reject(
@@ -101,7 +102,8 @@ final class ReplicaCommandRules {
 
   /** Elects the claimant if its replica is in sync and no other claim has come first. */
   static CatalogCommandDecision elect(CatalogState state, CatalogCommand.ClaimLeadership claim) {
-    return TransferRules.entry(state, claim.collection())
+    return state
+        .collection(claim.collection())
         .filter(entry -> entry.epochsOf(claim.shard()).epoch() == claim.epoch())
         .filter(entry ->
             entry
@@ -121,7 +123,7 @@ final class ReplicaCommandRules {
    * this replica starts, and that move is aborted, which removes its target.
    */
   static CatalogCommandDecision drop(CatalogState state, DropReplica drop) {
-    var entry = TransferRules.entry(state, drop.collection()).orElse(null);
+    var entry = state.collection(drop.collection()).orElse(null);
     if (entry == null) {
       return TransferRules.gone();
     }
@@ -164,7 +166,7 @@ final class ReplicaCommandRules {
    */
   static CatalogCommandDecision revive(CatalogState state, CatalogCommand.ReviveShard revive) {
     var shard = revive.shard();
-    var entry = TransferRules.entry(state, revive.collection()).orElse(null);
+    var entry = state.collection(revive.collection()).orElse(null);
     if (entry == null || !entry.hasShard(shard)) {
       return TransferRules.gone();
     }

@@ -1,9 +1,5 @@
 package io.sampo.cluster.control.catalog;
 
-import io.sampo.cluster.control.catalog.CatalogEvent.ReplicaStateSet;
-import io.sampo.cluster.control.catalog.CatalogEvent.TransferAborted;
-import io.sampo.cluster.control.catalog.CatalogEvent.TransferFinished;
-import io.sampo.cluster.control.catalog.CatalogEvent.TransferStarted;
 import io.sampo.shard.core.ReplicaTransitions;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -18,18 +14,17 @@ final class ReplicaStateTransitionValidator {
 
   /** Describes the first illegal transition, or returns empty if all are legal. */
   static Optional<String> illegal(CatalogState state, List<CatalogEvent> events) {
-    if (events.stream().allMatch(event -> collection(event).isEmpty())) {
+    if (events.stream().noneMatch(CatalogEvent.OfReplicas.class::isInstance)) {
       return Optional.empty();
     }
     var now = state;
     for (var event : events) {
       var next = CatalogStateMachine.evolve(now, event);
-      var name = collection(event);
-      if (name.isPresent()) {
+      if (event instanceof CatalogEvent.OfReplicas change) {
         var found =
             illegal(
-                CatalogStateMachine.entry(now, name.get()),
-                CatalogStateMachine.entry(next, name.get()));
+                CatalogStateMachine.entry(now, change.collection()),
+                CatalogStateMachine.entry(next, change.collection()));
         if (found.isPresent()) {
           return found;
         }
@@ -53,40 +48,5 @@ final class ReplicaStateTransitionValidator {
       }
     }
     return Optional.empty();
-  }
-
-  /** Returns the name of the collection whose replica states the event may affect, if any. */
-  static Optional<String> collection(CatalogEvent event) {
-    return switch (event) {
-      case ReplicaStateSet(_, var name, _, _, _) -> Optional.of(name);
-      case TransferStarted(_, var name, _) -> Optional.of(name);
-      case TransferFinished(_, var name, _) -> Optional.of(name);
-      case TransferAborted(_, var name, _) -> Optional.of(name);
-      case CatalogEvent.ReshardingStarted(_, var name, _, _) -> Optional.of(name);
-      case CatalogEvent.MultiShardReshardingStarted(_, var name, _, _) -> Optional.of(name);
-      case CatalogEvent.ReshardingAdvanced(_, var name, _) -> Optional.of(name);
-      case CatalogEvent.ReshardingEnded(_, var name, _) -> Optional.of(name);
-      case CatalogEvent.CollectionCreated _,
-          CatalogEvent.CollectionReconfigured _,
-          CatalogEvent.CollectionDeleted _,
-          CatalogEvent.DeletionKept _,
-          CatalogEvent.DeletionUndone _,
-          CatalogEvent.IndexCreated _,
-          CatalogEvent.IndexDropped _,
-          CatalogEvent.ShardKeyCreated _,
-          CatalogEvent.ShardKeyDropped _,
-          CatalogEvent.AliasSet _,
-          CatalogEvent.AliasRemoved _,
-          CatalogEvent.LeaderElected _,
-          CatalogEvent.IncarnationRaised _,
-          CatalogEvent.RestoreChanged _,
-          CatalogEvent.CollectionForked _,
-          CatalogEvent.PeerRemovalStarted _,
-          CatalogEvent.PeerRemoved _,
-          CatalogEvent.PeerReplaced _,
-          CatalogEvent.KeySet _,
-          CatalogEvent.KeyRemoved _ ->
-          Optional.empty();
-    };
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.sampo.cluster.api.cluster.ReshardingInfo;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -29,7 +31,7 @@ public record ReshardingEntry(
     boolean up,
     ReshardingStage stage,
     long since,
-    @Nullable List<Integer> furtherShards) {
+    @JsonInclude(Include.NON_NULL) @Nullable List<Integer> furtherShards) {
   /** Returns the shards being added or removed, in ascending order. */
   public List<ShardId> shards() {
     return Stream.concat(Stream.of(shard), Stream.ofNullable(furtherShards).flatMap(List::stream))

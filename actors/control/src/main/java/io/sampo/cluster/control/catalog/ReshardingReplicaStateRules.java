@@ -23,16 +23,13 @@ public final class ReshardingReplicaStateRules {
   public static CatalogCommandDecision align(CatalogState state, CatalogCommandDecision decision) {
     var collection =
         decision.events().stream()
-            .flatMap(event -> ReplicaStateTransitionValidator.collection(event).stream())
+            .filter(CatalogEvent.OfReplicas.class::isInstance)
+            .map(event -> ((CatalogEvent.OfReplicas) event).collection())
             .findAny();
     if (collection.isEmpty()) {
       return decision;
     }
-    var after = state;
-    for (var event : decision.events()) {
-      after = CatalogStateMachine.evolve(after, event);
-    }
-    var entry = CatalogStateMachine.entry(after, collection.get());
+    var entry = CatalogStateMachine.entry(state.after(decision.events()), collection.get());
     var events = new ArrayList<>(decision.events());
     for (int shard : candidates(entry)) {
       var wanted = completeState(entry, shard);

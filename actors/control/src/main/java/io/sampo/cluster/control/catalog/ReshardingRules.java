@@ -131,7 +131,7 @@ public final class ReshardingRules {
   }
 
   static CatalogCommandDecision start(CatalogState state, StartResharding start) {
-    var found = TransferRules.entry(state, start.collection());
+    var found = state.collection(start.collection());
     if (found.isEmpty()) {
       return TransferRules.gone();
     }
@@ -221,7 +221,8 @@ public final class ReshardingRules {
 
   private static Optional<CollectionEntry> running(
       CatalogState state, UUID collection, long number) {
-    return TransferRules.entry(state, collection)
+    return state
+        .collection(collection)
         .filter(entry -> entry.resharding() != null && entry.resharding().number() == number);
   }
 
@@ -263,7 +264,7 @@ public final class ReshardingRules {
    * copied points.
    */
   static CatalogCommandDecision abort(CatalogState state, AbortResharding abort) {
-    var entry = TransferRules.entry(state, abort.collection()).orElse(null);
+    var entry = state.collection(abort.collection()).orElse(null);
     if (entry == null) {
       return TransferRules.gone();
     }

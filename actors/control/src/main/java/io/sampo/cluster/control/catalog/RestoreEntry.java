@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
@@ -31,9 +32,9 @@ public record RestoreEntry(
     boolean created,
     boolean incomplete,
     @Nullable Rejection error,
-    List<ShardRange> newShards,
-    boolean keepsClosed,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Integer> missing) {
+    @JsonInclude(Include.NON_EMPTY) List<ShardRange> newShards,
+    @JsonInclude(Include.NON_DEFAULT) boolean keepsClosed,
+    @JsonInclude(Include.NON_EMPTY) List<Integer> missing) {
 
   /** Beyond this, the last range grows, and also covers keys that clients have created. */
   private static final int MAX_RANGES = 256;
@@ -89,7 +90,7 @@ public record RestoreEntry(
     record Backup(
         String name,
         List<String> collections,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String target)
+        @JsonInclude(Include.NON_NULL) @Nullable String target)
         implements Source {}
 
     /** A snapshot that one peer has received, and retains until the restore ends. */
@@ -100,8 +101,7 @@ public record RestoreEntry(
      *
      * @param deletion the {@link KeptDeletion} whose files are linked instead, or 0
      */
-    record Fork(
-        UUID collection, String name, @JsonInclude(JsonInclude.Include.NON_DEFAULT) long deletion)
+    record Fork(UUID collection, String name, @JsonInclude(Include.NON_DEFAULT) long deletion)
         implements Source {}
 
     /**

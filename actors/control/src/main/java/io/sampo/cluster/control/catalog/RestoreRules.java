@@ -307,10 +307,11 @@ public final class RestoreRules {
           && !restore.stage().isRunning()) {
         break; // the following events are the restore's own
       }
-      var entry =
-          keyedCollection(event)
-              .or(() -> ReplicaStateTransitionValidator.collection(event))
-              .map(state.collections()::get);
+      var name =
+          event instanceof CatalogEvent.OfReplicas change
+              ? Optional.of(change.collection())
+              : keyedCollection(event);
+      var entry = name.map(state.collections()::get);
       if (entry
           .flatMap(CollectionEntry::runningRestore)
           .filter(restore -> disturbs(event, restore))

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -95,6 +94,6 @@ public record ShardKeyPlacement(List<Long> peers, @Nullable Integer replicas) {
   }
 
   String toJson() {
-    return new String(CatalogCodec.write(this, ShardKeyPlacement.class), StandardCharsets.UTF_8);
+    return CatalogCodec.text(this);
   }
 }

@@ -6,7 +6,6 @@ import io.sampo.cluster.control.catalog.model.Selection;
 import io.sampo.cluster.control.catalog.model.StandbyLink;
 import io.sampo.cluster.control.catalog.model.StandbyRole;
 import io.sampo.cluster.control.catalog.model.SwitchoverPoint;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -47,8 +46,7 @@ public record StandbyKey<T>(String name, Class<T> type) {
   }
 
   public CatalogCommand set(T value) {
-    return new CatalogCommand.SetKey(
-        name, new String(CatalogCodec.write(value, type), StandardCharsets.UTF_8));
+    return new CatalogCommand.SetKey(name, CatalogCodec.text(value));
   }
 
   public CatalogCommand remove() {

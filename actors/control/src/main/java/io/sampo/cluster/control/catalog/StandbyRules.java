@@ -80,22 +80,13 @@ public final class StandbyRules {
       return CatalogCommandDecision.reject(
           new Rejection.ShardUnavailable("the state of the standby has just changed; try again"));
     }
-    var events = new ArrayList<CatalogEvent>();
-    var now = state;
-    for (var command : change.commands()) {
-      if (replacesRetention(now, command)) {
-        continue;
-      }
-      var decision = decideOne.apply(now, command);
-      if (decision.rejection().isPresent()) {
-        return CatalogCommandDecision.reject(decision.rejection().get());
-      }
-      for (var event : decision.events()) {
-        events.add(event);
-        now = CatalogStateMachine.evolve(now, event);
-      }
-    }
-    return new CatalogCommandDecision(events, true, Optional.empty());
+    return BatchRules.inOrder(
+        state,
+        change.commands(),
+        (now, command) ->
+            replacesRetention(now, command)
+                ? CatalogCommandDecision.accept(true)
+                : decideOne.apply(now, command));
   }
 
   /** A client may have set its own {@code sampo_changes} since the standby found none. */

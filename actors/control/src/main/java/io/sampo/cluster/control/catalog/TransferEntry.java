@@ -1,6 +1,7 @@
 package io.sampo.cluster.control.catalog;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import io.sampo.cluster.api.cluster.TransferInfo;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -28,10 +29,10 @@ public record TransferEntry(
     long to,
     boolean sync,
     TransferMethod method,
-    @Nullable Integer toShard,
-    @Nullable String filter,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean replaces,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean requested) {
+    @JsonInclude(Include.NON_NULL) @Nullable Integer toShard,
+    @JsonInclude(Include.NON_NULL) @Nullable String filter,
+    @JsonInclude(Include.NON_DEFAULT) boolean replaces,
+    @JsonInclude(Include.NON_DEFAULT) boolean requested) {
 
   public TransferEntry(
       long number, int shard, long from, long to, boolean sync, TransferMethod method) {

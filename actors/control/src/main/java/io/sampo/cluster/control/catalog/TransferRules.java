@@ -74,10 +74,6 @@ import java.util.UUID;
 final class TransferRules {
   private TransferRules() {}
 
-  static Optional<CollectionEntry> entry(CatalogState state, UUID collection) {
-    return state.collection(collection);
-  }
-
   /** Adds events that abort every transfer from or to the replica. */
   static void abortAll(
       CatalogState state,
@@ -128,7 +124,7 @@ final class TransferRules {
   }
 
   static CatalogCommandDecision start(CatalogState state, StartTransfer start) {
-    var found = entry(state, start.collection());
+    var found = state.collection(start.collection());
     if (found.isEmpty()) {
       return gone();
     }
@@ -202,7 +198,7 @@ final class TransferRules {
 
   /** Starts a transfer that copies the points matching a filter into another shard. */
   static CatalogCommandDecision copyPoints(CatalogState state, CatalogCommand.CopyPoints copy) {
-    var found = entry(state, copy.collection());
+    var found = state.collection(copy.collection());
     if (found.isEmpty()) {
       return gone();
     }
@@ -247,7 +243,7 @@ final class TransferRules {
 
   /** Starts a transfer that recovers a Dead replica; rejected if a transfer limit is reached. */
   static CatalogCommandDecision recover(CatalogState state, RecoverReplica recover) {
-    var entry = entry(state, recover.collection()).orElse(null);
+    var entry = state.collection(recover.collection()).orElse(null);
     if (entry != null
         && entry
             .stateAt(recover.to(), recover.shard())
@@ -305,7 +301,8 @@ final class TransferRules {
   }
 
   private static Optional<Found> find(CatalogState state, UUID collection, long number) {
-    return entry(state, collection)
+    return state
+        .collection(collection)
         .flatMap(entry ->
             entry.transfers().stream()
                 .filter(transfer -> transfer.number() == number)

@@ -2,10 +2,9 @@ package io.sampo.cluster.control.coordinator;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand;
-import io.sampo.runtime.JsonMappers;
+import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.storage.model.PeerId;
 import java.time.Instant;
 import java.util.UUID;
@@ -13,7 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The JSON codec for messages between peers and the coordinator. Fields may only be added. */
 final class CoordinatorCodec {
-  private static final ObjectMapper JSON = CatalogCodec.newMapper();
+  private static final PeerCodec<WireRequest> WIRE = CatalogCodec.peerCodec(WireRequest.class);
+
+  static final PeerCodec<CoordinatorRequest> REQUEST =
+      PeerCodec.of(
+          request -> WIRE.write(WireRequest.of(request)), body -> WIRE.read(body).request());
+  static final PeerCodec<Coordinator.Response> RESPONSE =
+      CatalogCodec.peerCodec(Coordinator.Response.class);
 
   private CoordinatorCodec() {}
 
@@ -37,29 +42,5 @@ final class CoordinatorCodec {
       return new CoordinatorRequest(
           id, command, new PeerId(origin), Instant.ofEpochMilli(deadlineMillis), firstSentAt);
     }
-  }
-
-  static byte[] write(CoordinatorRequest request) {
-    return json(WireRequest.of(request));
-  }
-
-  static CoordinatorRequest request(byte[] bytes) {
-    return read(bytes, WireRequest.class).request();
-  }
-
-  static byte[] write(Coordinator.Response response) {
-    return json(response);
-  }
-
-  static Coordinator.Response respond(byte[] bytes) {
-    return read(bytes, Coordinator.Response.class);
-  }
-
-  static byte[] json(Object value) {
-    return JsonMappers.bytes(JSON.writer(), value);
-  }
-
-  static <T> T read(byte[] bytes, Class<T> as) {
-    return JsonMappers.read(JSON, bytes, as, "a message for the coordinator");
   }
 }

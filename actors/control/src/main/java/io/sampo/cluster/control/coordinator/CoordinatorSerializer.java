@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.coordinator;
 
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import java.io.NotSerializableException;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -40,7 +41,7 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
 
   @Override
   public byte[] toBinary(Object message) {
-    return CoordinatorCodec.json(
+    var form =
         switch (message) {
           case Coordinator.Command.Execute(var request, var replyTo) ->
               new WireExecute(
@@ -48,20 +49,21 @@ public final class CoordinatorSerializer extends SerializerWithStringManifest {
           case CollectionSupervisor.Command.Wake(var index, var replyTo) ->
               new WakeForm(index, refs.toSerializationFormat(replyTo));
           default -> message;
-        });
+        };
+    return CatalogCodec.write(form, form.getClass());
   }
 
   @Override
   public Object fromBinary(byte[] bytes, String manifest) throws NotSerializableException {
     return switch (manifest) {
-      case RESPONSE -> CoordinatorCodec.respond(bytes);
+      case RESPONSE -> CoordinatorCodec.RESPONSE.read(bytes);
       case EXECUTE -> {
-        var form = CoordinatorCodec.read(bytes, WireExecute.class);
+        var form = CatalogCodec.read(bytes, WireExecute.class);
         yield new Coordinator.Command.Execute(
             form.request().request(), refs.resolveActorRef(form.replyTo()));
       }
       case WAKE -> {
-        var form = CoordinatorCodec.read(bytes, WakeForm.class);
+        var form = CatalogCodec.read(bytes, WakeForm.class);
         yield new CollectionSupervisor.Command.Wake(
             form.catalogIndex(), refs.resolveActorRef(form.replyTo()));
       }

@@ -3,7 +3,6 @@ package io.sampo.cluster.control.coordinator;
 import io.sampo.cluster.control.catalog.CatalogCommandDecision;
 import io.sampo.cluster.control.catalog.CatalogEvent;
 import io.sampo.cluster.control.catalog.CatalogState;
-import io.sampo.cluster.control.catalog.CatalogStateMachine;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
@@ -37,7 +36,7 @@ public final class PeerRemovalRules {
     if (!decision.events().isEmpty()
         && decision.events().getFirst() instanceof CatalogEvent.PeerRemoved(var index, var peer)) {
       if (peers.staying().equals(Set.of(new PeerId(peer)))) {
-        return reject(lastPeer(peers));
+        return CatalogCommandDecision.reject(lastPeer(peers));
       }
       var events = new ArrayList<>(decision.events());
       events.set(0, new CatalogEvent.PeerRemovalStarted(index, peer));
@@ -52,13 +51,13 @@ public final class PeerRemovalRules {
               || (peers.uriOf(member).isPresent() && peers.isLeaving(member.peer()));
       return peers.stays(new PeerId(peer)) && !isRemoved
           ? decision
-          : reject(
+          : CatalogCommandDecision.reject(
               new Rejection.Precondition(
                   "peer %s or its successor was removed meanwhile".formatted(peer)));
     }
     return newHostOutside(catalog, peers, decision.events())
         .map(peer ->
-            reject(
+            CatalogCommandDecision.reject(
                 new Rejection.BadRequest(
                     "Cannot place a replica on peer %s, which is leaving the cluster or has left"
                         .formatted(peer))))
@@ -84,15 +83,7 @@ public final class PeerRemovalRules {
     if (outside.isEmpty()) {
       return Optional.empty();
     }
-    var next = catalog;
-    for (var event : events) {
-      next = CatalogStateMachine.evolve(next, event);
-    }
-    var hosts = next.hostingPeers();
+    var hosts = catalog.after(events).hostingPeers();
     return outside.stream().filter(peer -> hosts.contains(peer.value())).findFirst();
-  }
-
-  private static CatalogCommandDecision reject(Rejection rejection) {
-    return new CatalogCommandDecision(List.of(), false, Optional.of(rejection));
   }
 }

@@ -4,7 +4,6 @@ import io.sampo.cluster.control.coordinator.Coordinator.Response;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerClient;
-import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.storage.io.CpuQuota;
 import java.time.Duration;
@@ -24,10 +23,7 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
   private static final Duration RELAY_TIMEOUT = CpuQuota.OWN.stretch(Duration.ofMillis(400));
 
   private static final PeerCall<CoordinatorRequest, Response> RELAY =
-      PeerCall.of(
-          PeerRpcService.COORDINATE,
-          PeerCodec.<CoordinatorRequest>of(CoordinatorCodec::write, CoordinatorCodec::request),
-          PeerCodec.<Response>of(CoordinatorCodec::write, CoordinatorCodec::respond));
+      PeerCall.of(PeerRpcService.COORDINATE, CoordinatorCodec.REQUEST, CoordinatorCodec.RESPONSE);
 
   private final PeerClient peers;
   private final CoordinatorClient inside;

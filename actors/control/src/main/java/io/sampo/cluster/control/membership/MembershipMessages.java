@@ -1,15 +1,12 @@
 package io.sampo.cluster.control.membership;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.metadata.Lineage;
 import io.sampo.cluster.control.metadata.PeerRegistry;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.wire.PeerCall;
-import io.sampo.cluster.wire.PeerCodec;
 import io.sampo.cluster.wire.PeerRpcService;
-import io.sampo.runtime.JsonMappers;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVectorSummary;
 import java.util.List;
@@ -19,19 +16,20 @@ import org.jspecify.annotations.Nullable;
 
 /** The JSON messages for join and status requests between peers. */
 public final class MembershipMessages {
-  private static final ObjectMapper JSON = CatalogCodec.newMapper();
 
   static final PeerCall<JoinRequest, JoinReply> JOIN =
-      PeerCall.of(PeerRpcService.JOIN, codec(JoinRequest.class), codec(JoinReply.class));
+      PeerCall.of(
+          PeerRpcService.JOIN,
+          CatalogCodec.peerCodec(JoinRequest.class),
+          CatalogCodec.peerCodec(JoinReply.class));
 
   public static final PeerCall<StatusRequest, StatusReport> STATUS =
-      PeerCall.of(PeerRpcService.STATUS, codec(StatusRequest.class), codec(StatusReport.class));
+      PeerCall.of(
+          PeerRpcService.STATUS,
+          CatalogCodec.peerCodec(StatusRequest.class),
+          CatalogCodec.peerCodec(StatusReport.class));
 
   private MembershipMessages() {}
-
-  private static <T> PeerCodec<T> codec(Class<T> type) {
-    return PeerCodec.of(MembershipMessages::write, body -> read(body, type));
-  }
 
   /**
    * A request to join the cluster or to update the peer's address.
@@ -141,12 +139,4 @@ public final class MembershipMessages {
       Map<String, Long> vectorsByName,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) long searchedBytes,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable VersionVectorSummary history) {}
-
-  static byte[] write(Object form) {
-    return JsonMappers.bytes(JSON.writer(), form);
-  }
-
-  static <T> T read(byte[] bytes, Class<T> as) {
-    return JsonMappers.read(JSON, bytes, as, "a peer's message");
-  }
 }

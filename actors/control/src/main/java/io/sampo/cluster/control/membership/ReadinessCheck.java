@@ -133,8 +133,7 @@ public final class ReadinessCheck {
     if (known.size() == 1 || !healthy) {
       return CompletableFuture.completedFuture(healthy);
     }
-    return known.values().stream()
-        .filter(peer -> !peer.memberId().peer().equals(dependencies.self()))
+    return state.peers().others(dependencies.self()).stream()
         .map(this::isInSyncWith)
         .reduce((one, other) -> one.thenCombine(other, Boolean::logicalAnd))
         .orElseThrow()

@@ -4,7 +4,6 @@ import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.catalog.CatalogCommand.SetKey;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.storage.model.PeerId;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,12 +22,7 @@ public record StoreHandover(boolean done, @Nullable String error) {
   }
 
   public static SetKey set(PeerId peer, @Nullable StoreHandover handover) {
-    return new SetKey(
-        key(peer),
-        handover == null
-            ? null
-            : new String(
-                CatalogCodec.write(handover, StoreHandover.class), StandardCharsets.UTF_8));
+    return new SetKey(key(peer), handover == null ? null : CatalogCodec.text(handover));
   }
 
   private static String key(PeerId peer) {

@@ -5,6 +5,7 @@ import io.sampo.cluster.control.catalog.Successor;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.storage.model.PeerId;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -65,6 +66,16 @@ public record PeerRegistry(
 
   public Optional<Peer> of(PeerId peer) {
     return Optional.ofNullable(known.get(peer.value()));
+  }
+
+  /** Returns the registered peers apart from this one, in the order of their ids. */
+  public List<Peer> others(PeerId self) {
+    return known.values().stream().filter(peer -> !peer.memberId().peer().equals(self)).toList();
+  }
+
+  /** Returns the members of {@link #others}. */
+  public List<MemberId> otherMembers(PeerId self) {
+    return others(self).stream().map(Peer::memberId).toList();
   }
 
   /** Returns a member's URI, or empty if it is unknown or was removed. */

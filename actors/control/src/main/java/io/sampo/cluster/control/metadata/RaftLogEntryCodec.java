@@ -1,14 +1,13 @@
 package io.sampo.cluster.control.metadata;
 
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.jsontype.NamedType;
 import io.sampo.cluster.control.catalog.CatalogChange;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.runtime.JsonMappers;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -19,13 +18,14 @@ import java.util.zip.GZIPOutputStream;
  * peer, which is safer than diverging from the others.
  */
 public final class RaftLogEntryCodec {
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
-  private interface ByKind {}
 
   private static final ObjectMapper JSON = mapper();
 
   /** An upper bound on the overhead of a log entry around its catalog change. */
   public static final int ENTRY_OVERHEAD_BYTES = 1024;
+
+  /** Larger entries are collection definitions and alias lists, which shrink to about a tenth. */
+  private static final int MIN_PACKED_BYTES = 60 << 10;
 
   private static final int GZIP_BUFFER_BYTES = 64 << 10;
 
@@ -33,25 +33,12 @@ public final class RaftLogEntryCodec {
 
   private static ObjectMapper mapper() {
     var mapper = CatalogCodec.newMapper();
-    mapper
-        .addMixIn(RaftLogOperation.class, ByKind.class)
-        .addMixIn(RaftApplyResult.class, ByKind.class);
-    mapper.registerSubtypes(
-        new NamedType(RaftLogOperation.Acquire.class, "acquire"),
-        new NamedType(RaftLogOperation.Append.class, "append"),
-        new NamedType(RaftLogOperation.Announce.class, "announce"),
-        new NamedType(RaftLogOperation.Deregister.class, "deregister"),
-        new NamedType(RaftLogOperation.Form.class, "form"),
-        new NamedType(RaftLogOperation.Lost.class, "lost"),
-        new NamedType(RaftApplyResult.Done.class, "done"),
-        new NamedType(RaftApplyResult.Acquired.class, "acquired"),
-        new NamedType(RaftApplyResult.Fenced.class, "fenced"),
-        new NamedType(RaftApplyResult.Conflict.class, "conflict"));
+    CatalogCodec.nameKinds(mapper, RaftLogOperation.class, RaftApplyResult.class);
     return mapper;
   }
 
   public static byte[] write(RaftLogOperation operation) {
-    return LogEntryCompression.pack(bytes(operation, RaftLogOperation.class));
+    return pack(bytes(operation, RaftLogOperation.class));
   }
 
   /**
@@ -59,7 +46,7 @@ public final class RaftLogEntryCodec {
    * compressed.
    */
   public static int packedBytes(byte[] json) {
-    return LogEntryCompression.pack(json).length;
+    return pack(json).length;
   }
 
   /** Serializes a change as it appears in a log entry. */
@@ -77,7 +64,7 @@ public final class RaftLogEntryCodec {
   }
 
   public static RaftLogOperation readOperation(byte[] bytes) {
-    return read(LogEntryCompression.unpack(bytes), RaftLogOperation.class);
+    return readCompressedOrPlain(bytes, RaftLogOperation.class);
   }
 
   public static RaftApplyResult readResponse(byte[] bytes) {
@@ -92,18 +79,30 @@ public final class RaftLogEntryCodec {
     return JsonMappers.read(JSON, bytes, as, "an entry of the log");
   }
 
+  private static byte[] pack(byte[] json) {
+    return json.length < MIN_PACKED_BYTES ? json : gzip(out -> out.write(json));
+  }
+
   /** Returns the value's JSON in gzip format, without holding the JSON in memory. */
   static byte[] compressed(Object value, Class<?> as) {
+    return gzip(out -> JSON.writerFor(as).writeValue(out, value));
+  }
+
+  private interface Content {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private static byte[] gzip(Content content) {
     var bytes = new ByteArrayOutputStream();
     try (var out = new GZIPOutputStream(bytes, GZIP_BUFFER_BYTES)) {
-      JSON.writerFor(as).writeValue(out, value);
+      content.writeTo(out);
     } catch (IOException e) {
       throw new IllegalStateException("it has no JSON form", e);
     }
     return bytes.toByteArray();
   }
 
-  /** Reads the output of {@link #compressed} or of {@link #bytes}. */
+  /** Reads JSON, which gzip's magic byte shows to be compressed or not. */
   static <T> T readCompressedOrPlain(byte[] bytes, Class<T> as) {
     if (bytes.length == 0 || bytes[0] != (byte) GZIPInputStream.GZIP_MAGIC) {
       return read(bytes, as);
@@ -111,7 +110,7 @@ public final class RaftLogEntryCodec {
     try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes), GZIP_BUFFER_BYTES)) {
       return JSON.readValue(in, as);
     } catch (IOException e) {
-      throw new UncheckedIOException("a snapshot cannot be read: " + e.getMessage(), e);
+      throw new UncheckedIOException("compressed metadata cannot be read: " + e.getMessage(), e);
     }
   }
 }

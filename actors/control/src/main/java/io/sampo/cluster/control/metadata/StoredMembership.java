@@ -31,9 +31,7 @@ public record StoredMembership(
   }
 
   public List<PeerRegistry.Peer> others() {
-    return state.peers().known().values().stream()
-        .filter(peer -> !peer.memberId().peer().equals(member.peer()))
-        .toList();
+    return state.peers().others(member.peer());
   }
 
   public boolean isSole() {

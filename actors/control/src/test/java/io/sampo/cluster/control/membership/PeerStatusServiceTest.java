@@ -162,30 +162,31 @@ class PeerStatusServiceTest {
           .onRequest(
               PeerRpcService.STATUS,
               body -> {
-                if (MembershipMessages.read(body, MembershipMessages.StatusRequest.class)
-                    .loadsOnly()) {
+                if (MembershipMessages.STATUS.request().read(body).loadsOnly()) {
                   fetches.incrementAndGet();
                 }
                 return CompletableFuture.completedStage(
-                    MembershipMessages.write(
-                        new StatusReport(
-                            true,
-                            0,
-                            "",
-                            1,
-                            0,
-                            0,
-                            null,
-                            null,
-                            true,
-                            null,
-                            false,
-                            "",
-                            Map.of(),
-                            false,
-                            activity.get(),
-                            null,
-                            false)));
+                    MembershipMessages.STATUS
+                        .response()
+                        .write(
+                            new StatusReport(
+                                true,
+                                0,
+                                "",
+                                1,
+                                0,
+                                0,
+                                null,
+                                null,
+                                true,
+                                null,
+                                false,
+                                "",
+                                Map.of(),
+                                false,
+                                activity.get(),
+                                null,
+                                false)));
               });
       asker.knowsItself();
       asker.knows(ASKED, other.address());

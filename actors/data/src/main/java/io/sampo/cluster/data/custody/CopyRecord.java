@@ -89,7 +89,7 @@ record CopyRecord(
   }
 
   String toJson() {
-    return new String(CatalogCodec.write(this, CopyRecord.class), StandardCharsets.UTF_8);
+    return CatalogCodec.text(this);
   }
 
   Optional<ShardKey> shardKey() {

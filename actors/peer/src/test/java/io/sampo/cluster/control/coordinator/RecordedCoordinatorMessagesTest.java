@@ -9,8 +9,8 @@ class RecordedCoordinatorMessagesTest {
     new GoldenFile<>(
             "coordinator-request",
             CoordinatorRequest.class,
-            CoordinatorCodec::write,
-            CoordinatorCodec::request)
+            CoordinatorCodec.REQUEST::write,
+            CoordinatorCodec.REQUEST::read)
         .check();
   }
 
@@ -19,8 +19,8 @@ class RecordedCoordinatorMessagesTest {
     new GoldenFile<>(
             "coordinator-answer",
             Coordinator.Response.class,
-            CoordinatorCodec::write,
-            CoordinatorCodec::respond)
+            CoordinatorCodec.RESPONSE::write,
+            CoordinatorCodec.RESPONSE::read)
         .check();
   }
 }

@@ -225,12 +225,10 @@ class MembershipServiceTest {
             .ask(
                 here.address(),
                 PeerRpcService.JOIN,
-                MembershipMessages.write(request),
+                MembershipMessages.JOIN.request().write(request),
                 PATIENCE,
                 0);
-    return MembershipMessages.read(
-            reply.toCompletableFuture().join(), MembershipMessages.JoinReply.class)
-        .refusal();
+    return MembershipMessages.JOIN.response().read(reply.toCompletableFuture().join()).refusal();
   }
 
   @Test
@@ -288,7 +286,7 @@ class MembershipServiceTest {
               if (requests.incrementAndGet() == 1) {
                 return late;
               }
-              late.complete(MembershipMessages.write(reply));
+              late.complete(MembershipMessages.JOIN.response().write(reply));
               return new CompletableFuture<>();
             });
 

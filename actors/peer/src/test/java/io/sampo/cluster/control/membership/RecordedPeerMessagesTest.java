@@ -1,5 +1,6 @@
 package io.sampo.cluster.control.membership;
 
+import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinReply;
 import io.sampo.cluster.control.membership.MembershipMessages.JoinRequest;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RecordedPeerMessagesTest {
   private static <T> void check(String name, Class<T> type) {
     new GoldenFile<>(
-            name, type, MembershipMessages::write, bytes -> MembershipMessages.read(bytes, type))
+            name, type, CatalogCodec.peerCodec(type)::write, CatalogCodec.peerCodec(type)::read)
         .check();
   }
 
