@@ -92,14 +92,14 @@ public final class GrpcServer {
       GrpcSettings settings, NodeApi api, Supplier<CompletionStage<Boolean>> ready) {
     var names = SERVICES.stream().map(ServiceDescriptor::getName).collect(Collectors.toSet());
     var methods = new ArrayList<GrpcMethod>();
-    methods.addAll(CollectionsService.methods(api.collections(), api.cluster()));
+    methods.addAll(new CollectionsService(api.collections(), api.cluster()).methods());
     var restricted = new TenantPointsApi(api.points(), api.collections());
-    methods.addAll(PointsService.methods(api.collections(), restricted));
-    methods.addAll(QueryService.methods(restricted));
+    methods.addAll(new PointsService(api.collections(), restricted).methods());
+    methods.addAll(new QueryService(restricted).methods());
     if (settings.clientSecurity().reportsUsage()) {
       methods.replaceAll(HardwareUsageInterceptor::of);
     }
-    methods.addAll(SnapshotsService.methods(api.snapshots()));
+    methods.addAll(new SnapshotsService(api.snapshots()).methods());
     methods.addAll(QdrantService.methods(settings.title(), settings.version(), settings.commit()));
     methods.addAll(HealthService.methods(names, ready));
     methods.addAll(ReflectionService.methods(SERVICES));

@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A decoded unary request with its context.
  *
+ * @param collection the {@code collection_name} of the message, or empty
  * @param timeout the {@code grpc-timeout} header, or {@code null}
  * @param userAgent the {@code user-agent} header, or {@code null}
  * @param missing collects unavailable shards, or {@code null} if results must be complete
  */
 public record Call<Q>(
     Q message,
+    String collection,
     RequestContext context,
     @Nullable Duration timeout,
     @Nullable String userAgent,
@@ -54,6 +56,6 @@ public record Call<Q>(
 
   private <P> Call<P> with(P part, RequestContext other) {
     return new Call<>(
-        part, other, timeout, userAgent, missing, startedNanos, clock, audit, profile);
+        part, collection, other, timeout, userAgent, missing, startedNanos, clock, audit, profile);
   }
 }

@@ -23,6 +23,7 @@ import io.sampo.storage.model.Reservation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -277,18 +278,15 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
     var timeout = GrpcTimeoutHeader.of(request);
     var headers = RequestHeaders.of(header);
     boolean isPartial = method.access() == RequiredAccess.READ_SCOPED && headers.allowsPartial();
+    var collection = method.collection().apply(message).orElse(null);
     var profile =
         context
             .responses()
             .profiler()
-            .begin(
-                path,
-                method.collection().apply(message).orElse(null),
-                rights,
-                header.apply(RequestProfiler.EXPLAIN_HEADER),
-                header);
+            .begin(path, collection, rights, header.apply(RequestProfiler.EXPLAIN_HEADER), header);
     return new Call<>(
         message,
+        Objects.requireNonNullElse(collection, ""),
         new RequestContext(
             rights,
             headers,

@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.cluster.api.points.DistanceMatrix;
 import io.sampo.cluster.api.points.FacetRequest;
 import io.sampo.cluster.api.points.GroupRequest;
@@ -13,7 +14,6 @@ import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.PayloadSelector;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Maps the requests and results of grouped queries, facets and distance matrices. */
 public final class AggregationMapper {
@@ -22,59 +22,35 @@ public final class AggregationMapper {
 
   public static GroupRequest groups(Points.QueryPointGroups m) {
     var query = ProtoFields.copy(m, Points.QueryPoints.newBuilder()).setFilter(m.getFilter());
-    return new GroupRequest(
-        QueryMapper.query(query.build())
-            .limitedTo(
-                m.hasLimit()
-                    ? RequestOptionsMapper.count(m.getLimit())
-                    : RequestValidationLimits.DEFAULT_LIMIT),
-        JsonPathMapper.path(m.getGroupBy()),
-        m.hasGroupSize()
-            ? RequestOptionsMapper.count(m.getGroupSize())
-            : RequestValidationLimits.DEFAULT_GROUP_SIZE,
-        lookup(m.hasWithLookup(), m.getWithLookup()));
+    return groups(m, QueryMapper.query(query.build()));
   }
 
   /** Maps a legacy {@code SearchGroups} request. */
   public static GroupRequest groups(Points.SearchPointGroups m) {
     var search = ProtoFields.copy(m, Points.SearchPoints.newBuilder()).setFilter(m.getFilter());
-    return legacyGroups(
-        QueryMapper.search(search.build()),
-        m.getLimit(),
-        m.getGroupBy(),
-        m.getGroupSize(),
-        lookup(m.hasWithLookup(), m.getWithLookup()));
+    return groups(m, QueryMapper.search(search.build()));
   }
 
   /** Maps a legacy {@code RecommendGroups} request. */
   public static GroupRequest groups(Points.RecommendPointGroups m) {
     var recommend =
         ProtoFields.copy(m, Points.RecommendPoints.newBuilder()).setFilter(m.getFilter());
-    return legacyGroups(
-        LegacyQueryMapper.recommend(recommend.build()),
-        m.getLimit(),
-        m.getGroupBy(),
-        m.getGroupSize(),
-        lookup(m.hasWithLookup(), m.getWithLookup()));
+    return groups(m, QueryMapper.recommend(recommend.build()));
   }
 
-  private static GroupRequest legacyGroups(
-      QueryRequest query, int limit, String groupBy, int groupSize, @Nullable WithLookup lookup) {
+  private static GroupRequest groups(Message m, QueryRequest query) {
     return new GroupRequest(
-        query.limitedTo(RequestOptionsMapper.count(Integer.toUnsignedLong(limit))),
-        JsonPathMapper.path(groupBy),
-        RequestOptionsMapper.count(Integer.toUnsignedLong(groupSize)),
-        lookup);
+        query.limitedTo(ProtoFields.count(m, "limit", RequestValidationLimits.DEFAULT_LIMIT)),
+        JsonPathMapper.path(ProtoFields.require(m, "group_by", String.class)),
+        ProtoFields.count(m, "group_size", RequestValidationLimits.DEFAULT_GROUP_SIZE),
+        ProtoFields.get(m, "with_lookup", WithLookup.class));
   }
 
-  private static @Nullable WithLookup lookup(boolean given, Points.WithLookup lookup) {
-    return given
-        ? new WithLookup(
-            lookup.getCollection(),
-            PointAndFieldSelectorMapper.payload(
-                lookup.hasWithPayload(), lookup.getWithPayload(), PayloadSelector.ALL),
-            PointAndFieldSelectorMapper.vectors(lookup.hasWithVectors(), lookup.getWithVectors()))
-        : null;
+  static WithLookup lookup(Points.WithLookup lookup) {
+    return new WithLookup(
+        lookup.getCollection(),
+        PointAndFieldSelectorMapper.payloadOf(lookup, PayloadSelector.ALL),
+        PointAndFieldSelectorMapper.vectorsOf(lookup));
   }
 
   public static Points.GroupsResult groups(List<PointGroup> groups, VectorOutputFormat form) {
@@ -108,11 +84,9 @@ public final class AggregationMapper {
   public static FacetRequest facet(Points.FacetCounts m) {
     return new FacetRequest(
         JsonPathMapper.path(m.getKey()),
-        m.hasLimit()
-            ? RequestOptionsMapper.count(m.getLimit())
-            : RequestValidationLimits.DEFAULT_LIMIT,
-        FilterMapper.filter(m.hasFilter(), m.getFilter()),
-        m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);
+        ProtoFields.count(m, "limit", RequestValidationLimits.DEFAULT_LIMIT),
+        FilterMapper.of(m),
+        ShardKeyMapper.of(m));
   }
 
   public static Points.FacetHit facet(FacetHit hit) {
@@ -127,15 +101,11 @@ public final class AggregationMapper {
 
   public static MatrixRequest matrix(Points.SearchMatrixPoints m) {
     return new MatrixRequest(
-        m.hasSample()
-            ? RequestOptionsMapper.count(m.getSample())
-            : RequestValidationLimits.DEFAULT_MATRIX_SAMPLE,
-        m.hasLimit()
-            ? RequestOptionsMapper.count(m.getLimit())
-            : RequestValidationLimits.DEFAULT_MATRIX_LIMIT,
-        FilterMapper.filter(m.hasFilter(), m.getFilter()),
+        ProtoFields.count(m, "sample", RequestValidationLimits.DEFAULT_MATRIX_SAMPLE),
+        ProtoFields.count(m, "limit", RequestValidationLimits.DEFAULT_MATRIX_LIMIT),
+        FilterMapper.of(m),
         m.getUsing(),
-        m.hasShardKeySelector() ? ShardKeyMapper.selector(m.getShardKeySelector()) : null);
+        ShardKeyMapper.of(m));
   }
 
   public static Points.SearchMatrixPairs pairs(DistanceMatrix matrix) {

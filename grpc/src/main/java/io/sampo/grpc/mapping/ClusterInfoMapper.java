@@ -18,34 +18,22 @@ public final class ClusterInfoMapper {
       var local =
           result.addLocalShardsBuilder().setShardId(shard.shard()).setPointsCount(shard.points());
       ProtoFields.put(local, "state", shard.state());
-      OptionalProtoFieldMapper.set(shard.key(), key -> local.setShardKey(ShardKeyMapper.key(key)));
+      ProtoFields.put(local, "shard_key", shard.key());
     }
     for (var shard : collection.remote()) {
       var remote =
           result.addRemoteShardsBuilder().setShardId(shard.shard()).setPeerId(shard.peer().value());
       ProtoFields.put(remote, "state", shard.state());
-      OptionalProtoFieldMapper.set(shard.key(), key -> remote.setShardKey(ShardKeyMapper.key(key)));
+      ProtoFields.put(remote, "shard_key", shard.key());
     }
     for (var transfer : collection.transfers()) {
-      result
-          .addShardTransfersBuilder()
-          .setShardId(transfer.shardId())
-          .setFrom(transfer.from())
-          .setTo(transfer.to())
-          .setSync(transfer.sync());
+      ProtoFields.write(
+          transfer, result.addShardTransfersBuilder(), "number", "toShardId", "method");
     }
-    OptionalProtoFieldMapper.set(
-        collection.resharding(),
-        resharding -> {
-          var operation =
-              result
-                  .addReshardingOperationsBuilder()
-                  .setShardId(resharding.shardId())
-                  .setPeerId(resharding.peerId());
-          ProtoFields.put(operation, "direction", resharding.direction());
-          OptionalProtoFieldMapper.set(
-              resharding.shardKey(), key -> operation.setShardKey(ShardKeyMapper.key(key)));
-        });
+    if (collection.resharding() != null) {
+      ProtoFields.write(
+          collection.resharding(), result.addReshardingOperationsBuilder(), "uuid", "shardIds");
+    }
     return result.build();
   }
 }

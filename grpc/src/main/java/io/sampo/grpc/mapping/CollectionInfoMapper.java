@@ -58,16 +58,12 @@ public final class CollectionInfoMapper {
   }
 
   private static Collections.CollectionConfig config(CollectionConfig config) {
-    var result =
-        Collections.CollectionConfig.newBuilder()
-            .setParams(params(config.params()))
-            .setOptimizerConfig(OptimizersConfigMapper.config(config.optimizers()));
+    var result = Collections.CollectionConfig.newBuilder().setParams(params(config.params()));
+    ProtoFields.put(result, "optimizer_config", config.optimizers());
     ProtoFields.put(result, "hnsw_config", config.hnsw());
     ProtoFields.put(result, "wal_config", config.wal());
-    set(
-        config.quantization(),
-        quantization -> result.setQuantizationConfig(QuantizationMapper.config(quantization)));
-    set(config.strictMode(), strict -> result.setStrictModeConfig(StrictModeMapper.config(strict)));
+    ProtoFields.put(result, "quantization_config", config.quantization());
+    ProtoFields.put(result, "strict_mode_config", config.strictMode());
     ProtoFields.put(result, "rescoring_strategy", config.rescoring());
     set(
         config.metadata(),

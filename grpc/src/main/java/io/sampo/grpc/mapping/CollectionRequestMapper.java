@@ -9,8 +9,11 @@ import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.NewCollection;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.ShardingMethod;
+import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.WalConfig;
 import java.util.List;
 import java.util.Map;
@@ -36,10 +39,8 @@ public final class CollectionRequestMapper {
         ProtoFields.read(create.getHnswConfig(), HnswConfig.class),
         OptimizersConfigMapper.config(create.getOptimizersConfig()),
         ProtoFields.read(create.getWalConfig(), WalConfig.class),
-        create.hasQuantizationConfig()
-            ? QuantizationMapper.config(create.getQuantizationConfig())
-            : null,
-        create.hasStrictModeConfig() ? StrictModeMapper.config(create.getStrictModeConfig()) : null,
+        ProtoFields.get(create, "quantization_config", QuantizationConfig.class),
+        ProtoFields.get(create, "strict_mode_config", StrictModeConfig.class),
         metadata(create.getMetadataMap()),
         memory(create.getIdTracker()),
         ProtoFields.get(create, "rescoring_strategy", RescoringStrategy.class));
@@ -52,14 +53,10 @@ public final class CollectionRequestMapper {
             ? VectorConfigMapper.sparse(update.getSparseVectorsConfig())
             : null,
         ProtoFields.get(update, "hnsw_config", HnswConfig.class),
-        update.hasOptimizersConfig()
-            ? OptimizersConfigMapper.config(update.getOptimizersConfig())
-            : null,
+        ProtoFields.get(update, "optimizers_config", OptimizersConfig.class),
         update.hasParams() ? params(update.getParams()) : null,
-        update.hasQuantizationConfig()
-            ? QuantizationMapper.diff(update.getQuantizationConfig())
-            : null,
-        update.hasStrictModeConfig() ? StrictModeMapper.config(update.getStrictModeConfig()) : null,
+        ProtoFields.get(update, "quantization_config", CollectionDiff.QuantizationDiff.class),
+        ProtoFields.get(update, "strict_mode_config", StrictModeConfig.class),
         metadata(update.getMetadataMap()),
         ProtoFields.get(update, "rescoring_strategy", RescoringStrategy.class));
   }

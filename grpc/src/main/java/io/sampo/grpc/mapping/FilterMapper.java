@@ -28,8 +28,9 @@ final class FilterMapper {
 
   private FilterMapper() {}
 
-  static @Nullable Filter filter(boolean given, Common.Filter filter) {
-    return given ? filter(filter) : null;
+  /** Maps the {@code filter} of a request. */
+  static @Nullable Filter of(Message request) {
+    return ProtoFields.get(request, "filter", Filter.class);
   }
 
   static Filter filter(Common.Filter filter) {

@@ -14,11 +14,6 @@ final class OptionalProtoFieldMapper {
     }
   }
 
-  /** Reads an optional uint64 field, capped at {@code Long.MAX_VALUE}; {@code null} if absent. */
-  static @Nullable Long number(boolean given, long value) {
-    return given ? saturated(value) : null;
-  }
-
   /** Caps a uint64 at {@code Long.MAX_VALUE}, as the REST API does. */
   static long saturated(long unsigned) {
     return unsigned < 0 ? Long.MAX_VALUE : unsigned;

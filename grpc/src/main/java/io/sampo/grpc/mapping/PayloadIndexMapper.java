@@ -2,7 +2,6 @@ package io.sampo.grpc.mapping;
 
 import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
 
-import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
@@ -17,7 +16,6 @@ import io.sampo.storage.schema.FieldSchema.Stopwords;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.TextIndexLanguages;
-import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -47,25 +45,23 @@ public final class PayloadIndexMapper {
       throw new InvalidArgumentException(
           "field_type and field_index_params are of different types");
     }
-    var given = new HashMap<String, Object>();
-    ((Message) params.getField(field(type)))
-        .getAllFields()
-        .forEach((field, value) -> given.put(field.getName(), value));
+    var typed = (Message) params.getField(field(type));
+    var nested = ProtoFields.getIfDeclared(typed, "nested", String.class);
     return new Params(
-        (Boolean) given.get("on_disk"),
-        given.get("memory") instanceof EnumValueDescriptor memory
-            ? ProtoEnums.constant(memory, Memory.class)
-            : null,
-        (Boolean) given.get("enable_hnsw"),
-        (Boolean) given.get("is_tenant"),
-        given.containsKey("prefix") ? true : null,
-        (Boolean) given.get("lookup"),
-        (Boolean) given.get("range"),
-        (Boolean) given.get("is_principal"),
+        flag(typed, "on_disk"),
+        ProtoFields.getIfDeclared(typed, "memory", Memory.class),
+        flag(typed, "enable_hnsw"),
+        flag(typed, "is_tenant"),
+        ProtoFields.getIfDeclared(typed, "prefix", Message.class) == null ? null : true,
+        flag(typed, "lookup"),
+        flag(typed, "range"),
+        flag(typed, "is_principal"),
         type == FieldType.TEXT ? text(params.getTextIndexParams()) : null,
-        given.get("nested") instanceof String array
-            ? JsonPathMapper.path(array).each().text()
-            : null);
+        nested == null ? null : JsonPathMapper.path(nested).each().text());
+  }
+
+  private static @Nullable Boolean flag(Message typed, String name) {
+    return ProtoFields.getIfDeclared(typed, name, Boolean.class);
   }
 
   /** Each type has a message of its own, and those name their common parameters alike. */
@@ -76,22 +72,17 @@ public final class PayloadIndexMapper {
 
   private static TextParams text(Collections.TextIndexParams p) {
     return ProtoFields.read(
-        p,
-        TextParams.class,
-        Map.of(
-            "stopwords", () -> p.hasStopwords() ? stopwords(p.getStopwords()) : null,
-            "stemmer", () -> p.hasStemmer() ? stemmer(p.getStemmer()) : null,
-            "scoring", () -> p.hasScoring() ? true : null));
+        p, TextParams.class, Map.of("scoring", () -> p.hasScoring() ? true : null));
   }
 
-  private static Stopwords stopwords(Collections.StopwordsSet stopwords) {
+  static Stopwords stopwords(Collections.StopwordsSet stopwords) {
     var languages =
         stopwords.getLanguagesList().stream()
             .map(name -> language(name, TextIndexLanguages.STOPWORDS));
     return new Stopwords(false, languages.toList(), stopwords.getCustomList());
   }
 
-  private static Stemmer stemmer(Collections.StemmingAlgorithm stemmer) {
+  static Stemmer stemmer(Collections.StemmingAlgorithm stemmer) {
     if (stemmer.hasSnowball()) {
       return new Stemmer(
           SNOWBALL, language(stemmer.getSnowball().getLanguage(), TextIndexLanguages.SNOWBALL));

@@ -1,10 +1,12 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.VectorSelector;
+import java.util.Objects;
 
 /** Maps the selectors for points, payload fields and vectors. */
 final class PointAndFieldSelectorMapper {
@@ -21,11 +23,12 @@ final class PointAndFieldSelectorMapper {
     };
   }
 
-  static PayloadSelector payload(
-      boolean given, Points.WithPayloadSelector selector, PayloadSelector otherwise) {
-    if (!given) {
-      return otherwise;
-    }
+  static PayloadSelector payloadOf(Message request, PayloadSelector otherwise) {
+    return Objects.requireNonNullElse(
+        ProtoFields.get(request, "with_payload", PayloadSelector.class), otherwise);
+  }
+
+  static PayloadSelector payload(Points.WithPayloadSelector selector) {
     return switch (selector.getSelectorOptionsCase()) {
       case ENABLE -> selector.getEnable() ? PayloadSelector.ALL : PayloadSelector.NONE;
       case INCLUDE ->
@@ -36,10 +39,12 @@ final class PointAndFieldSelectorMapper {
     };
   }
 
-  static VectorSelector vectors(boolean given, Points.WithVectorsSelector selector) {
-    if (!given) {
-      return VectorSelector.NONE;
-    }
+  static VectorSelector vectorsOf(Message request) {
+    return Objects.requireNonNullElse(
+        ProtoFields.get(request, "with_vectors", VectorSelector.class), VectorSelector.NONE);
+  }
+
+  static VectorSelector vectors(Points.WithVectorsSelector selector) {
     return switch (selector.getSelectorOptionsCase()) {
       case ENABLE -> selector.getEnable() ? VectorSelector.ALL : VectorSelector.NONE;
       case INCLUDE ->

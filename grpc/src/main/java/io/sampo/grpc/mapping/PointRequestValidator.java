@@ -1,18 +1,14 @@
 package io.sampo.grpc.mapping;
 
-import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationErrors;
+import io.sampo.grpc.call.Call;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Validates point requests before they are mapped, and reports all violations together. Error paths
@@ -36,9 +32,9 @@ public final class PointRequestValidator {
           "recommend_points",
           "discover_points");
 
-  /** Those of the fields that each type of request has, because looking up a name is slow. */
-  private static final Map<Descriptor, List<FieldDescriptor>> FIELDS_BY_TYPE =
-      new ConcurrentHashMap<>();
+  /** The same for an update. */
+  private static final List<String> UPDATE_FIELDS =
+      List.of("vectors", "points", "points_selector", "update_filter");
 
   private PointRequestValidator() {}
 
@@ -56,8 +52,10 @@ public final class PointRequestValidator {
     return new InvalidArgumentException("Validation error in body: " + violations);
   }
 
-  public static void collectionName(String collection) {
-    enforce(of(collection));
+  /** Validates the name of a call's collection, and returns it. */
+  public static String collectionName(Call<?> call) {
+    enforce(of(call.collection()));
+    return call.collection();
   }
 
   private static ValidationErrors of(String collection) {
@@ -66,87 +64,39 @@ public final class PointRequestValidator {
     return violations;
   }
 
-  /** Validates the collection name and, if {@code given}, the filter in the field {@code path}. */
-  public static void filtered(String collection, String path, boolean given, Common.Filter filter) {
-    var v = of(collection);
-    if (given) {
-      filter(v, path, filter);
-    }
+  /** Validates any update of points, or a batch of them. */
+  public static void update(Message request) {
+    var v = of(ProtoFields.require(request, "collection_name", String.class));
+    update(v, "", request);
     enforce(v);
   }
 
-  /** Validates the collection name and the filter of the points selector in field {@code path}. */
-  public static void selected(String collection, String path, Points.PointsSelector selector) {
-    filtered(
-        collection,
-        path + ".points_selector_one_of.filter",
-        selector.hasFilter(),
-        selector.getFilter());
-  }
-
-  public static void updateVectors(Points.UpdatePointVectors update) {
-    var v = of(update.getCollectionName());
-    if (update.getPointsCount() == 0) {
-      v.add("points", RequestValidationLimits.NO_POINTS_TO_UPDATE);
+  private static void update(ValidationErrors v, String prefix, Message update) {
+    for (var name : UPDATE_FIELDS) {
+      var field = ProtoFields.find(update, name);
+      switch (field == null ? null : update.getField(field)) {
+        case Points.VectorsSelector vectors when vectors.getNamesCount() == 0 ->
+            v.add(prefix + name, RequestValidationLimits.NO_VECTORS_TO_DELETE);
+        case Points.PointsSelector points ->
+            filter(v, prefix + name + ".points_selector_one_of.filter", points.getFilter());
+        case Common.Filter filter -> filter(v, prefix + name, filter);
+        case List<?> points when points.isEmpty() && updatesVectors(update) ->
+            v.add(prefix + name, RequestValidationLimits.NO_POINTS_TO_UPDATE);
+        case null, default -> {}
+      }
     }
-    if (update.hasUpdateFilter()) {
-      filter(v, "update_filter", update.getUpdateFilter());
-    }
-    enforce(v);
-  }
-
-  public static void deleteVectors(Points.DeletePointVectors delete) {
-    var v = of(delete.getCollectionName());
-    if (delete.getVectors().getNamesCount() == 0) {
-      v.add("vectors", RequestValidationLimits.NO_VECTORS_TO_DELETE);
-    }
-    selector(v, "points_selector", delete.getPointsSelector());
-    enforce(v);
-  }
-
-  public static void updateBatch(Points.UpdateBatchPoints batch) {
-    var v = of(batch.getCollectionName());
-    for (int i = 0; i < batch.getOperationsCount(); i++) {
-      operation(v, "operations[" + i + "].operation", batch.getOperations(i));
-    }
-    enforce(v);
-  }
-
-  private static void operation(
-      ValidationErrors v, String path, Points.PointsUpdateOperation operation) {
-    switch (operation.getOperationCase()) {
-      case UPSERT -> filter(v, path + ".update_filter", operation.getUpsert().getUpdateFilter());
-      case DELETE_POINTS -> selector(v, path + ".points", operation.getDeletePoints().getPoints());
-      case SET_PAYLOAD ->
-          selector(v, path + ".points_selector", operation.getSetPayload().getPointsSelector());
-      case OVERWRITE_PAYLOAD ->
-          selector(
-              v, path + ".points_selector", operation.getOverwritePayload().getPointsSelector());
-      case DELETE_PAYLOAD ->
-          selector(v, path + ".points_selector", operation.getDeletePayload().getPointsSelector());
-      case CLEAR_PAYLOAD -> selector(v, path + ".points", operation.getClearPayload().getPoints());
-      case UPDATE_VECTORS -> {
-        if (operation.getUpdateVectors().getPointsCount() == 0) {
-          v.add(path + ".points", RequestValidationLimits.NO_POINTS_TO_UPDATE);
+    if (update instanceof Points.UpdateBatchPoints batch) {
+      for (int i = 0; i < batch.getOperationsCount(); i++) {
+        for (var operation : batch.getOperations(i).getAllFields().values()) {
+          update(v, "operations[" + i + "].operation.", (Message) operation);
         }
-        filter(v, path + ".update_filter", operation.getUpdateVectors().getUpdateFilter());
-      }
-      case DELETE_VECTORS -> {
-        if (operation.getDeleteVectors().getVectors().getNamesCount() == 0) {
-          v.add(path + ".vectors", RequestValidationLimits.NO_VECTORS_TO_DELETE);
-        }
-        selector(v, path + ".points_selector", operation.getDeleteVectors().getPointsSelector());
-      }
-      case DELETE_DEPRECATED, CLEAR_PAYLOAD_DEPRECATED, OPERATION_NOT_SET -> {
-        // Nothing to validate.
       }
     }
   }
 
-  private static void selector(ValidationErrors v, String path, Points.PointsSelector selector) {
-    if (selector.hasFilter()) {
-      filter(v, path + ".points_selector_one_of.filter", selector.getFilter());
-    }
+  private static boolean updatesVectors(Message update) {
+    return update instanceof Points.UpdatePointVectors
+        || update instanceof Points.PointsUpdateOperation.UpdateVectors;
   }
 
   /** Validates any read of points: a get, scroll, count, search, query, facet or matrix. */
@@ -158,12 +108,12 @@ public final class PointRequestValidator {
 
   /** Validates a request, a prefetch or one search of a batch. */
   private static void read(ValidationErrors v, String prefix, Message request) {
-    var type = request.getDescriptorForType();
-    for (var field : FIELDS_BY_TYPE.computeIfAbsent(type, PointRequestValidator::readFields)) {
-      if (field.hasPresence() && !request.hasField(field)) {
+    for (var name : READ_FIELDS) {
+      var field = ProtoFields.find(request, name);
+      if (field == null || (field.hasPresence() && !request.hasField(field))) {
         continue;
       }
-      var path = prefix + field.getName();
+      var path = prefix + name;
       switch (request.getField(field)) {
         case Points.Query query -> query(v, path + ".variant", query);
         case Common.Filter filter -> filter(v, path, filter);
@@ -172,7 +122,7 @@ public final class PointRequestValidator {
             v.atLeast(
                 path,
                 ProtoFields.unsigned(count),
-                field.getName().equals("sample") ? RequestValidationLimits.MIN_MATRIX_SAMPLE : 1);
+                name.equals("sample") ? RequestValidationLimits.MIN_MATRIX_SAMPLE : 1);
         case List<?> parts -> {
           for (int i = 0; i < parts.size(); i++) {
             read(v, path + "[" + i + "].", (Message) parts.get(i));
@@ -181,10 +131,6 @@ public final class PointRequestValidator {
         default -> throw new IllegalStateException("no rule for " + field);
       }
     }
-  }
-
-  private static List<FieldDescriptor> readFields(Descriptor type) {
-    return READ_FIELDS.stream().map(type::findFieldByName).filter(Objects::nonNull).toList();
   }
 
   private static void query(ValidationErrors v, String path, Points.Query query) {

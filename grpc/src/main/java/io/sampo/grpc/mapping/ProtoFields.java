@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -9,18 +10,25 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes the fields of protobuf messages by name, and binds whole records that way: a
  * component is the field of its name in snake case. Points and hits are too hot for it.
  *
- * <p>An unset field is {@code null}. Integers are unsigned in protobuf, and are capped at the
- * largest value that fits the other side. {@link ProtoEnums} pairs the enums.
+ * <p>An unset field is {@code null}, or its default for a primitive. Integers are unsigned in
+ * protobuf, and are capped at the largest value that fits the other side. {@link ProtoEnums} pairs
+ * the enums, and {@link IrregularMessages} maps the messages that differ from their records.
  */
-final class ProtoFields {
+public final class ProtoFields {
   private static final long MAX_UINT32 = 0xFFFF_FFFFL;
+
+  /** The fields of each type by name, because protobuf's own lookup builds a string. */
+  private static final Map<Descriptor, Map<String, FieldDescriptor>> FIELDS =
+      new ConcurrentHashMap<>();
 
   private ProtoFields() {}
 
@@ -64,9 +72,26 @@ final class ProtoFields {
     return builder;
   }
 
-  /** Reads a field as a boxed primitive, a string, an enum constant or a record. */
-  static <T> @Nullable T get(Message message, String name, Class<T> type) {
+  /**
+   * Reads a field as a boxed primitive, a string, an enum constant, a record or its own message.
+   */
+  public static <T> @Nullable T get(Message message, String name, Class<T> type) {
     return type.cast(value(message, name, type));
+  }
+
+  /** Like {@link #get}, for a field that only some of the possible messages have. */
+  static <T> @Nullable T getIfDeclared(Message message, String name, Class<T> type) {
+    return find(message, name) == null ? null : get(message, name, type);
+  }
+
+  /** Reads a count, capped at {@code Integer.MAX_VALUE}, or returns its default. */
+  static int count(Message message, String name, int otherwise) {
+    return Objects.requireNonNullElse(getIfDeclared(message, name, Integer.class), otherwise);
+  }
+
+  /** Reads a repeated field. */
+  static <T> List<T> list(Message message, String name, Class<T> element) {
+    return ((List<?>) message.getField(field(message, name))).stream().map(element::cast).toList();
   }
 
   /** Reads a field that cannot be unset. */
@@ -76,7 +101,7 @@ final class ProtoFields {
 
   private static @Nullable Object value(Message message, String name, Class<?> type) {
     var field = field(message, name);
-    if (field.hasPresence() && !message.hasField(field)) {
+    if (field.hasPresence() && !message.hasField(field) && !type.isPrimitive()) {
       return null;
     }
     return switch (message.getField(field)) {
@@ -84,7 +109,7 @@ final class ProtoFields {
       case Long number -> capped(number, type);
       case Float number when type == Double.class -> number.doubleValue();
       case EnumValueDescriptor value -> ProtoEnums.constant(value, type);
-      case Message nested -> read(nested, type);
+      case Message nested when !type.isInstance(nested) -> IrregularMessages.read(nested, type);
       case Object same -> same;
     };
   }
@@ -102,14 +127,15 @@ final class ProtoFields {
   }
 
   /** Sets a field, unless the value is {@code null}. */
-  static <B extends Message.Builder> B put(B builder, String name, @Nullable Object value) {
+  public static <B extends Message.Builder> B put(B builder, String name, @Nullable Object value) {
     var field = field(builder, name);
     if (value != null) {
       builder.setField(
           field,
           switch (value) {
             case Enum<?> constant -> ProtoEnums.value(constant, field.getEnumType());
-            case Record nested -> write(nested, builder.newBuilderForField(field)).build();
+            case Record nested ->
+                IrregularMessages.write(nested, builder.newBuilderForField(field));
             case Number number -> converted(number, field);
             default -> value;
           });
@@ -140,7 +166,16 @@ final class ProtoFields {
   }
 
   static FieldDescriptor field(MessageOrBuilder message, String name) {
-    return Objects.requireNonNull(message.getDescriptorForType().findFieldByName(name), name);
+    return Objects.requireNonNull(find(message, name), name);
+  }
+
+  static @Nullable FieldDescriptor find(MessageOrBuilder message, String name) {
+    return FIELDS.computeIfAbsent(message.getDescriptorForType(), ProtoFields::byName).get(name);
+  }
+
+  private static Map<String, FieldDescriptor> byName(Descriptor type) {
+    return type.getFields().stream()
+        .collect(Collectors.toMap(FieldDescriptor::getName, field -> field));
   }
 
   private static String name(RecordComponent component) {

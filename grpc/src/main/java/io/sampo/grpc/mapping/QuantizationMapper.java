@@ -1,37 +1,35 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.schema.QuantizationConfig.QueryEncoding;
-import java.util.Map;
 
 /** Maps quantization settings between protobuf and the model. */
 final class QuantizationMapper {
   private QuantizationMapper() {}
 
-  static QuantizationConfig config(Collections.QuantizationConfig config) {
-    return switch (config.getQuantizationCase()) {
-      case SCALAR -> scalar(config.getScalar());
-      case PRODUCT -> product(config.getProduct());
-      case BINARY -> binary(config.getBinary());
-      case TURBOQUANT -> turbo(config.getTurboquant());
-      case QUANTIZATION_NOT_SET ->
-          throw new InvalidArgumentException("Unable to convert quantization config");
+  /** Maps a {@code QuantizationConfig}, or a diff that has the same alternatives. */
+  static QuantizationConfig config(Message config) {
+    var kind = config.getAllFields().values().stream().findFirst().orElse(config);
+    return switch (kind) {
+      case Collections.ScalarQuantization scalar -> scalar(scalar);
+      case Collections.ProductQuantization product ->
+          ProtoFields.read(product, QuantizationConfig.Product.class);
+      case Collections.BinaryQuantization binary ->
+          ProtoFields.read(binary, QuantizationConfig.Binary.class);
+      case Collections.TurboQuantization turbo ->
+          ProtoFields.read(turbo, QuantizationConfig.Turbo.class);
+      default -> throw new InvalidArgumentException("Unable to convert quantization config");
     };
   }
 
   static QuantizationDiff diff(Collections.QuantizationConfigDiff diff) {
-    return switch (diff.getQuantizationCase()) {
-      case SCALAR -> new QuantizationDiff.Replace(scalar(diff.getScalar()));
-      case PRODUCT -> new QuantizationDiff.Replace(product(diff.getProduct()));
-      case BINARY -> new QuantizationDiff.Replace(binary(diff.getBinary()));
-      case TURBOQUANT -> new QuantizationDiff.Replace(turbo(diff.getTurboquant()));
-      case DISABLED -> new QuantizationDiff.Disabled();
-      case QUANTIZATION_NOT_SET ->
-          throw new InvalidArgumentException("Unable to convert quantization config");
-    };
+    return diff.hasDisabled()
+        ? new QuantizationDiff.Disabled()
+        : new QuantizationDiff.Replace(config(diff));
   }
 
   private static QuantizationConfig scalar(Collections.ScalarQuantization scalar) {
@@ -41,26 +39,9 @@ final class QuantizationMapper {
     return ProtoFields.read(scalar, QuantizationConfig.Scalar.class);
   }
 
-  private static QuantizationConfig product(Collections.ProductQuantization product) {
-    return ProtoFields.read(product, QuantizationConfig.Product.class);
-  }
-
-  private static QuantizationConfig binary(Collections.BinaryQuantization binary) {
-    return ProtoFields.read(
-        binary,
-        QuantizationConfig.Binary.class,
-        Map.of(
-            "queryEncoding",
-            () -> binary.hasQueryEncoding() ? queryEncoding(binary.getQueryEncoding()) : null));
-  }
-
-  private static QueryEncoding queryEncoding(Collections.BinaryQuantizationQueryEncoding encoding) {
+  static QueryEncoding queryEncoding(Collections.BinaryQuantizationQueryEncoding encoding) {
     var setting = ProtoFields.get(encoding, "setting", QueryEncoding.class);
     return setting == null ? QueryEncoding.DEFAULT : setting;
-  }
-
-  private static QuantizationConfig turbo(Collections.TurboQuantization turbo) {
-    return ProtoFields.read(turbo, QuantizationConfig.Turbo.class);
   }
 
   static Collections.QuantizationConfig config(QuantizationConfig config) {

@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -8,6 +9,7 @@ import io.sampo.cluster.api.points.QueryRequest.Prefetch;
 import io.sampo.cluster.api.points.VectorInput;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.grpc.error.InvalidArgumentException;
+import io.sampo.proto.Common;
 import io.sampo.proto.Points;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.OrderBy;
@@ -15,7 +17,9 @@ import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.payload.Datetimes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Maps query and search requests that {@link PointRequestValidator} has validated. */
@@ -23,24 +27,34 @@ public final class QueryMapper {
 
   private QueryMapper() {}
 
-  public static QueryRequest query(Points.QueryPoints query) {
+  public static QueryRequest query(Points.QueryPoints m) {
+    var prefetch = prefetches(m.getPrefetchList());
+    var query = m.hasQuery() ? query(m.getQuery()) : null;
+    return request(m, prefetch, query, m.getUsing(), m.getWithPrefetchScores().getEnable());
+  }
+
+  /** Maps the fields that a query shares with the legacy requests, each of which lacks some. */
+  private static QueryRequest request(
+      Message m,
+      List<Prefetch> prefetch,
+      @Nullable Query query,
+      String using,
+      boolean withPrefetchScores) {
     return new QueryRequest(
-        prefetches(query.getPrefetchList()),
-        query.hasQuery() ? query(query.getQuery()) : null,
-        query.getUsing(),
-        FilterMapper.filter(query.hasFilter(), query.getFilter()),
-        params(query.getParams()),
-        query.hasScoreThreshold() ? query.getScoreThreshold() : null,
-        query.hasLimit()
-            ? RequestOptionsMapper.count(query.getLimit())
-            : RequestValidationLimits.DEFAULT_LIMIT,
-        RequestOptionsMapper.count(query.getOffset()),
-        PointAndFieldSelectorMapper.payload(
-            query.hasWithPayload(), query.getWithPayload(), PayloadSelector.NONE),
-        PointAndFieldSelectorMapper.vectors(query.hasWithVectors(), query.getWithVectors()),
-        query.hasLookupFrom() ? lookup(query.getLookupFrom()) : null,
-        query.hasShardKeySelector() ? ShardKeyMapper.selector(query.getShardKeySelector()) : null,
-        query.getWithPrefetchScores().getEnable());
+        prefetch,
+        query,
+        using,
+        FilterMapper.of(m),
+        Objects.requireNonNullElse(
+            ProtoFields.get(m, "params", SearchParams.class), SearchParams.DEFAULT),
+        ProtoFields.getIfDeclared(m, "score_threshold", Float.class),
+        ProtoFields.count(m, "limit", RequestValidationLimits.DEFAULT_LIMIT),
+        ProtoFields.count(m, "offset", 0),
+        PointAndFieldSelectorMapper.payloadOf(m, PayloadSelector.NONE),
+        PointAndFieldSelectorMapper.vectorsOf(m),
+        ProtoFields.getIfDeclared(m, "lookup_from", LookupLocation.class),
+        ShardKeyMapper.of(m),
+        withPrefetchScores);
   }
 
   public static QueryBatchRequest batch(Points.QueryBatchPoints batch) {
@@ -56,23 +70,48 @@ public final class QueryMapper {
   }
 
   /** Maps a legacy {@code Search} request to a nearest-neighbor query. */
-  public static QueryRequest search(Points.SearchPoints search) {
-    return new QueryRequest(
-        List.of(),
-        new Query.Nearest(new VectorInput.Raw(VectorMapper.queryVector(search)), null),
-        search.getVectorName(),
-        FilterMapper.filter(search.hasFilter(), search.getFilter()),
-        params(search.getParams()),
-        search.hasScoreThreshold() ? search.getScoreThreshold() : null,
-        RequestOptionsMapper.count(search.getLimit()),
-        RequestOptionsMapper.count(search.getOffset()),
-        PointAndFieldSelectorMapper.payload(
-            search.hasWithPayload(), search.getWithPayload(), PayloadSelector.NONE),
-        PointAndFieldSelectorMapper.vectors(search.hasWithVectors(), search.getWithVectors()),
-        null,
-        search.hasShardKeySelector()
-            ? ShardKeyMapper.selector(search.getShardKeySelector())
-            : null);
+  public static QueryRequest search(Points.SearchPoints m) {
+    var query = new Query.Nearest(new VectorInput.Raw(VectorMapper.queryVector(m)), null);
+    return request(m, List.of(), query, m.getVectorName(), false);
+  }
+
+  /** Maps a legacy {@code Recommend} request. */
+  public static QueryRequest recommend(Points.RecommendPoints m) {
+    var positive = examples(m.getPositiveList(), m.getPositiveVectorsList());
+    var negative = examples(m.getNegativeList(), m.getNegativeVectorsList());
+    var query =
+        new Query.Recommend(positive, negative, strategy(m.getStrategy(), m.getStrategyValue()));
+    return request(m, List.of(), query, m.getUsing(), false);
+  }
+
+  private static List<VectorInput> examples(List<Common.PointId> ids, List<Points.Vector> vectors) {
+    var inputs = new ArrayList<VectorInput>();
+    ids.forEach(id -> inputs.add(new VectorInput.OfPoint(PointIdMapper.id(id))));
+    vectors.forEach(vector -> inputs.add(new VectorInput.Raw(VectorMapper.value(vector))));
+    return List.copyOf(inputs);
+  }
+
+  /** Maps a legacy {@code Discover} request. Without a target it becomes a context query. */
+  public static QueryRequest discover(Points.DiscoverPoints m) {
+    var pairs =
+        m.getContextList().stream()
+            .map(pair ->
+                new Query.ContextPair(example(pair.getPositive()), example(pair.getNegative())))
+            .toList();
+    var query =
+        m.hasTarget()
+            ? new Query.Discover(example(m.getTarget().getSingle()), pairs)
+            : new Query.Context(pairs);
+    return request(m, List.of(), query, m.getUsing(), false);
+  }
+
+  private static VectorInput example(Points.VectorExample example) {
+    return switch (example.getExampleCase()) {
+      case ID -> new VectorInput.OfPoint(PointIdMapper.id(example.getId()));
+      case VECTOR -> new VectorInput.Raw(VectorMapper.value(example.getVector()));
+      case EXAMPLE_NOT_SET ->
+          throw new InvalidArgumentException("VectorExample variant is missing");
+    };
   }
 
   private static List<Prefetch> prefetches(List<Points.PrefetchQuery> prefetches) {
@@ -84,12 +123,10 @@ public final class QueryMapper {
         prefetches(prefetch.getPrefetchList()),
         prefetch.hasQuery() ? query(prefetch.getQuery()) : null,
         prefetch.getUsing(),
-        FilterMapper.filter(prefetch.hasFilter(), prefetch.getFilter()),
+        FilterMapper.of(prefetch),
         params(prefetch.getParams()),
         prefetch.hasScoreThreshold() ? prefetch.getScoreThreshold() : null,
-        prefetch.hasLimit()
-            ? RequestOptionsMapper.count(prefetch.getLimit())
-            : RequestValidationLimits.DEFAULT_LIMIT,
+        ProtoFields.count(prefetch, "limit", RequestValidationLimits.DEFAULT_LIMIT),
         prefetch.hasLookupFrom() ? lookup(prefetch.getLookupFrom()) : null);
   }
 
@@ -97,33 +134,22 @@ public final class QueryMapper {
     return new LookupLocation(
         lookup.getCollectionName(),
         lookup.hasVectorName() ? lookup.getVectorName() : null,
-        lookup.hasShardKeySelector()
-            ? ShardKeyMapper.selector(lookup.getShardKeySelector())
-            : null);
+        ShardKeyMapper.of(lookup));
   }
 
   static SearchParams params(Points.SearchParams params) {
     if (params.equals(Points.SearchParams.getDefaultInstance())) {
       return SearchParams.DEFAULT;
     }
-    var quantization = params.getQuantization();
-    var acorn = params.getAcorn();
+
     return new SearchParams(
-        params.hasHnswEf() ? OptionalProtoFieldMapper.saturated(params.getHnswEf()) : null,
+        ProtoFields.get(params, "hnsw_ef", Long.class),
         params.getExact(),
         params.getIndexedOnly(),
-        params.hasQuantization()
-            ? new SearchParams.Quantization(
-                quantization.getIgnore(),
-                quantization.hasRescore() ? quantization.getRescore() : null,
-                quantization.hasOversampling() ? quantization.getOversampling() : null)
-            : null,
-        params.hasAcorn()
-            ? new SearchParams.Acorn(
-                acorn.getEnable(), acorn.hasMaxSelectivity() ? acorn.getMaxSelectivity() : null)
-            : null,
+        ProtoFields.get(params, "quantization", SearchParams.Quantization.class),
+        ProtoFields.get(params, "acorn", SearchParams.Acorn.class),
         params.hasIdf() ? corpus(params.getIdf()) : null,
-        OptionalProtoFieldMapper.number(params.hasMaxSparseDims(), params.getMaxSparseDims()));
+        ProtoFields.get(params, "max_sparse_dims", Long.class));
   }
 
   private static Filter corpus(Points.IdfParams idf) {
@@ -135,16 +161,9 @@ public final class QueryMapper {
       case NEAREST -> new Query.Nearest(VectorMapper.input(query.getNearest()), null);
       case NEAREST_WITH_MMR -> {
         var nearest = query.getNearestWithMmr();
-        var mmr = nearest.getMmr();
         yield new Query.Nearest(
             VectorMapper.input(nearest.getNearest()),
-            nearest.hasMmr()
-                ? new Query.Mmr(
-                    mmr.hasDiversity() ? mmr.getDiversity() : null,
-                    mmr.hasCandidatesLimit()
-                        ? Integer.toUnsignedLong(mmr.getCandidatesLimit())
-                        : null)
-                : null);
+            ProtoFields.get(nearest, "mmr", Query.Mmr.class));
       }
       case RECOMMEND -> recommend(query.getRecommend());
       case DISCOVER ->
@@ -209,7 +228,7 @@ public final class QueryMapper {
         strategy(recommend.getStrategy(), recommend.getStrategyValue()));
   }
 
-  static Query.Strategy strategy(Points.RecommendStrategy strategy, int number) {
+  private static Query.Strategy strategy(Points.RecommendStrategy strategy, int number) {
     return switch (strategy) {
       case AverageVector -> Query.Strategy.AVERAGE_VECTOR;
       case BestScore -> Query.Strategy.BEST_SCORE;

@@ -83,13 +83,13 @@ public final class RequestOptionsMapper {
             timeout(request));
   }
 
-  private static @Nullable Duration timeout(Message request) {
+  public static @Nullable Duration timeout(Message request) {
     var timeout = ProtoFields.field(request, "timeout");
     return seconds(request.hasField(timeout), (long) request.getField(timeout));
   }
 
   /** Maps an optional timeout in unsigned seconds; returns {@code null} if it is absent. */
-  public static @Nullable Duration seconds(boolean given, long seconds) {
+  static @Nullable Duration seconds(boolean given, long seconds) {
     if (!given) {
       return null;
     }

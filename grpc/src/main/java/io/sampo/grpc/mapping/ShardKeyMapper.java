@@ -1,5 +1,6 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
@@ -14,6 +15,11 @@ import org.jspecify.annotations.Nullable;
 public final class ShardKeyMapper {
 
   private ShardKeyMapper() {}
+
+  /** Maps the {@code shard_key_selector} of a request. */
+  static @Nullable ShardKeySelector of(Message request) {
+    return ProtoFields.get(request, "shard_key_selector", ShardKeySelector.class);
+  }
 
   static ShardKeySelector selector(Points.ShardKeySelector selector) {
     return new ShardKeySelector(

@@ -3,6 +3,7 @@ package io.sampo.grpc.mapping;
 import com.google.protobuf.Message;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest.TransferRoute;
+import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
@@ -12,31 +13,32 @@ import io.sampo.transfer.model.TransferMethod;
 public final class ShardOperationMapper {
   private ShardOperationMapper() {}
 
-  public static ReplicaChangeRequest move(Collections.MoveShard move) {
+  public static ReplicaChangeRequest change(
+      Collections.UpdateCollectionClusterSetupRequest request) {
+    return switch (request.getOperationCase()) {
+      case MOVE_SHARD -> transfer(request.getMoveShard(), false);
+      case REPLICATE_SHARD -> transfer(request.getReplicateShard(), true);
+      case ABORT_TRANSFER -> new ReplicaChangeRequest.Abort(route(request.getAbortTransfer()));
+      case RESTART_TRANSFER ->
+          new ReplicaChangeRequest.Restart(
+              route(request.getRestartTransfer()),
+              ProtoFields.require(request.getRestartTransfer(), "method", TransferMethod.class));
+      case DROP_REPLICA ->
+          new ReplicaChangeRequest.Drop(
+              new ShardId(request.getDropReplica().getShardId()),
+              new PeerId(request.getDropReplica().getPeerId()));
+      case REPLICATE_POINTS -> copy(request.getReplicatePoints());
+      case CREATE_SHARD_KEY, DELETE_SHARD_KEY, OPERATION_NOT_SET ->
+          throw new InvalidArgumentException("empty operation");
+    };
+  }
+
+  private static ReplicaChangeRequest transfer(Message transfer, boolean keepsSource) {
     return new ReplicaChangeRequest.Transfer(
-        route(move), false, ProtoFields.get(move, "method", TransferMethod.class));
+        route(transfer), keepsSource, ProtoFields.get(transfer, "method", TransferMethod.class));
   }
 
-  public static ReplicaChangeRequest replicate(Collections.ReplicateShard replicate) {
-    return new ReplicaChangeRequest.Transfer(
-        route(replicate), true, ProtoFields.get(replicate, "method", TransferMethod.class));
-  }
-
-  public static ReplicaChangeRequest abort(Collections.AbortShardTransfer abort) {
-    return new ReplicaChangeRequest.Abort(route(abort));
-  }
-
-  public static ReplicaChangeRequest restart(Collections.RestartTransfer restart) {
-    return new ReplicaChangeRequest.Restart(
-        route(restart), ProtoFields.require(restart, "method", TransferMethod.class));
-  }
-
-  public static ReplicaChangeRequest drop(Collections.Replica replica) {
-    return new ReplicaChangeRequest.Drop(
-        new ShardId(replica.getShardId()), new PeerId(replica.getPeerId()));
-  }
-
-  public static ReplicaChangeRequest copy(Collections.ReplicatePoints replicate) {
+  private static ReplicaChangeRequest copy(Collections.ReplicatePoints replicate) {
     var copy =
         new ReplicaChangeRequest.CopyPoints(
             ShardKeyMapper.key(replicate.getFromShardKey()),

@@ -1,30 +1,35 @@
 package io.sampo.grpc.mapping;
 
+import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Points;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointSelector;
 import io.sampo.storage.model.PointVectors;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateRequest.UpdateMode;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Maps point update requests, single and batched. */
+/**
+ * Maps point update requests. A request and the same operation in a batch are messages of two types
+ * whose fields have the same names, so one method maps both.
+ */
 public final class UpdateMapper {
   private UpdateMapper() {}
 
-  public static UpdateRequest.Upsert upsert(DecodedUpsertRequest message) {
-    var upsert = message.rest();
-    return new UpdateRequest.Upsert(
-        message.decoded().isEmpty() ? points(upsert.getPointsList()) : message.decoded(),
-        mode(upsert.getUpdateMode()),
-        FilterMapper.filter(upsert.hasUpdateFilter(), upsert.getUpdateFilter()),
-        shardKey(upsert.hasShardKeySelector(), upsert.getShardKeySelector()));
+  public static UpdateRequest upsert(DecodedUpsertRequest request) {
+    var m = request.rest();
+    var points = request.decoded().isEmpty() ? points(m.getPointsList()) : request.decoded();
+    return upsert(m, points, m.getUpdateMode());
+  }
+
+  private static UpdateRequest upsert(Message m, List<Point> points, Points.UpdateMode mode) {
+    return new UpdateRequest.Upsert(points, mode(mode), updateFilter(m), ShardKeyMapper.of(m));
   }
 
   private static List<Point> points(List<Points.PointStruct> points) {
@@ -50,50 +55,32 @@ public final class UpdateMapper {
     };
   }
 
-  public static UpdateRequest.Delete delete(Points.DeletePoints delete) {
-    return new UpdateRequest.Delete(
-        target(delete.hasPoints(), delete.getPoints(), "PointSelector is missing"),
-        shardKey(delete.hasShardKeySelector(), delete.getShardKeySelector()));
+  public static UpdateRequest delete(Message m) {
+    return new UpdateRequest.Delete(target(m), ShardKeyMapper.of(m));
   }
 
-  public static UpdateRequest.UpdateVectors updateVectors(Points.UpdatePointVectors update) {
-    return new UpdateRequest.UpdateVectors(
-        pointVectors(update.getPointsList()),
-        FilterMapper.filter(update.hasUpdateFilter(), update.getUpdateFilter()),
-        shardKey(update.hasShardKeySelector(), update.getShardKeySelector()));
+  public static UpdateRequest updateVectors(Message m) {
+    var points =
+        ProtoFields.list(m, "points", Points.PointVectors.class).stream()
+            .map(UpdateMapper::pointVectors);
+    return new UpdateRequest.UpdateVectors(points.toList(), updateFilter(m), ShardKeyMapper.of(m));
   }
 
-  private static List<PointVectors> pointVectors(List<Points.PointVectors> points) {
-    var result = new ArrayList<PointVectors>(points.size());
-    for (var point : points) {
-      if (!point.hasId()) {
-        throw new InvalidArgumentException("id is expected");
-      }
-      result.add(
-          new PointVectors(
-              PointIdMapper.id(point.getId()), VectorMapper.byName(point.getVectors())));
+  private static PointVectors pointVectors(Points.PointVectors point) {
+    if (!point.hasId()) {
+      throw new InvalidArgumentException("id is expected");
     }
-    return result;
+    return new PointVectors(
+        PointIdMapper.id(point.getId()), VectorMapper.byName(point.getVectors()));
   }
 
-  public static UpdateRequest.DeleteVectors deleteVectors(Points.DeletePointVectors delete) {
-    return deleteVectors(
-        delete.hasPointsSelector(),
-        delete.getPointsSelector(),
-        delete.getVectors(),
-        shardKey(delete.hasShardKeySelector(), delete.getShardKeySelector()));
-  }
-
-  private static UpdateRequest.DeleteVectors deleteVectors(
-      boolean given,
-      Points.PointsSelector selector,
-      Points.VectorsSelector vectors,
-      @Nullable ShardKeySelector shardKey) {
-    if (!given) {
-      throw new RejectedException(new Rejection.BadRequest("No filter or points provided"));
-    }
-    var names = List.copyOf(vectors.getNamesList());
-    return switch (PointAndFieldSelectorMapper.points(selector)) {
+  public static UpdateRequest deleteVectors(Message m) {
+    var shardKey = ShardKeyMapper.of(m);
+    var names =
+        List.copyOf(ProtoFields.require(m, "vectors", Points.VectorsSelector.class).getNamesList());
+    return switch (ProtoFields.get(m, "points_selector", PointSelector.class)) {
+      case null ->
+          throw new RejectedException(new Rejection.BadRequest("No filter or points provided"));
       case PointSelector.Ids(var ids) ->
           new UpdateRequest.DeleteVectors(ids, null, names, shardKey);
       case PointSelector.Matching(var filter) ->
@@ -101,33 +88,31 @@ public final class UpdateMapper {
     };
   }
 
-  public static UpdateRequest.SetPayload setPayload(Points.SetPayloadPoints set) {
+  public static UpdateRequest setPayload(Message m) {
+    var key = ProtoFields.get(m, "key", String.class);
     return new UpdateRequest.SetPayload(
-        JsonValueMapper.payload(set.getPayloadMap()),
-        payloadTarget(set.hasPointsSelector(), set.getPointsSelector()),
-        set.hasKey() ? JsonPathMapper.path(set.getKey()) : null,
-        shardKey(set.hasShardKeySelector(), set.getShardKeySelector()));
+        payload(m),
+        payloadTarget(m),
+        key == null ? null : JsonPathMapper.path(key),
+        ShardKeyMapper.of(m));
   }
 
-  public static UpdateRequest.OverwritePayload overwritePayload(Points.SetPayloadPoints set) {
-    rejectKey(set.getKey());
-    return new UpdateRequest.OverwritePayload(
-        JsonValueMapper.payload(set.getPayloadMap()),
-        payloadTarget(set.hasPointsSelector(), set.getPointsSelector()),
-        shardKey(set.hasShardKeySelector(), set.getShardKeySelector()));
+  public static UpdateRequest overwritePayload(Message m) {
+    var key = ProtoFields.get(m, "key", String.class);
+    if (key != null && !key.isEmpty()) {
+      throw new InvalidArgumentException(
+          "an overwrite replaces the whole payload, so it has no `key`");
+    }
+    return new UpdateRequest.OverwritePayload(payload(m), payloadTarget(m), ShardKeyMapper.of(m));
   }
 
-  public static UpdateRequest.DeletePayload deletePayload(Points.DeletePayloadPoints delete) {
-    return new UpdateRequest.DeletePayload(
-        JsonPathMapper.paths(delete.getKeysList()),
-        payloadTarget(delete.hasPointsSelector(), delete.getPointsSelector()),
-        shardKey(delete.hasShardKeySelector(), delete.getShardKeySelector()));
+  public static UpdateRequest deletePayload(Message m) {
+    var keys = JsonPathMapper.paths(ProtoFields.list(m, "keys", String.class));
+    return new UpdateRequest.DeletePayload(keys, payloadTarget(m), ShardKeyMapper.of(m));
   }
 
-  public static UpdateRequest.ClearPayload clearPayload(Points.ClearPayloadPoints clear) {
-    return new UpdateRequest.ClearPayload(
-        target(clear.hasPoints(), clear.getPoints(), "PointSelector is missing"),
-        shardKey(clear.hasShardKeySelector(), clear.getShardKeySelector()));
+  public static UpdateRequest clearPayload(Message m) {
+    return new UpdateRequest.ClearPayload(target(m), ShardKeyMapper.of(m));
   }
 
   /** Maps a batch. One invalid operation fails the whole batch. */
@@ -140,93 +125,51 @@ public final class UpdateMapper {
     return switch (operation.getOperationCase()) {
       case UPSERT -> {
         var upsert = operation.getUpsert();
-        yield new UpdateRequest.Upsert(
-            points(upsert.getPointsList()),
-            mode(upsert.getUpdateMode()),
-            FilterMapper.filter(upsert.hasUpdateFilter(), upsert.getUpdateFilter()),
-            shardKey(upsert.hasShardKeySelector(), upsert.getShardKeySelector()));
+        yield upsert(upsert, points(upsert.getPointsList()), upsert.getUpdateMode());
       }
+      case DELETE_POINTS -> delete(operation.getDeletePoints());
+      case SET_PAYLOAD -> setPayload(operation.getSetPayload());
+      case OVERWRITE_PAYLOAD -> overwritePayload(operation.getOverwritePayload());
+      case DELETE_PAYLOAD -> deletePayload(operation.getDeletePayload());
+      case CLEAR_PAYLOAD -> clearPayload(operation.getClearPayload());
+      case UPDATE_VECTORS -> updateVectors(operation.getUpdateVectors());
+      case DELETE_VECTORS -> deleteVectors(operation.getDeleteVectors());
       case DELETE_DEPRECATED ->
           new UpdateRequest.Delete(
               PointAndFieldSelectorMapper.points(operation.getDeleteDeprecated()), null);
-      case DELETE_POINTS -> {
-        var delete = operation.getDeletePoints();
-        yield new UpdateRequest.Delete(
-            target(delete.hasPoints(), delete.getPoints(), "PointSelector is missing"),
-            shardKey(delete.hasShardKeySelector(), delete.getShardKeySelector()));
-      }
-      case SET_PAYLOAD -> {
-        var set = operation.getSetPayload();
-        yield new UpdateRequest.SetPayload(
-            JsonValueMapper.payload(set.getPayloadMap()),
-            payloadTarget(set.hasPointsSelector(), set.getPointsSelector()),
-            set.hasKey() ? JsonPathMapper.path(set.getKey()) : null,
-            shardKey(set.hasShardKeySelector(), set.getShardKeySelector()));
-      }
-      case OVERWRITE_PAYLOAD -> {
-        var set = operation.getOverwritePayload();
-        rejectKey(set.getKey());
-        yield new UpdateRequest.OverwritePayload(
-            JsonValueMapper.payload(set.getPayloadMap()),
-            payloadTarget(set.hasPointsSelector(), set.getPointsSelector()),
-            shardKey(set.hasShardKeySelector(), set.getShardKeySelector()));
-      }
-      case DELETE_PAYLOAD -> {
-        var delete = operation.getDeletePayload();
-        yield new UpdateRequest.DeletePayload(
-            JsonPathMapper.paths(delete.getKeysList()),
-            payloadTarget(delete.hasPointsSelector(), delete.getPointsSelector()),
-            shardKey(delete.hasShardKeySelector(), delete.getShardKeySelector()));
-      }
       case CLEAR_PAYLOAD_DEPRECATED ->
           new UpdateRequest.ClearPayload(
               PointAndFieldSelectorMapper.points(operation.getClearPayloadDeprecated()), null);
-      case CLEAR_PAYLOAD -> {
-        var clear = operation.getClearPayload();
-        yield new UpdateRequest.ClearPayload(
-            target(clear.hasPoints(), clear.getPoints(), "PointSelector is missing"),
-            shardKey(clear.hasShardKeySelector(), clear.getShardKeySelector()));
-      }
-      case UPDATE_VECTORS -> {
-        var update = operation.getUpdateVectors();
-        yield new UpdateRequest.UpdateVectors(
-            pointVectors(update.getPointsList()),
-            FilterMapper.filter(update.hasUpdateFilter(), update.getUpdateFilter()),
-            shardKey(update.hasShardKeySelector(), update.getShardKeySelector()));
-      }
-      case DELETE_VECTORS -> {
-        var delete = operation.getDeleteVectors();
-        yield deleteVectors(
-            delete.hasPointsSelector(),
-            delete.getPointsSelector(),
-            delete.getVectors(),
-            shardKey(delete.hasShardKeySelector(), delete.getShardKeySelector()));
-      }
       case OPERATION_NOT_SET -> throw new InvalidArgumentException("Operation is missing");
     };
   }
 
-  private static void rejectKey(String key) {
-    if (!key.isEmpty()) {
-      throw new InvalidArgumentException(
-          "an overwrite replaces the whole payload, so it has no `key`");
+  private static Payload payload(Message m) {
+    return JsonValueMapper.payload(
+        switch (m) {
+          case Points.PointsUpdateOperation.SetPayload set -> set.getPayloadMap();
+          case Points.PointsUpdateOperation.OverwritePayload overwrite -> overwrite.getPayloadMap();
+          default -> ((Points.SetPayloadPoints) m).getPayloadMap();
+        });
+  }
+
+  private static @Nullable Filter updateFilter(Message m) {
+    return ProtoFields.get(m, "update_filter", Filter.class);
+  }
+
+  private static PointSelector payloadTarget(Message m) {
+    return selector(m, "points_selector", "points_selector is expected");
+  }
+
+  private static PointSelector target(Message m) {
+    return selector(m, "points", "PointSelector is missing");
+  }
+
+  private static PointSelector selector(Message m, String name, String ifMissing) {
+    var points = ProtoFields.get(m, name, PointSelector.class);
+    if (points == null) {
+      throw new InvalidArgumentException(ifMissing);
     }
-  }
-
-  private static PointSelector payloadTarget(boolean given, Points.PointsSelector selector) {
-    return target(given, selector, "points_selector is expected");
-  }
-
-  private static PointSelector target(
-      boolean given, Points.PointsSelector selector, String otherwise) {
-    if (!given) {
-      throw new InvalidArgumentException(otherwise);
-    }
-    return PointAndFieldSelectorMapper.points(selector);
-  }
-
-  private static @Nullable ShardKeySelector shardKey(
-      boolean given, Points.ShardKeySelector selector) {
-    return given ? ShardKeyMapper.selector(selector) : null;
+    return points;
   }
 }

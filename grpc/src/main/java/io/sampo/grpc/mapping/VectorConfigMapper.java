@@ -1,10 +1,10 @@
 package io.sampo.grpc.mapping;
 
-import static io.sampo.grpc.mapping.OptionalProtoFieldMapper.set;
-
+import com.google.protobuf.Message;
 import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
+import io.sampo.storage.schema.CollectionDiff.QuantizationDiff;
 import io.sampo.storage.schema.CollectionDiff.VectorDiff;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.SparseVectorParams;
@@ -12,6 +12,7 @@ import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Maps dense and sparse vector configurations between protobuf and the model. */
 public final class VectorConfigMapper {
@@ -21,57 +22,42 @@ public final class VectorConfigMapper {
   static VectorsConfig vectors(Collections.VectorsConfig config) {
     return switch (config.getConfigCase()) {
       case PARAMS -> VectorsConfig.unnamed(params(config.getParams()));
-      case PARAMS_MAP -> {
-        var byName = new LinkedHashMap<String, VectorParams>();
-        config
-            .getParamsMap()
-            .getMapMap()
-            .forEach((name, params) -> byName.put(name, params(params)));
-        yield new VectorsConfig(false, byName);
-      }
+      case PARAMS_MAP ->
+          new VectorsConfig(
+              false, mapValues(config.getParamsMap().getMapMap(), VectorConfigMapper::params));
       case CONFIG_NOT_SET -> VectorsConfig.NONE;
     };
   }
 
   private static VectorParams params(Collections.VectorParams params) {
     return ProtoFields.read(
-        params,
-        VectorParams.class,
-        Map.of(
-            "quantizationConfig",
-                () ->
-                    params.hasQuantizationConfig()
-                        ? QuantizationMapper.config(params.getQuantizationConfig())
-                        : null,
-            "multivector",
-                () -> multivector(params.hasMultivectorConfig(), params.getMultivectorConfig())));
+        params, VectorParams.class, Map.of("multivector", () -> multivector(params)));
   }
 
-  private static boolean multivector(boolean given, Collections.MultiVectorConfig config) {
-    if (given && config.getComparator() != Collections.MultiVectorComparator.MaxSim) {
+  private static boolean multivector(Message vector) {
+    var config = ProtoFields.get(vector, "multivector_config", Collections.MultiVectorConfig.class);
+    if (config != null && config.getComparator() != Collections.MultiVectorComparator.MaxSim) {
       throw new InvalidArgumentException(
           "Unknown multivector comparator: " + config.getComparatorValue());
     }
-    return given;
+    return config != null;
+  }
+
+  private static <M, R> Map<String, R> mapValues(Map<String, M> messages, Function<M, R> mapper) {
+    var byName = new LinkedHashMap<String, R>();
+    messages.forEach((name, message) -> byName.put(name, mapper.apply(message)));
+    return byName;
   }
 
   static Map<String, SparseVectorParams> sparse(Collections.SparseVectorConfig config) {
-    var byName = new LinkedHashMap<String, SparseVectorParams>();
-    config
-        .getMapMap()
-        .forEach(
-            (name, params) -> byName.put(name, ProtoFields.read(params, SparseVectorParams.class)));
-    return byName;
+    return mapValues(
+        config.getMapMap(), params -> ProtoFields.read(params, SparseVectorParams.class));
   }
 
   static Map<String, VectorDiff> diff(Collections.VectorsConfigDiff config) {
     return switch (config.getConfigCase()) {
       case PARAMS -> Map.of(VectorsConfig.UNNAMED, diff(config.getParams()));
-      case PARAMS_MAP -> {
-        var byName = new LinkedHashMap<String, VectorDiff>();
-        config.getParamsMap().getMapMap().forEach((name, params) -> byName.put(name, diff(params)));
-        yield byName;
-      }
+      case PARAMS_MAP -> mapValues(config.getParamsMap().getMapMap(), VectorConfigMapper::diff);
       case CONFIG_NOT_SET -> throw new InvalidArgumentException("Malformed vectors config diff");
     };
   }
@@ -82,10 +68,7 @@ public final class VectorConfigMapper {
         VectorDiff.class,
         Map.of(
             "quantization",
-            () ->
-                diff.hasQuantizationConfig()
-                    ? QuantizationMapper.diff(diff.getQuantizationConfig())
-                    : null));
+            () -> ProtoFields.get(diff, "quantization_config", QuantizationDiff.class)));
   }
 
   /** Maps a request to add a named vector to a collection. */
@@ -94,11 +77,7 @@ public final class VectorConfigMapper {
       case DENSE_CONFIG -> {
         var dense = create.getDenseConfig();
         yield ProtoFields.read(
-            dense,
-            NewVector.Dense.class,
-            Map.of(
-                "multivector",
-                () -> multivector(dense.hasMultivectorConfig(), dense.getMultivectorConfig())));
+            dense, NewVector.Dense.class, Map.of("multivector", () -> multivector(dense)));
       }
       case SPARSE_CONFIG -> ProtoFields.read(create.getSparseConfig(), NewVector.Sparse.class);
       case VECTORCONFIG_NOT_SET -> throw new InvalidArgumentException("vector_config is missing");
@@ -117,10 +96,7 @@ public final class VectorConfigMapper {
 
   private static Collections.VectorParams params(VectorParams params) {
     var result = Collections.VectorParams.newBuilder();
-    ProtoFields.write(params, result, "quantizationConfig", "multivector");
-    set(
-        params.quantizationConfig(),
-        quantization -> result.setQuantizationConfig(QuantizationMapper.config(quantization)));
+    ProtoFields.write(params, result, "multivector");
     if (params.multivector()) {
       result.setMultivectorConfig(
           Collections.MultiVectorConfig.newBuilder()

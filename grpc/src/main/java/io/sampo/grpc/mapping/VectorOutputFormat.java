@@ -48,20 +48,8 @@ public enum VectorOutputFormat {
     return fit(call, records.stream().map(PointRecord::vectors), buildResponse);
   }
 
-  /**
-   * Reserves memory for a response and builds it. Dense vectors go into the current protobuf field,
-   * the deprecated one or both, depending on the response size and the client.
-   */
+  /** Like {@link #ofRecords}, for the lists of hits of a query, a batch or groups. */
   public static <A extends MessageLite> A ofHits(
-      Call<?> call, List<ScoredPoint> hits, Function<VectorOutputFormat, A> buildResponse) {
-    return ofBatch(call, List.of(hits), buildResponse);
-  }
-
-  /**
-   * Reserves memory for a response and builds it. Dense vectors go into the current protobuf field,
-   * the deprecated one or both, depending on the response size and the client.
-   */
-  public static <A extends MessageLite> A ofBatch(
       Call<?> call, List<List<ScoredPoint>> batch, Function<VectorOutputFormat, A> buildResponse) {
     ResponseHeapEstimator.reserveHits(call.memory(), batch);
     return fit(call, batch.stream().flatMap(List::stream).map(ScoredPoint::vectors), buildResponse);

@@ -1,6 +1,12 @@
 package io.sampo.grpc.services;
 
+import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
+import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_POINTS;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
+import static io.sampo.grpc.services.Responses.method;
+
 import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.cluster.api.points.PointsApi;
@@ -26,200 +32,110 @@ import io.sampo.storage.model.UpdateResult;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * The methods of {@code qdrant.Points} that write, get, scroll and count points, and manage payload
  * indexes and named vectors.
  */
-public final class PointsService {
-  private final CollectionsApi collections;
-  private final PointsApi points;
-
-  private PointsService(CollectionsApi collections, PointsApi points) {
-    this.collections = collections;
-    this.points = points;
-  }
+public record PointsService(CollectionsApi collections, PointsApi points) {
 
   /** Returns the methods. They admit tenant tokens, which {@code points} must restrict. */
-  public static List<GrpcMethod> methods(CollectionsApi collections, PointsApi points) {
-    var service = new PointsService(collections, points);
+  public List<GrpcMethod> methods() {
     return List.of(
         new GrpcMethod.Unary<>(
             PointsGrpc.getUpsertMethod().getFullMethodName(),
-            RequiredAccess.CHANGE_POINTS,
+            CHANGE_POINTS,
             Points.UpsertPoints.getDefaultInstance(),
             DecodedUpsertRequest::parse,
             UpsertDecoder::tryDecode,
             upsert -> Optional.of(upsert.rest().getCollectionName()),
-            service::upsert),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS, PointsGrpc.getDeleteMethod(), service::delete),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS,
-            PointsGrpc.getUpdateVectorsMethod(),
-            service::updateVectors),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS,
-            PointsGrpc.getDeleteVectorsMethod(),
-            service::deleteVectors),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS, PointsGrpc.getSetPayloadMethod(), service::setPayload),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS,
-            PointsGrpc.getOverwritePayloadMethod(),
-            service::overwritePayload),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS,
-            PointsGrpc.getDeletePayloadMethod(),
-            service::deletePayload),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS,
-            PointsGrpc.getClearPayloadMethod(),
-            service::clearPayload),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_POINTS, PointsGrpc.getUpdateBatchMethod(), service::updateBatch),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_COLLECTION,
-            PointsGrpc.getCreateFieldIndexMethod(),
-            service::createFieldIndex),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_COLLECTION,
-            PointsGrpc.getDeleteFieldIndexMethod(),
-            service::deleteFieldIndex),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_COLLECTION,
-            PointsGrpc.getCreateVectorNameMethod(),
-            service::createVectorName),
-        GrpcMethod.unary(
-            RequiredAccess.CHANGE_COLLECTION,
-            PointsGrpc.getDeleteVectorNameMethod(),
-            service::deleteVectorName),
-        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getGetMethod(), service::get),
-        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getScrollMethod(), service::scroll),
-        GrpcMethod.unary(RequiredAccess.READ_SCOPED, PointsGrpc.getCountMethod(), service::count));
+            this::upsert),
+        update(PointsGrpc.getDeleteMethod(), UpdateMapper::delete),
+        update(PointsGrpc.getUpdateVectorsMethod(), UpdateMapper::updateVectors),
+        update(PointsGrpc.getDeleteVectorsMethod(), UpdateMapper::deleteVectors),
+        update(PointsGrpc.getSetPayloadMethod(), UpdateMapper::setPayload),
+        update(PointsGrpc.getOverwritePayloadMethod(), UpdateMapper::overwritePayload),
+        update(PointsGrpc.getDeletePayloadMethod(), UpdateMapper::deletePayload),
+        update(PointsGrpc.getClearPayloadMethod(), UpdateMapper::clearPayload),
+        method(CHANGE_POINTS, PointsGrpc.getUpdateBatchMethod(), this::updateBatch),
+        change(CHANGE_COLLECTION, PointsGrpc.getCreateFieldIndexMethod(), this::createFieldIndex),
+        change(CHANGE_COLLECTION, PointsGrpc.getDeleteFieldIndexMethod(), this::deleteFieldIndex),
+        change(CHANGE_COLLECTION, PointsGrpc.getCreateVectorNameMethod(), this::createVectorName),
+        change(CHANGE_COLLECTION, PointsGrpc.getDeleteVectorNameMethod(), this::deleteVectorName),
+        GrpcMethod.unary(READ_SCOPED, PointsGrpc.getGetMethod(), this::get),
+        GrpcMethod.unary(READ_SCOPED, PointsGrpc.getScrollMethod(), this::scroll),
+        method(READ_SCOPED, PointsGrpc.getCountMethod(), this::count));
   }
 
   private CompletionStage<PointsOperationResponse> upsert(Call<DecodedUpsertRequest> call) {
-    var m = call.message().rest();
-    PointRequestValidator.filtered(
-        m.getCollectionName(), "update_filter", m.hasUpdateFilter(), m.getUpdateFilter());
-    return update(call.withMessage(m), m.getCollectionName(), UpdateMapper.upsert(call.message()));
+    var rest = call.withMessage(call.message().rest());
+    return changed(call, update(rest, _ -> UpdateMapper.upsert(call.message())));
   }
 
-  private CompletionStage<PointsOperationResponse> delete(Call<Points.DeletePoints> call) {
-    var m = call.message();
-    PointRequestValidator.selected(m.getCollectionName(), "points", m.getPoints());
-    return update(call, m.getCollectionName(), UpdateMapper.delete(m));
+  private <Q extends Message> GrpcMethod update(
+      MethodDescriptor<Q, PointsOperationResponse> method,
+      Function<Message, UpdateRequest> mapper) {
+    return change(CHANGE_POINTS, method, call -> update(call, mapper));
   }
 
-  private CompletionStage<PointsOperationResponse> updateVectors(
-      Call<Points.UpdatePointVectors> call) {
-    var m = call.message();
-    PointRequestValidator.updateVectors(m);
-    return update(call, m.getCollectionName(), UpdateMapper.updateVectors(m));
+  private CompletionStage<UpdateResult> update(
+      Call<? extends Message> call, Function<Message, UpdateRequest> mapper) {
+    PointRequestValidator.update(call.message());
+    var update = mapper.apply(call.message());
+    call.audit().add(update);
+    return points.update(call.collection(), update, RequestOptionsMapper.update(call));
   }
 
-  private CompletionStage<PointsOperationResponse> deleteVectors(
-      Call<Points.DeletePointVectors> call) {
-    var m = call.message();
-    PointRequestValidator.deleteVectors(m);
-    return update(call, m.getCollectionName(), UpdateMapper.deleteVectors(m));
-  }
-
-  private CompletionStage<PointsOperationResponse> setPayload(Call<Points.SetPayloadPoints> call) {
-    var m = call.message();
-    PointRequestValidator.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
-    return update(call, m.getCollectionName(), UpdateMapper.setPayload(m));
-  }
-
-  private CompletionStage<PointsOperationResponse> overwritePayload(
-      Call<Points.SetPayloadPoints> call) {
-    var m = call.message();
-    PointRequestValidator.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
-    return update(call, m.getCollectionName(), UpdateMapper.overwritePayload(m));
-  }
-
-  private CompletionStage<PointsOperationResponse> deletePayload(
-      Call<Points.DeletePayloadPoints> call) {
-    var m = call.message();
-    PointRequestValidator.selected(m.getCollectionName(), "points_selector", m.getPointsSelector());
-    return update(call, m.getCollectionName(), UpdateMapper.deletePayload(m));
-  }
-
-  private CompletionStage<PointsOperationResponse> clearPayload(
-      Call<Points.ClearPayloadPoints> call) {
-    var m = call.message();
-    PointRequestValidator.selected(m.getCollectionName(), "points", m.getPoints());
-    return update(call, m.getCollectionName(), UpdateMapper.clearPayload(m));
-  }
-
-  private CompletionStage<Points.UpdateBatchResponse> updateBatch(
+  private CompletionStage<List<Points.UpdateResult>> updateBatch(
       Call<Points.UpdateBatchPoints> call) {
-    var m = call.message();
-    PointRequestValidator.updateBatch(m);
-    var updates = UpdateMapper.batch(m);
+    PointRequestValidator.update(call.message());
+    var updates = UpdateMapper.batch(call.message());
     updates.forEach(call.audit()::add);
     return points
-        .updateBatch(m.getCollectionName(), updates, RequestOptionsMapper.update(call))
-        .thenApply(results ->
-            Points.UpdateBatchResponse.newBuilder()
-                .addAllResult(results.stream().map(ResultMapper::update).toList())
-                .setTime(call.seconds())
-                .build());
+        .updateBatch(call.collection(), updates, RequestOptionsMapper.update(call))
+        .thenApply(results -> results.stream().map(ResultMapper::update).toList());
   }
 
-  private CompletionStage<PointsOperationResponse> createFieldIndex(
+  private CompletionStage<UpdateResult> createFieldIndex(
       Call<Points.CreateFieldIndexCollection> call) {
-    var m = call.message();
-    CollectionRequestValidator.createFieldIndex(m);
-    return changed(
-        call,
-        collections.createFieldIndex(
-            m.getCollectionName(),
-            JsonPathMapper.path(m.getFieldName()),
-            PayloadIndexMapper.schema(m),
-            RequestOptionsMapper.write(call)));
+    CollectionRequestValidator.createFieldIndex(call.message());
+    var field = JsonPathMapper.path(call.message().getFieldName());
+    var schema = PayloadIndexMapper.schema(call.message());
+    return collections.createFieldIndex(
+        call.collection(), field, schema, RequestOptionsMapper.write(call));
   }
 
-  private CompletionStage<PointsOperationResponse> deleteFieldIndex(
+  private CompletionStage<UpdateResult> deleteFieldIndex(
       Call<Points.DeleteFieldIndexCollection> call) {
-    var m = call.message();
-    PointRequestValidator.collectionName(m.getCollectionName());
-    return changed(
-        call,
-        collections.deleteFieldIndex(
-            m.getCollectionName(),
-            JsonPathMapper.path(m.getFieldName()),
-            RequestOptionsMapper.write(call)));
+    var name = PointRequestValidator.collectionName(call);
+    var field = JsonPathMapper.path(call.message().getFieldName());
+    return collections.deleteFieldIndex(name, field, RequestOptionsMapper.write(call));
   }
 
-  private CompletionStage<PointsOperationResponse> createVectorName(
+  private CompletionStage<UpdateResult> createVectorName(
       Call<Points.CreateVectorNameRequest> call) {
-    var m = call.message();
-    CollectionRequestValidator.createVectorName(m);
-    return changed(
-        call,
-        collections.createVectorName(
-            m.getCollectionName(),
-            m.getVectorName(),
-            VectorConfigMapper.newVector(m),
-            RequestOptionsMapper.write(call)));
+    CollectionRequestValidator.createVectorName(call.message());
+    var vector = VectorConfigMapper.newVector(call.message());
+    return collections.createVectorName(
+        call.collection(),
+        call.message().getVectorName(),
+        vector,
+        RequestOptionsMapper.write(call));
   }
 
-  private CompletionStage<PointsOperationResponse> deleteVectorName(
+  private CompletionStage<UpdateResult> deleteVectorName(
       Call<Points.DeleteVectorNameRequest> call) {
-    var m = call.message();
-    PointRequestValidator.collectionName(m.getCollectionName());
-    return changed(
-        call,
-        collections.deleteVectorName(
-            m.getCollectionName(), m.getVectorName(), RequestOptionsMapper.write(call)));
+    var name = PointRequestValidator.collectionName(call);
+    return collections.deleteVectorName(
+        name, call.message().getVectorName(), RequestOptionsMapper.write(call));
   }
 
-  private CompletionStage<PointsOperationResponse> update(
-      Call<? extends Message> call, String collection, UpdateRequest operation) {
-    call.audit().add(operation);
-    return changed(call, points.update(collection, operation, RequestOptionsMapper.update(call)));
+  private static <Q extends Message> GrpcMethod change(
+      RequiredAccess access,
+      MethodDescriptor<Q, PointsOperationResponse> method,
+      Function<Call<Q>, CompletionStage<UpdateResult>> handler) {
+    return GrpcMethod.unary(access, method, call -> changed(call, handler.apply(call)));
   }
 
   /** Builds an update's response. Its {@code usage} is empty unless usage reporting is on. */
@@ -234,26 +150,18 @@ public final class PointsService {
   }
 
   private CompletionStage<Points.GetResponse> get(Call<Points.GetPoints> call) {
-    var m = call.message();
-    PointRequestValidator.read(m);
-    return points
-        .read(m.getCollectionName(), ReadRequestMapper.retrieve(m), RequestOptionsMapper.read(call))
+    return QueryService.read(points, call, _ -> ReadRequestMapper.retrieve(call.message()))
         .thenApply(records ->
             VectorOutputFormat.ofRecords(
                 call,
                 records,
                 form ->
-                    Points.GetResponse.newBuilder()
-                        .addAllResult(ResultMapper.records(records, form))
-                        .setTime(call.seconds())
-                        .build()));
+                    Responses.of(
+                        PointsGrpc.getGetMethod(), call, ResultMapper.records(records, form))));
   }
 
   private CompletionStage<Points.ScrollResponse> scroll(Call<Points.ScrollPoints> call) {
-    var m = call.message();
-    PointRequestValidator.read(m);
-    return points
-        .read(m.getCollectionName(), ReadRequestMapper.scroll(m), RequestOptionsMapper.read(call))
+    return QueryService.read(points, call, _ -> ReadRequestMapper.scroll(call.message()))
         .thenApply(page ->
             VectorOutputFormat.ofRecords(
                 call,
@@ -261,15 +169,8 @@ public final class PointsService {
                 form -> ResultMapper.page(page, form).setTime(call.seconds()).build()));
   }
 
-  private CompletionStage<Points.CountResponse> count(Call<Points.CountPoints> call) {
-    var m = call.message();
-    PointRequestValidator.read(m);
-    return points
-        .read(m.getCollectionName(), ReadRequestMapper.count(m), RequestOptionsMapper.read(call))
-        .thenApply(count ->
-            Points.CountResponse.newBuilder()
-                .setResult(Points.CountResult.newBuilder().setCount(count))
-                .setTime(call.seconds())
-                .build());
+  private CompletionStage<Points.CountResult> count(Call<Points.CountPoints> call) {
+    return QueryService.read(points, call, _ -> ReadRequestMapper.count(call.message()))
+        .thenApply(count -> Points.CountResult.newBuilder().setCount(count).build());
   }
 }

@@ -1,28 +1,28 @@
 package io.sampo.grpc.services;
 
+import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
+import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.grpc.services.Responses.method;
+
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
-import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotsApi;
 import io.sampo.grpc.call.Call;
 import io.sampo.grpc.call.GrpcMethod;
 import io.sampo.grpc.mapping.PointRequestValidator;
+import io.sampo.grpc.mapping.ProtoFields;
 import io.sampo.proto.SnapshotsGrpc;
-import io.sampo.proto.SnapshotsService.CreateFullSnapshotRequest;
-import io.sampo.proto.SnapshotsService.CreateSnapshotRequest;
 import io.sampo.proto.SnapshotsService.CreateSnapshotResponse;
-import io.sampo.proto.SnapshotsService.DeleteFullSnapshotRequest;
-import io.sampo.proto.SnapshotsService.DeleteSnapshotRequest;
 import io.sampo.proto.SnapshotsService.DeleteSnapshotResponse;
-import io.sampo.proto.SnapshotsService.ListFullSnapshotsRequest;
-import io.sampo.proto.SnapshotsService.ListSnapshotsRequest;
-import io.sampo.proto.SnapshotsService.ListSnapshotsResponse;
 import io.sampo.proto.SnapshotsService.SnapshotDescription;
 import io.sampo.runtime.Futures;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,59 +30,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The {@code qdrant.Snapshots} service. */
-public final class SnapshotsService {
+public record SnapshotsService(SnapshotsApi snapshots) {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotsService.class);
+  private static final SnapshotScope NODE = new SnapshotScope.OfNode();
 
-  private final SnapshotsApi snapshots;
-
-  private SnapshotsService(SnapshotsApi snapshots) {
-    this.snapshots = snapshots;
-  }
-
-  public static List<GrpcMethod> methods(SnapshotsApi snapshots) {
-    var service = new SnapshotsService(snapshots);
+  public List<GrpcMethod> methods() {
     return List.of(
         GrpcMethod.unary(
-            RequiredAccess.CHANGE_COLLECTION, SnapshotsGrpc.getCreateMethod(), service::create),
-        GrpcMethod.unary(RequiredAccess.INSPECT, SnapshotsGrpc.getListMethod(), service::list),
+            CHANGE_COLLECTION,
+            SnapshotsGrpc.getCreateMethod(),
+            call -> create(call, collection(call))),
+        method(INSPECT, SnapshotsGrpc.getListMethod(), call -> list(collection(call))),
         GrpcMethod.unary(
-            RequiredAccess.CHANGE_COLLECTION, SnapshotsGrpc.getDeleteMethod(), service::delete),
+            CHANGE_COLLECTION,
+            SnapshotsGrpc.getDeleteMethod(),
+            call -> delete(call, collection(call), call.message().getSnapshotName())),
+        GrpcMethod.unary(MANAGE, SnapshotsGrpc.getCreateFullMethod(), call -> create(call, NODE)),
+        method(READ_ALL, SnapshotsGrpc.getListFullMethod(), _ -> list(NODE)),
         GrpcMethod.unary(
-            RequiredAccess.MANAGE, SnapshotsGrpc.getCreateFullMethod(), service::createFull),
-        GrpcMethod.unary(
-            RequiredAccess.READ_ALL, SnapshotsGrpc.getListFullMethod(), service::listFull),
-        GrpcMethod.unary(
-            RequiredAccess.MANAGE, SnapshotsGrpc.getDeleteFullMethod(), service::deleteFull));
+            MANAGE,
+            SnapshotsGrpc.getDeleteFullMethod(),
+            call -> delete(call, NODE, call.message().getSnapshotName())));
   }
 
-  private CompletionStage<CreateSnapshotResponse> create(Call<CreateSnapshotRequest> call) {
-    return create(call, collection(call.message().getCollectionName()));
-  }
-
-  private CompletionStage<ListSnapshotsResponse> list(Call<ListSnapshotsRequest> call) {
-    return list(call, collection(call.message().getCollectionName()));
-  }
-
-  private CompletionStage<DeleteSnapshotResponse> delete(Call<DeleteSnapshotRequest> call) {
-    return delete(
-        call, collection(call.message().getCollectionName()), call.message().getSnapshotName());
-  }
-
-  private CompletionStage<CreateSnapshotResponse> createFull(Call<CreateFullSnapshotRequest> call) {
-    return create(call, new SnapshotScope.OfNode());
-  }
-
-  private CompletionStage<ListSnapshotsResponse> listFull(Call<ListFullSnapshotsRequest> call) {
-    return list(call, new SnapshotScope.OfNode());
-  }
-
-  private CompletionStage<DeleteSnapshotResponse> deleteFull(Call<DeleteFullSnapshotRequest> call) {
-    return delete(call, new SnapshotScope.OfNode(), call.message().getSnapshotName());
-  }
-
-  private static SnapshotScope collection(String name) {
-    PointRequestValidator.collectionName(name);
-    return new SnapshotScope.OfCollection(name);
+  private static SnapshotScope collection(Call<?> call) {
+    return new SnapshotScope.OfCollection(PointRequestValidator.collectionName(call));
   }
 
   private CompletionStage<CreateSnapshotResponse> create(
@@ -95,15 +67,10 @@ public final class SnapshotsService {
         });
   }
 
-  private CompletionStage<ListSnapshotsResponse> list(Call<?> call, SnapshotScope scope) {
+  private CompletionStage<List<SnapshotDescription>> list(SnapshotScope scope) {
     return snapshots
         .list(scope)
-        .thenApply(all ->
-            ListSnapshotsResponse.newBuilder()
-                .addAllSnapshotDescriptions(
-                    all.stream().map(SnapshotsService::description).toList())
-                .setTime(call.seconds())
-                .build());
+        .thenApply(all -> all.stream().map(SnapshotsService::description).toList());
   }
 
   private CompletionStage<DeleteSnapshotResponse> delete(
@@ -118,9 +85,7 @@ public final class SnapshotsService {
    */
   private static <T> CompletionStage<Optional<T>> awaited(
       Call<? extends Message> call, CompletionStage<T> work) {
-    var request = call.message();
-    var wait = request.getDescriptorForType().findFieldByName("wait");
-    if (!request.hasField(wait) || (Boolean) request.getField(wait)) {
+    if (!Objects.equals(ProtoFields.get(call.message(), "wait", Boolean.class), false)) {
       return work.thenApply(Optional::of);
     }
     work.whenComplete((_, failure) -> {
