@@ -28,11 +28,11 @@ public final class ClusterInfoMapper {
     }
     for (var transfer : collection.transfers()) {
       ProtoFields.write(
-          transfer, result.addShardTransfersBuilder(), "number", "toShardId", "method");
+          transfer, result.addShardTransfersBuilder(), "number", "to_shard_id", "method");
     }
     if (collection.resharding() != null) {
       ProtoFields.write(
-          collection.resharding(), result.addReshardingOperationsBuilder(), "uuid", "shardIds");
+          collection.resharding(), result.addReshardingOperationsBuilder(), "uuid", "shard_ids");
     }
     return result.build();
   }

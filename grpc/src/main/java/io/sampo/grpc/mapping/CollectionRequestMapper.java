@@ -90,9 +90,9 @@ public final class CollectionRequestMapper {
         params,
         CollectionDiff.ParamsDiff.class,
         Map.of(
-            "payloadMemory",
+            "payload_memory",
             () -> memory(params.getPayload()),
-            "idTracker",
+            "id_tracker",
             () -> memory(params.getIdTracker())));
   }
 

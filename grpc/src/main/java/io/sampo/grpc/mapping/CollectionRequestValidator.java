@@ -3,11 +3,16 @@ package io.sampo.grpc.mapping;
 import com.google.protobuf.Message;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationErrors;
-import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.proto.Collections;
 import io.sampo.proto.Points;
 import io.sampo.storage.schema.Datatype;
+import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
+import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.RecordFields;
+import io.sampo.storage.schema.StrictModeConfig;
+import io.sampo.storage.schema.WalConfig;
 
 /** Checks collection and index requests against Qdrant's limits before they are mapped. */
 public final class CollectionRequestValidator {
@@ -17,9 +22,9 @@ public final class CollectionRequestValidator {
   public static void create(Collections.CreateCollection create) {
     var v = new ValidationErrors();
     v.newCollectionName("collection_name", create.getCollectionName());
-    hnsw(v, "hnsw_config", create.getHnswConfig());
-    positive(v, "wal_config.", create.getWalConfig(), "wal_capacity_mb", "wal_retain_closed");
-    optimizers(v, create.getOptimizersConfig());
+    bounded(v, "hnsw_config", create.getHnswConfig(), HnswConfig.class);
+    bounded(v, "wal_config", create.getWalConfig(), WalConfig.class);
+    bounded(v, "optimizers_config", create.getOptimizersConfig(), OptimizersConfig.class);
     positive(v, "", create, "shard_number");
     vectors(v, create.getVectorsConfig());
     positive(v, "", create, "replication_factor", "write_consistency_factor");
@@ -36,9 +41,9 @@ public final class CollectionRequestValidator {
     var v = new ValidationErrors();
     v.collectionName("collection_name", update.getCollectionName());
     positive(v, "", update, "timeout");
-    optimizers(v, update.getOptimizersConfig());
+    bounded(v, "optimizers_config", update.getOptimizersConfig(), OptimizersConfig.class);
     positive(v, "params.", update.getParams(), "replication_factor", "write_consistency_factor");
-    hnsw(v, "hnsw_config", update.getHnswConfig());
+    bounded(v, "hnsw_config", update.getHnswConfig(), HnswConfig.class);
     strictMode(v, update.getStrictModeConfig());
     sparse(v, update.getSparseVectorsConfig());
     PointRequestValidator.enforce(v);
@@ -68,17 +73,29 @@ public final class CollectionRequestValidator {
   private static void positive(
       ValidationErrors v, String prefix, Message message, String... names) {
     for (var name : names) {
-      check(v, prefix, message, name, ValidationRule.atLeast(1L));
+      v.atLeast(prefix + name, ProtoFields.get(message, name, Long.class), 1);
     }
   }
 
-  /** Checks an integer field, if it is set. */
-  private static void check(
-      ValidationErrors v, String prefix, Message message, String name, ValidationRule<Long> rule) {
-    var field = ProtoFields.field(message, name);
-    if (message.hasField(field)) {
-      rule.check(v, prefix + name, ProtoFields.unsigned((Number) message.getField(field)));
-    }
+  /** Checks the fields that are set against the bounds of their record, in the message's order. */
+  private static void bounded(ValidationErrors v, String path, Message message, Class<?> record) {
+    message
+        .getAllFields()
+        .forEach((field, value) -> {
+          for (var setting : RecordFields.of(record)) {
+            if (setting.name().equals(field.getName())) {
+              v.bounded(
+                  path + "." + setting.name(),
+                  setting,
+                  value instanceof Integer n ? (Object) ProtoFields.unsigned(n) : value);
+            }
+          }
+        });
+  }
+
+  private static void quantization(
+      ValidationErrors v, String path, Collections.QuantizationConfig config) {
+    bounded(v, path, config.getScalar(), QuantizationConfig.Scalar.class);
   }
 
   private static void vectors(ValidationErrors v, Collections.VectorsConfig vectors) {
@@ -92,7 +109,7 @@ public final class CollectionRequestValidator {
 
   private static void vector(ValidationErrors v, String path, Collections.VectorParams params) {
     RequestValidationLimits.VECTOR_SIZE.check(v, path + ".size", params.getSize());
-    hnsw(v, path + ".hnsw_config", params.getHnswConfig());
+    bounded(v, path + ".hnsw_config", params.getHnswConfig(), HnswConfig.class);
     quantization(v, path + ".quantization_config.quantization", params.getQuantizationConfig());
     if (params.getMemory() == Collections.Memory.Pinned) {
       RequestValidationLimits.DENSE_VECTOR_MEMORY.check(v, path + ".memory", Memory.PINNED);
@@ -109,35 +126,9 @@ public final class CollectionRequestValidator {
     }
   }
 
-  private static void hnsw(ValidationErrors v, String path, Collections.HnswConfigDiff hnsw) {
-    check(v, path + ".", hnsw, "ef_construct", RequestValidationLimits.EF_CONSTRUCT);
-    check(
-        v, path + ".", hnsw, "full_scan_threshold", RequestValidationLimits.FULL_SCAN_THRESHOLD_KB);
-  }
-
-  private static void optimizers(ValidationErrors v, Collections.OptimizersConfigDiff config) {
-    String path = "optimizers_config.";
-    if (config.hasDeletedThreshold()) {
-      RequestValidationLimits.FRACTION.check(
-          v, path + "deleted_threshold", config.getDeletedThreshold());
-    }
-    check(v, path, config, "vacuum_min_vector_number", RequestValidationLimits.VACUUM_MIN_VECTORS);
-    positive(v, path, config, "max_segment_size");
-  }
-
-  private static void quantization(
-      ValidationErrors v, String path, Collections.QuantizationConfig quantization) {
-    if (quantization.getScalar().hasQuantile()) {
-      RequestValidationLimits.QUANTILE.check(
-          v, path + ".quantile", (double) quantization.getScalar().getQuantile());
-    }
-  }
-
   private static void strictMode(ValidationErrors v, Collections.StrictModeConfig strict) {
     String path = "strict_mode_config.";
-    positive(v, path, strict, "max_query_limit", "max_timeout");
-    positive(v, path, strict, "read_rate_limit", "write_rate_limit", "max_points_count");
-    check(v, path, strict, "max_resident_memory_percent", RequestValidationLimits.PERCENT);
+    bounded(v, "strict_mode_config", strict, StrictModeConfig.class);
     for (var multi : strict.getMultivectorConfig().getMultivectorConfigMap().values()) {
       positive(v, path + "multivector_config.multivector_config.?.", multi, "max_vectors");
     }

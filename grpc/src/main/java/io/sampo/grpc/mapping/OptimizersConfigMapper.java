@@ -15,7 +15,7 @@ final class OptimizersConfigMapper {
     return ProtoFields.read(
         optimizers,
         OptimizersConfig.class,
-        Map.of("maxOptimizationThreads", () -> threads(optimizers)));
+        Map.of("max_optimization_threads", () -> threads(optimizers)));
   }
 
   private static @Nullable OptimizationThreads threads(
@@ -39,7 +39,7 @@ final class OptimizersConfigMapper {
   /** Maps optimizer settings to their message. An unset thread limit becomes {@code Auto}. */
   static Collections.OptimizersConfigDiff config(OptimizersConfig optimizers) {
     var result = Collections.OptimizersConfigDiff.newBuilder();
-    ProtoFields.write(optimizers, result, "maxOptimizationThreads");
+    ProtoFields.write(optimizers, result, "max_optimization_threads");
     var threads = result.getMaxOptimizationThreadsBuilder();
     switch (optimizers.maxOptimizationThreads()) {
       case OptimizationThreads.Fixed(var count) -> threads.setValue(count);

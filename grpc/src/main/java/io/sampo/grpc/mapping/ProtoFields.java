@@ -5,9 +5,8 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
-import java.lang.reflect.RecordComponent;
+import io.sampo.storage.schema.RecordFields;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,30 +42,19 @@ public final class ProtoFields {
    */
   static <R> R read(
       Message message, Class<R> record, Map<String, Supplier<@Nullable Object>> irregular) {
-    var components = record.getRecordComponents();
-    var types = new Class<?>[components.length];
-    @Nullable Object[] values = new Object[components.length];
-    for (int i = 0; i < components.length; i++) {
-      types[i] = components[i].getType();
-      var supplier = irregular.get(components[i].getName());
-      values[i] = supplier != null ? supplier.get() : value(message, name(components[i]), types[i]);
-    }
-    try {
-      return record.getConstructor(types).newInstance(values);
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("cannot create " + record, e);
-    }
+    return RecordFields.create(
+        record,
+        field -> {
+          var supplier = irregular.get(field.name());
+          return supplier != null ? supplier.get() : value(message, field.name(), field.type());
+        });
   }
 
   /** Writes a record, except for the {@code irregular} components, which the caller writes. */
   static <B extends Message.Builder> B write(Record record, B builder, String... irregular) {
-    for (var component : record.getClass().getRecordComponents()) {
-      if (!List.of(irregular).contains(component.getName())) {
-        try {
-          put(builder, name(component), component.getAccessor().invoke(record));
-        } catch (ReflectiveOperationException e) {
-          throw new IllegalStateException("cannot read " + component, e);
-        }
+    for (var field : RecordFields.of(record.getClass())) {
+      if (!List.of(irregular).contains(field.name())) {
+        put(builder, field.name(), field.valueIn(record));
       }
     }
     return builder;
@@ -176,9 +164,5 @@ public final class ProtoFields {
   private static Map<String, FieldDescriptor> byName(Descriptor type) {
     return type.getFields().stream()
         .collect(Collectors.toMap(FieldDescriptor::getName, field -> field));
-  }
-
-  private static String name(RecordComponent component) {
-    return component.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT);
   }
 }

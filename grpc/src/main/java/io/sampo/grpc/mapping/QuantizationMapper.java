@@ -55,7 +55,7 @@ final class QuantizationMapper {
       case QuantizationConfig.Turbo turbo ->
           ProtoFields.write(turbo, result.getTurboquantBuilder());
       case QuantizationConfig.Binary binary -> {
-        var builder = ProtoFields.write(binary, result.getBinaryBuilder(), "queryEncoding");
+        var builder = ProtoFields.write(binary, result.getBinaryBuilder(), "query_encoding");
         if (binary.queryEncoding() != null) {
           ProtoFields.put(builder.getQueryEncodingBuilder(), "setting", binary.queryEncoding());
         }

@@ -17,13 +17,13 @@ final class StrictModeMapper {
         strict,
         StrictModeConfig.class,
         Map.of(
-            "multivectorMaxVectors",
+            "multivector_max_vectors",
                 () ->
                     strict.hasMultivectorConfig()
                         ? limits(
                             strict.getMultivectorConfig().getMultivectorConfigMap(), "max_vectors")
                         : null,
-            "sparseMaxLength",
+            "sparse_max_length",
                 () ->
                     strict.hasSparseConfig()
                         ? limits(strict.getSparseConfig().getSparseConfigMap(), "max_length")
@@ -40,7 +40,7 @@ final class StrictModeMapper {
 
   static Collections.StrictModeConfig config(StrictModeConfig strict) {
     var result = Collections.StrictModeConfig.newBuilder();
-    ProtoFields.write(strict, result, "multivectorMaxVectors", "sparseMaxLength");
+    ProtoFields.write(strict, result, "multivector_max_vectors", "sparse_max_length");
     if (strict.multivectorMaxVectors() != null) {
       var multi = result.getMultivectorConfigBuilder();
       strict

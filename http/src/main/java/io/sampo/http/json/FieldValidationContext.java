@@ -3,6 +3,7 @@ package io.sampo.http.json;
 import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.storage.model.Rejection;
+import io.sampo.storage.schema.RecordFields;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,12 @@ public final class FieldValidationContext {
   public void reject(Rejection rejection) {
     if (found.rejection == null) {
       found.rejection = rejection;
+    }
+  }
+
+  void checkBounds(RecordFields.Field setting, @Nullable Object value) {
+    if (setting.bounds() != null) {
+      found.violations.bounded(member(setting.name()).path(), setting, value);
     }
   }
 

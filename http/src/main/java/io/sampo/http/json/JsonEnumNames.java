@@ -29,9 +29,9 @@ public final class JsonEnumNames {
   }
 
   /** Lists all JSON names of an enum, for an error message. */
-  static String listOf(Class<? extends Enum<?>> type) {
+  static String listOf(Class<?> type) {
     return Arrays.stream(type.getEnumConstants())
-        .map(constant -> "`" + of(constant) + "`")
+        .map(constant -> "`" + of((Enum<?>) constant) + "`")
         .collect(Collectors.joining(", ", "one of ", ""));
   }
 }

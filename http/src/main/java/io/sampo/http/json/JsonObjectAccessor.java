@@ -2,11 +2,14 @@ package io.sampo.http.json;
 
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationRule;
+import io.sampo.http.json.JsonValueConverters.Validating;
 import io.sampo.storage.schema.KeySuggester;
+import io.sampo.storage.schema.RecordFields;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,6 +88,49 @@ public final class JsonObjectAccessor {
       FieldValidationContext at,
       ValidationRule<T> rule) {
     return at.check(optional(name, reader), name, rule);
+  }
+
+  /** Reads a required field, whose validation errors go below {@code at}. */
+  public <T> T required(String name, FieldValidationContext at, Validating<T> reader) {
+    return required(name, json -> reader.read(json, at.member(name)));
+  }
+
+  /** Reads a field that may be absent or null, whose validation errors go below {@code at}. */
+  public <T> @Nullable T optional(String name, FieldValidationContext at, Validating<T> reader) {
+    return optional(name, json -> reader.read(json, at.member(name)));
+  }
+
+  /** Reads a record of optional settings, and checks their bounds. */
+  public <R> R settings(Class<R> record, FieldValidationContext at) {
+    return settings(record, at, Map.of());
+  }
+
+  /** The same, with {@code irregular} readers for the components that are no plain fields. */
+  public <R> R settings(
+      Class<R> record,
+      FieldValidationContext at,
+      Map<String, Supplier<@Nullable Object>> irregular) {
+    return RecordFields.create(
+        record,
+        field -> {
+          var reader = irregular.get(field.name());
+          var value =
+              reader != null
+                  ? reader.get()
+                  : optional(field.name(), json -> JsonValueConverters.plain(json, field.type()));
+          at.checkBounds(field, value);
+          return value;
+        });
+  }
+
+  /** Returns the first of the names that is present, or else the last one. */
+  public String firstOf(List<String> names) {
+    for (var name : names) {
+      if (has(name)) {
+        return name;
+      }
+    }
+    return names.getLast();
   }
 
   /** Reads a field that may be absent, but must not be {@code null}. */

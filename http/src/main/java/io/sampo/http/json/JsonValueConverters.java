@@ -15,6 +15,12 @@ public final class JsonValueConverters {
     T read(Json json);
   }
 
+  /** A converter that also records validation errors at the value's place. */
+  @FunctionalInterface
+  public interface Validating<T> {
+    T read(Json json, FieldValidationContext at);
+  }
+
   /** Converts one element of a JSON array. */
   @FunctionalInterface
   public interface Element<T> {
@@ -141,15 +147,25 @@ public final class JsonValueConverters {
     return list;
   }
 
+  public static <T> Converter<List<T>> listOf(Converter<T> reader) {
+    return json -> list(json, reader);
+  }
+
+  public static <T> Validating<List<T>> each(Validating<T> reader) {
+    return (json, at) -> list(json, (element, i) -> reader.read(element, at.element(i)));
+  }
+
   /** Reads an array, or a single object as a list of one element. */
-  public static <T> List<T> oneOrMore(Json json, Element<T> reader) {
-    if (json instanceof Json.Arr) {
-      return list(json, reader);
-    }
-    if (json instanceof Json.Obj) {
-      return List.of(reader.read(json, 0));
-    }
-    throw json.typeMismatch("null, array or map");
+  public static <T> Validating<List<T>> oneOrMore(Validating<T> reader) {
+    return (json, at) -> {
+      if (json instanceof Json.Obj) {
+        return List.of(reader.read(json, at.element(0)));
+      }
+      if (json instanceof Json.Arr) {
+        return each(reader).read(json, at);
+      }
+      throw json.typeMismatch("null, array or map");
+    };
   }
 
   public static <T> Map<String, T> map(Json json, Converter<T> reader) {
@@ -175,11 +191,23 @@ public final class JsonValueConverters {
     return floats;
   }
 
+  /** Reads a setting by its Java type: a boolean, a count, a decimal number or an enum. */
+  static Object plain(Json json, Class<?> type) {
+    if (type.isEnum()) {
+      return enumValue(json, type);
+    } else if (type == Long.class) {
+      return count(json);
+    } else if (type == Double.class) {
+      return f64(json);
+    }
+    return type == Float.class ? (Object) f32(json) : (Object) bool(json);
+  }
+
   /** Reads an enum constant by its JSON name. */
-  public static <E extends Enum<E>> E enumValue(Json json, Class<E> words) {
+  public static <E> E enumValue(Json json, Class<E> words) {
     var text = text(json);
     for (var enumValue : words.getEnumConstants()) {
-      if (JsonEnumNames.of(enumValue).equals(text)) {
+      if (JsonEnumNames.of((Enum<?>) enumValue).equals(text)) {
         return enumValue;
       }
     }
@@ -194,6 +222,11 @@ public final class JsonValueConverters {
     } catch (JsonFormatException e) {
       throw e.isDefinite() ? e : new JsonFormatException(text);
     }
+  }
+
+  /** Reads the untagged union that Qdrant calls {@code name}. */
+  public static <T> T union(String name, Json json, Converter<T> reader) {
+    return variant(noVariantOf(name), json, reader);
   }
 
   /** Returns Qdrant's error message for a value that matches no variant of an untagged union. */

@@ -12,8 +12,13 @@ import io.sampo.runtime.settings.KeyGroup;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.OptimizersConfig;
+import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.WalConfig;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the default settings for new collections from the configuration. */
 final class CollectionDefaultsReader {
@@ -71,9 +76,48 @@ final class CollectionDefaultsReader {
   static final OptimizerKeys OPTIMIZERS_OVERWRITE =
       new OptimizerKeys(KEYS, "storage.optimizers_overwrite.", OptimizersConfig.UNSET);
 
+  private static final RecordKeys<StrictModeConfig> STRICT_MODE =
+      new RecordKeys<>(KEYS, "storage.collection.strict_mode", StrictModeConfig.class);
+
+  private static final String QUANTIZATION = "storage.collection.quantization";
+  private static final List<RecordKeys<? extends QuantizationConfig>> QUANTIZATIONS =
+      List.of(
+          new RecordKeys<>(KEYS, QUANTIZATION + ".scalar", QuantizationConfig.Scalar.class),
+          new RecordKeys<>(KEYS, QUANTIZATION + ".product", QuantizationConfig.Product.class),
+          new RecordKeys<>(KEYS, QUANTIZATION + ".binary", QuantizationConfig.Binary.class),
+          new RecordKeys<>(KEYS, QUANTIZATION + ".turbo", QuantizationConfig.Turbo.class));
+
+  static {
+    KEYS.optional(QUANTIZATION + ".scalar.type", oneOf("int8"));
+  }
+
   private CollectionDefaultsReader() {}
 
+  static List<ConfigError> faults(MergedConfig from) {
+    var kinds =
+        quantizations(from).map(kind -> kind.section().replace(QUANTIZATION + '.', "")).toList();
+    if (kinds.size() > 1) {
+      return List.of(
+          new ConfigError(
+              QUANTIZATION + " must name one kind, but names " + String.join(" and ", kinds)));
+    }
+    return quantization(from) instanceof QuantizationConfig.Product product
+            && product.compression() == null
+        ? List.of(new ConfigError(QUANTIZATION + ".product.compression is not given"))
+        : List.of();
+  }
+
+  private static Stream<RecordKeys<? extends QuantizationConfig>> quantizations(MergedConfig from) {
+    return QUANTIZATIONS.stream().filter(kind -> from.hasSection(kind.section()));
+  }
+
+  private static @Nullable QuantizationConfig quantization(MergedConfig from) {
+    return quantizations(from).findFirst().map(kind -> kind.read(from)).orElse(null);
+  }
+
+  /** Reads a configuration that has no {@link #faults}. */
   static CollectionDefaults defaults(MergedConfig from) {
+    var strictMode = STRICT_MODE.read(from);
     return new CollectionDefaults(
         from.orNull(SHARDS),
         from.get(SHARDS_PER_NODE).orElse(1),
@@ -87,8 +131,8 @@ final class CollectionDefaultsReader {
         OPTIMIZERS.read(from),
         new WalConfig(
             from.get(WAL_CAPACITY), from.get(WAL_SEGMENTS_AHEAD), from.get(WAL_RETAIN_CLOSED)),
-        QuantizationDefaults.of(from),
-        StrictModeDefaults.of(from));
+        quantization(from),
+        strictMode.equals(StrictModeConfig.UNSET) ? null : strictMode);
   }
 
   private static HnswConfig hnsw(MergedConfig from) {

@@ -33,8 +33,6 @@ final class ConfigKeyRegistry {
           GcsConfig.KEYS,
           AzureConfig.KEYS,
           CollectionDefaultsReader.KEYS,
-          QuantizationDefaults.KEYS,
-          StrictModeDefaults.KEYS,
           ApiKeyConfig.KEYS,
           KeylessConfig.KEYS,
           TlsConfig.KEYS,

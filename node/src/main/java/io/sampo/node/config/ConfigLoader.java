@@ -73,7 +73,7 @@ public final class ConfigLoader {
     faults.addAll(TracingConfig.faults(merged));
     faults.addAll(InferenceConfig.faults(merged));
     faults.addAll(RemotesConfig.faults(merged));
-    faults.addAll(QuantizationDefaults.faults(merged));
+    faults.addAll(CollectionDefaultsReader.faults(merged));
     faults.addAll(SecurityKeys.faults(merged, environment));
     if (!faults.isEmpty()) {
       return new ConfigLoadResult.Invalid(faults);

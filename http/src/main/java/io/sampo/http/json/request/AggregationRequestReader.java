@@ -1,5 +1,8 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.union;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.points.FacetRequest;
 import io.sampo.cluster.api.points.GroupRequest;
 import io.sampo.cluster.api.points.GroupRequest.WithLookup;
@@ -14,7 +17,6 @@ import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.VectorSelector;
-import java.util.Objects;
 
 /** Reads aggregation requests: groups, facets and distance matrices. */
 public final class AggregationRequestReader {
@@ -75,15 +77,15 @@ public final class AggregationRequestReader {
             "group_size", JsonValueConverters::smallCount, at, ValidationRule.atLeast(1));
     var lookup = fields.optional("with_lookup", AggregationRequestReader::lookup);
     return new GroupRequest(
-        query.limitedTo(Objects.requireNonNullElse(limit, RequestValidationLimits.DEFAULT_LIMIT)),
+        query.limitedTo(requireNonNullElse(limit, RequestValidationLimits.DEFAULT_LIMIT)),
         groupBy,
-        Objects.requireNonNullElse(size, RequestValidationLimits.DEFAULT_GROUP_SIZE),
+        requireNonNullElse(size, RequestValidationLimits.DEFAULT_GROUP_SIZE),
         lookup);
   }
 
   private static WithLookup lookup(Json json) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("WithLookupInterface"),
+    return union(
+        "WithLookupInterface",
         json,
         value -> {
           if (value instanceof Json.Text(var collection)) {
@@ -111,8 +113,8 @@ public final class AggregationRequestReader {
     var filter = QueryReader.filter(fields, place);
     QueryReader.params(fields, place);
     return new MatrixRequest(
-        Objects.requireNonNullElse(sample, RequestValidationLimits.DEFAULT_MATRIX_SAMPLE),
-        Objects.requireNonNullElse(limit, RequestValidationLimits.DEFAULT_MATRIX_LIMIT),
+        requireNonNullElse(sample, RequestValidationLimits.DEFAULT_MATRIX_SAMPLE),
+        requireNonNullElse(limit, RequestValidationLimits.DEFAULT_MATRIX_LIMIT),
         filter,
         QueryReader.using(fields),
         QueryReader.shardKey(fields));

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+
 import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
@@ -56,9 +58,6 @@ public final class BackupRequestReader {
   }
 
   private static List<String> names(JsonObjectAccessor fields) {
-    return fields.or(
-        "collections",
-        names -> JsonValueConverters.list(names, JsonValueConverters::text),
-        List.of());
+    return fields.or("collections", listOf(JsonValueConverters::text), List.of());
   }
 }

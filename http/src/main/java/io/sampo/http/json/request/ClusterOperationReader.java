@@ -1,5 +1,9 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+import static io.sampo.http.json.JsonValueConverters.union;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.SalvageApi;
 import io.sampo.cluster.api.collections.NewShardKey;
@@ -11,38 +15,40 @@ import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.request.ClusterOperationRequest.Change;
+import io.sampo.http.json.request.ClusterOperationRequest.Reshard;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.transfer.model.TransferMethod;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.Objects;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiFunction;
 
 /** Reads cluster operations on shards and shard keys. */
 public final class ClusterOperationReader {
-  /** The resharding operations that take no parameters, by JSON key, in Qdrant's parsing order. */
-  private static final Map<String, ReshardingControlRequest> STEPS = steps();
+
+  /** The operations, in the order in which Qdrant looks for them. */
+  private static final List<String> OPERATIONS =
+      List.of(
+          "move_shard",
+          "replicate_shard",
+          "abort_transfer",
+          "drop_replica",
+          "restart_transfer",
+          "replicate_points",
+          "create_sharding_key",
+          "drop_sharding_key",
+          "start_resharding",
+          "finish_migrating_points",
+          "commit_read_hash_ring",
+          "commit_write_hash_ring",
+          "finish_resharding",
+          "abort_resharding");
 
   private ClusterOperationReader() {}
-
-  private static Map<String, ReshardingControlRequest> steps() {
-    var steps = new LinkedHashMap<String, ReshardingControlRequest>();
-    steps.put(
-        "commit_read_hash_ring",
-        new ReshardingControlRequest.Await(Step.READ_RING_COMMITTED, null));
-    steps.put(
-        "commit_write_hash_ring",
-        new ReshardingControlRequest.Await(Step.WRITE_RING_COMMITTED, null));
-    steps.put("finish_resharding", new ReshardingControlRequest.Await(Step.FINISHED, null));
-    steps.put("abort_resharding", new ReshardingControlRequest.Abort());
-    return steps;
-  }
 
   private static ReshardingControlRequest resharding(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "StartResharding");
@@ -90,98 +96,56 @@ public final class ClusterOperationReader {
 
   /** Reads the body of {@code POST /collections/{c}/cluster}. */
   public static ClusterOperationRequest operation(Json json, FieldValidationContext at) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("ClusterOperations"),
+    return union(
+        "ClusterOperations",
         json,
         value -> {
           var fields = JsonObjectAccessor.of(value, "ClusterOperations");
-          if (fields.has("move_shard")) {
-            return transfer(fields, "move_shard", false, at);
-          }
-          if (fields.has("replicate_shard")) {
-            return transfer(fields, "replicate_shard", true, at);
-          }
-          if (fields.has("abort_transfer")) {
-            return change(
-                fields,
-                "abort_transfer",
-                at,
-                (one, place) -> new ReplicaChangeRequest.Abort(route(one, place)));
-          }
-          if (fields.has("drop_replica")) {
-            return change(
-                fields,
-                "drop_replica",
-                at,
-                (one, _) ->
-                    new ReplicaChangeRequest.Drop(
-                        shard(one), one.required("peer_id", ClusterOperationReader::peer)));
-          }
-          if (fields.has("restart_transfer")) {
-            return change(
-                fields,
-                "restart_transfer",
-                at,
-                (one, place) ->
-                    new ReplicaChangeRequest.Restart(
-                        route(one, place), one.required("method", TransferMethod.class)));
-          }
-          if (fields.has("replicate_points")) {
-            return change(fields, "replicate_points", at, ClusterOperationReader::copy);
-          }
-          if (fields.has("create_sharding_key")) {
-            return new ClusterOperationRequest.CreateKey(
-                fields.required("create_sharding_key", key -> newKey(key, at)));
-          }
-          if (fields.has("drop_sharding_key")) {
-            return new ClusterOperationRequest.DropKey(
-                fields.required("drop_sharding_key", key -> dropped(key, at)));
-          }
-          if (fields.has("start_resharding")) {
-            return new ClusterOperationRequest.Reshard(
-                fields.required("start_resharding", start -> resharding(start, at)));
-          }
-          if (fields.has("finish_migrating_points")) {
-            return new ClusterOperationRequest.Reshard(
-                fields.required("finish_migrating_points", ClusterOperationReader::migrated));
-          }
-          for (var step : STEPS.entrySet()) {
-            if (fields.has(step.getKey())) {
-              fields.required(step.getKey(), empty -> JsonObjectAccessor.of(empty, step.getKey()));
-              return new ClusterOperationRequest.Reshard(step.getValue());
-            }
-          }
-          throw new JsonFormatException("no operation");
+          var name = fields.firstOf(OPERATIONS);
+          return fields.required(name, one -> operation(name, one, at));
         });
   }
 
-  private static ClusterOperationRequest transfer(
-      JsonObjectAccessor all, String name, boolean keepsSource, FieldValidationContext at) {
-    var change =
-        all.required(
-            name,
-            json -> {
-              var one = JsonObjectAccessor.of(json, name);
-              return new ReplicaChangeRequest.Transfer(
-                  route(one, at.member(name)),
-                  keepsSource,
-                  one.optional("method", TransferMethod.class));
-            });
-    var to = change.route().toShard();
-    return to != null && change.method() == TransferMethod.RESHARDING_STREAM_RECORDS
-        ? new ClusterOperationRequest.Reshard(
-            new ReshardingControlRequest.MigratePoints(change.route().shard(), to))
-        : new ClusterOperationRequest.Change(change);
+  private static ClusterOperationRequest operation(
+      String name, Json json, FieldValidationContext at) {
+    var fields = JsonObjectAccessor.of(json, name);
+    var place = at.member(name);
+    return switch (name) {
+      case "move_shard" -> transfer(fields, false, place);
+      case "replicate_shard" -> transfer(fields, true, place);
+      case "abort_transfer" -> new Change(new ReplicaChangeRequest.Abort(route(fields, place)));
+      case "drop_replica" ->
+          new Change(
+              new ReplicaChangeRequest.Drop(
+                  shard(fields), fields.required("peer_id", ClusterOperationReader::peer)));
+      case "restart_transfer" ->
+          new Change(
+              new ReplicaChangeRequest.Restart(
+                  route(fields, place), fields.required("method", TransferMethod.class)));
+      case "replicate_points" -> new Change(copy(fields, place));
+      case "create_sharding_key" -> new ClusterOperationRequest.CreateKey(newKey(json, at));
+      case "drop_sharding_key" -> new ClusterOperationRequest.DropKey(dropped(json, at));
+      case "start_resharding" -> new Reshard(resharding(json, at));
+      case "finish_migrating_points" -> new Reshard(migrated(json));
+      case "commit_read_hash_ring" -> await(Step.READ_RING_COMMITTED);
+      case "commit_write_hash_ring" -> await(Step.WRITE_RING_COMMITTED);
+      case "finish_resharding" -> await(Step.FINISHED);
+      default -> new Reshard(new ReshardingControlRequest.Abort());
+    };
   }
 
-  private static ClusterOperationRequest change(
-      JsonObjectAccessor all,
-      String name,
-      FieldValidationContext at,
-      BiFunction<JsonObjectAccessor, FieldValidationContext, ReplicaChangeRequest> reader) {
-    return new ClusterOperationRequest.Change(
-        all.required(
-            name, json -> reader.apply(JsonObjectAccessor.of(json, name), at.member(name))));
+  private static Reshard await(Step step) {
+    return new Reshard(new ReshardingControlRequest.Await(step, null));
+  }
+
+  private static ClusterOperationRequest transfer(
+      JsonObjectAccessor fields, boolean keepsSource, FieldValidationContext at) {
+    var route = route(fields, at);
+    var method = fields.optional("method", TransferMethod.class);
+    var to = route.toShard();
+    return to != null && method == TransferMethod.RESHARDING_STREAM_RECORDS
+        ? new Reshard(new ReshardingControlRequest.MigratePoints(route.shard(), to))
+        : new Change(new ReplicaChangeRequest.Transfer(route, keepsSource, method));
   }
 
   private static ReplicaChangeRequest copy(JsonObjectAccessor fields, FieldValidationContext at) {
@@ -189,10 +153,7 @@ public final class ClusterOperationReader {
         new ReplicaChangeRequest.CopyPoints(
             fields.required("from_shard_key", ClusterOperationReader::key),
             fields.required("to_shard_key", ClusterOperationReader::key),
-            Objects.requireNonNullElse(
-                fields.optional(
-                    "filter", filter -> FilterReader.filter(filter, at.member("filter"))),
-                Filter.ALL));
+            requireNonNullElse(fields.optional("filter", at, FilterReader::filter), Filter.ALL));
     copy.fault().ifPresent(at.member("to_shard_key")::report);
     return copy;
   }
@@ -220,8 +181,7 @@ public final class ClusterOperationReader {
         fields.required("shard_key", ClusterOperationReader::key),
         fields.optional("shards_number", JsonValueConverters::nonZeroU32),
         fields.optional("replication_factor", JsonValueConverters::nonZeroU32),
-        fields.optional(
-            "placement", peers -> JsonValueConverters.list(peers, ClusterOperationReader::peer)),
+        fields.optional("placement", listOf(ClusterOperationReader::peer)),
         fields.optional("initial_state", ReplicaState.class));
   }
 
@@ -232,8 +192,7 @@ public final class ClusterOperationReader {
   }
 
   private static ShardKey key(Json json) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("ShardKey"), json, IdReader::shardKey);
+    return union("ShardKey", json, IdReader::shardKey);
   }
 
   /** Reads the peer whose replica is to be promoted. */

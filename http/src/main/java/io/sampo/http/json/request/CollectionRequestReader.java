@@ -1,5 +1,9 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+import static io.sampo.http.json.JsonValueConverters.union;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationRule;
@@ -7,6 +11,7 @@ import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.JsonValueConverters.Validating;
 import io.sampo.storage.schema.CollectionDiff;
 import io.sampo.storage.schema.CollectionDiff.ParamsDiff;
 import io.sampo.storage.schema.CollectionDiff.VectorDiff;
@@ -24,12 +29,16 @@ import io.sampo.storage.schema.WalConfig;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads requests that create and change collections and aliases. */
 public final class CollectionRequestReader {
   private CollectionRequestReader() {}
+
+  public static NewVector newVector(Json json, FieldValidationContext at) {
+    return union("VectorNameConfig", json, value -> VectorConfigReader.added(value, at));
+  }
 
   /** Reads a request to create a collection. */
   @SuppressWarnings("NullAway") // javac drops the @Nullable in the type of `metadata`
@@ -40,10 +49,8 @@ public final class CollectionRequestReader {
             "vectors",
             v -> VectorConfigReader.vectors(v, at.member("vectors")),
             VectorsConfig.NONE),
-        orElse(
-            fields.optional(
-                "sparse_vectors", s -> VectorConfigReader.sparse(s, at.member("sparse_vectors"))),
-            Map.of()),
+        requireNonNullElse(
+            fields.optional("sparse_vectors", at, VectorConfigReader::sparse), Map.of()),
         fields.optional("shard_number", JsonValueConverters::u32, at, ValidationRule.atLeast(1)),
         fields.optional("sharding_method", ShardingMethod.class),
         fields.optional(
@@ -52,18 +59,18 @@ public final class CollectionRequestReader {
             "write_consistency_factor", JsonValueConverters::u32, at, ValidationRule.atLeast(1)),
         fields.optional("on_disk_payload", JsonValueConverters::bool),
         payloadMemory(fields, at.member("payload")),
-        orElse(hnsw(fields, at), HnswConfig.UNSET),
-        orElse(optimizers(fields, at), OptimizersConfig.UNSET),
-        orElse(
-            fields.optional("wal_config", wal -> wal(wal, at.member("wal_config"))),
-            WalConfig.UNSET),
-        fields.optional(
-            "quantization_config",
-            config -> QuantizationConfigReader.config(config, at.member("quantization_config"))),
-        strictMode(fields, at),
+        requireNonNullElse(
+            fields.optional("hnsw_config", at, VectorConfigReader::hnsw), HnswConfig.UNSET),
+        requireNonNullElse(
+            fields.optional("optimizers_config", at, CollectionRequestReader::optimizers),
+            OptimizersConfig.UNSET),
+        requireNonNullElse(
+            fields.optional("wal_config", at, CollectionRequestReader::wal), WalConfig.UNSET),
+        fields.optional("quantization_config", at, QuantizationConfigReader::config),
+        fields.optional("strict_mode_config", at, CollectionRequestReader::strictMode),
         fields.values("metadata"),
         idTracker(fields),
-        rescoring(fields));
+        fields.optional("rescoring_strategy", RescoringStrategy.class));
   }
 
   /** Reads a request to update a collection; validation errors go to {@code at}. */
@@ -75,69 +82,35 @@ public final class CollectionRequestReader {
             vectors ->
                 JsonValueConverters.map(
                     vectors, vector -> vectorDiff(vector, at.member("vectors").member("?")))),
-        fields.optional(
-            "sparse_vectors",
-            sparse -> VectorConfigReader.sparse(sparse, at.member("sparse_vectors"))),
-        hnsw(fields, at),
-        optimizers(fields, at),
-        fields.optional("params", params -> paramsDiff(params, at.member("params"))),
-        fields.optional(
-            "quantization_config",
-            config -> QuantizationConfigReader.diff(config, at.member("quantization_config"))),
-        strictMode(fields, at),
+        fields.optional("sparse_vectors", at, VectorConfigReader::sparse),
+        fields.optional("hnsw_config", at, VectorConfigReader::hnsw),
+        fields.optional("optimizers_config", at, CollectionRequestReader::optimizers),
+        fields.optional("params", at, CollectionRequestReader::paramsDiff),
+        fields.optional("quantization_config", at, QuantizationConfigReader::diff),
+        fields.optional("strict_mode_config", at, CollectionRequestReader::strictMode),
         fields.values("metadata"),
-        rescoring(fields));
-  }
-
-  private static @Nullable RescoringStrategy rescoring(JsonObjectAccessor fields) {
-    return fields.optional("rescoring_strategy", RescoringStrategy.class);
-  }
-
-  public static NewVector newVector(Json json, FieldValidationContext at) {
-    return VectorConfigReader.added(json, at);
+        fields.optional("rescoring_strategy", RescoringStrategy.class));
   }
 
   public static List<AliasAction> aliasActions(Json json, FieldValidationContext at) {
     return JsonObjectAccessor.of(json, "ChangeAliasesOperation")
         .required(
             "actions",
-            actions -> JsonValueConverters.list(actions, CollectionRequestReader::aliasAction));
+            listOf(
+                action -> union("AliasOperations", action, CollectionRequestReader::aliasAction)));
   }
 
   private static AliasAction aliasAction(Json json) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("AliasOperations"),
-        json,
-        value -> {
-          var fields = JsonObjectAccessor.of(value, "AliasOperations");
-          if (fields.has("create_alias")) {
-            return fields.required("create_alias", CollectionRequestReader::createAlias);
-          }
-          if (fields.has("delete_alias")) {
-            return fields.required("delete_alias", CollectionRequestReader::deleteAlias);
-          }
-          return fields.required("rename_alias", CollectionRequestReader::renameAlias);
-        });
-  }
-
-  private static AliasAction createAlias(Json json) {
-    var fields = JsonObjectAccessor.of(json, "CreateAlias");
-    return new AliasAction.Create(
-        fields.required("collection_name", JsonValueConverters::text),
-        fields.required("alias_name", JsonValueConverters::text));
-  }
-
-  private static AliasAction deleteAlias(Json json) {
-    return new AliasAction.Delete(
-        JsonObjectAccessor.of(json, "DeleteAlias")
-            .required("alias_name", JsonValueConverters::text));
-  }
-
-  private static AliasAction renameAlias(Json json) {
-    var fields = JsonObjectAccessor.of(json, "RenameAlias");
-    return new AliasAction.Rename(
-        fields.required("old_alias_name", JsonValueConverters::text),
-        fields.required("new_alias_name", JsonValueConverters::text));
+    var action = JsonObjectAccessor.of(json, "AliasOperations");
+    var kind = action.firstOf(List.of("create_alias", "delete_alias", "rename_alias"));
+    var fields = action.required(kind, value -> JsonObjectAccessor.of(value, kind));
+    Function<String, String> text = name -> fields.required(name, JsonValueConverters::text);
+    return switch (kind) {
+      case "create_alias" ->
+          new AliasAction.Create(text.apply("collection_name"), text.apply("alias_name"));
+      case "delete_alias" -> new AliasAction.Delete(text.apply("alias_name"));
+      default -> new AliasAction.Rename(text.apply("old_alias_name"), text.apply("new_alias_name"));
+    };
   }
 
   private static JsonObjectAccessor withOldNames(JsonObjectAccessor fields) {
@@ -146,44 +119,23 @@ public final class CollectionRequestReader {
         .alias("quantization_config", "quantization");
   }
 
-  private static @Nullable HnswConfig hnsw(JsonObjectAccessor fields, FieldValidationContext at) {
-    return fields.optional(
-        "hnsw_config", hnsw -> VectorConfigReader.hnsw(hnsw, at.member("hnsw_config")));
-  }
-
-  private static @Nullable OptimizersConfig optimizers(
-      JsonObjectAccessor fields, FieldValidationContext at) {
-    return fields.optional(
-        "optimizers_config", config -> optimizers(config, at.member("optimizers_config")));
-  }
-
   private static OptimizersConfig optimizers(Json json, FieldValidationContext at) {
     var fields =
         JsonObjectAccessor.of(json, "OptimizersConfigDiff")
             .alias("max_segment_size", "max_segment_size_kb")
             .alias("memmap_threshold", "memmap_threshold_kb")
             .alias("indexing_threshold", "indexing_threshold_kb");
-    return new OptimizersConfig(
-        fields.optional(
-            "deleted_threshold", JsonValueConverters::f64, at, RequestValidationLimits.FRACTION),
-        fields.optional(
-            "vacuum_min_vector_number",
-            JsonValueConverters::count,
-            at,
-            RequestValidationLimits.VACUUM_MIN_VECTORS),
-        fields.optional("default_segment_number", JsonValueConverters::count),
-        fields.optional(
-            "max_segment_size", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional("memmap_threshold", JsonValueConverters::count),
-        fields.optional("indexing_threshold", JsonValueConverters::count),
-        fields.optional("flush_interval_sec", JsonValueConverters::count),
-        fields.optional("max_optimization_threads", CollectionRequestReader::threads),
-        fields.optional("prevent_unoptimized", JsonValueConverters::bool));
+    return fields.settings(
+        OptimizersConfig.class,
+        at,
+        Map.of(
+            "max_optimization_threads",
+            () -> fields.optional("max_optimization_threads", CollectionRequestReader::threads)));
   }
 
   private static OptimizationThreads threads(Json json) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("MaxOptimizationThreads"),
+    return union(
+        "MaxOptimizationThreads",
         json,
         value ->
             value instanceof Json.Text(var word) && word.equals("auto")
@@ -192,13 +144,7 @@ public final class CollectionRequestReader {
   }
 
   private static WalConfig wal(Json json, FieldValidationContext at) {
-    var fields = JsonObjectAccessor.of(json, "WalConfigDiff");
-    return new WalConfig(
-        fields.optional(
-            "wal_capacity_mb", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional("wal_segments_ahead", JsonValueConverters::count),
-        fields.optional(
-            "wal_retain_closed", JsonValueConverters::count, at, ValidationRule.atLeast(1L)));
+    return JsonObjectAccessor.of(json, "WalConfigDiff").settings(WalConfig.class, at);
   }
 
   private static @Nullable Memory payloadMemory(
@@ -216,11 +162,8 @@ public final class CollectionRequestReader {
         JsonObjectAccessor.of(json, "VectorParamsDiff")
             .alias("quantization_config", "quantization");
     return new VectorDiff(
-        fields.optional(
-            "hnsw_config", hnsw -> VectorConfigReader.hnsw(hnsw, at.member("hnsw_config"))),
-        fields.optional(
-            "quantization_config",
-            config -> QuantizationConfigReader.diff(config, at.member("quantization_config"))),
+        fields.optional("hnsw_config", at, VectorConfigReader::hnsw),
+        fields.optional("quantization_config", at, QuantizationConfigReader::diff),
         fields.optional("on_disk", JsonValueConverters::bool),
         VectorConfigReader.denseMemory(fields, at));
   }
@@ -243,67 +186,32 @@ public final class CollectionRequestReader {
     return tracker == null ? null : tracker.optional("memory", Memory.class);
   }
 
-  private static @Nullable StrictModeConfig strictMode(
-      JsonObjectAccessor fields, FieldValidationContext at) {
-    return fields.optional(
-        "strict_mode_config", config -> strictMode(config, at.member("strict_mode_config")));
-  }
-
   private static StrictModeConfig strictMode(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "StrictModeConfig");
-    return new StrictModeConfig(
-        fields.optional("enabled", JsonValueConverters::bool),
-        fields.optional(
-            "max_query_limit", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional("max_timeout", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional("unindexed_filtering_retrieve", JsonValueConverters::bool),
-        fields.optional("unindexed_filtering_update", JsonValueConverters::bool),
-        fields.optional("search_max_hnsw_ef", JsonValueConverters::count),
-        fields.optional("search_allow_exact", JsonValueConverters::bool),
-        fields.optional("search_max_oversampling", JsonValueConverters::f64),
-        fields.optional("upsert_max_batchsize", JsonValueConverters::count),
-        fields.optional("search_max_batchsize", JsonValueConverters::count),
-        fields.optional("max_collection_vector_size_bytes", JsonValueConverters::count),
-        fields.optional("max_collection_payload_size_bytes", JsonValueConverters::count),
-        fields.optional(
-            "max_points_count", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional(
-            "read_rate_limit", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional(
-            "write_rate_limit", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
-        fields.optional("filter_max_conditions", JsonValueConverters::count),
-        fields.optional("condition_max_size", JsonValueConverters::count),
-        fields.optional(
-            "multivector_config",
-            limits -> limits(limits, "max_vectors", at.member("multivector_config"))),
-        fields.optional(
-            "sparse_config", limits -> limits(limits, "max_length", at.member("sparse_config"))),
-        fields.optional("max_payload_index_count", JsonValueConverters::count),
-        fields.optional(
-            "max_resident_memory_percent",
-            JsonValueConverters::count,
-            at,
-            RequestValidationLimits.PERCENT),
-        fields.optional("require_tenant_filter", JsonValueConverters::bool));
+    return fields.settings(
+        StrictModeConfig.class,
+        at,
+        Map.of(
+            "multivector_max_vectors",
+                () -> fields.optional("multivector_config", at, limits("max_vectors")),
+            "sparse_max_length", () -> fields.optional("sparse_config", at, limits("max_length"))));
   }
 
   /** Reads strict mode limits by vector name; {@code member} is the JSON field of each limit. */
-  private static Map<String, Long> limits(Json json, String member, FieldValidationContext at) {
-    var limits = new LinkedHashMap<String, Long>();
-    int index = 0;
-    for (var entry : JsonValueConverters.object(json).entrySet()) {
-      var place = at.member("config").element(index++);
-      var limit =
-          JsonObjectAccessor.of(entry.getValue(), "StrictModeLimit")
-              .optional(member, JsonValueConverters::count, place, ValidationRule.atLeast(1L));
-      if (limit != null) {
-        limits.put(entry.getKey(), limit);
+  private static Validating<Map<String, Long>> limits(String member) {
+    return (json, at) -> {
+      var limits = new LinkedHashMap<String, Long>();
+      int index = 0;
+      for (var entry : JsonValueConverters.object(json).entrySet()) {
+        var place = at.member("config").element(index++);
+        var limit =
+            JsonObjectAccessor.of(entry.getValue(), "StrictModeLimit")
+                .optional(member, JsonValueConverters::count, place, ValidationRule.atLeast(1L));
+        if (limit != null) {
+          limits.put(entry.getKey(), limit);
+        }
       }
-    }
-    return limits;
-  }
-
-  private static <T> T orElse(@Nullable T value, T fallback) {
-    return Objects.requireNonNullElse(value, fallback);
+      return limits;
+    };
   }
 }

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.access.AuditEntry;
 import io.sampo.cluster.api.access.AuditQuery;
 import io.sampo.cluster.api.monitoring.LogFilter;
@@ -14,7 +16,6 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** Reads logger changes and audit log queries. */
@@ -47,9 +48,7 @@ public final class DiagnosticsRequestReader {
     var disk = outputChange(fields);
     return old ->
         new RuntimeLoggingConfigurator.Settings(
-            old.console(),
-            Objects.requireNonNullElse(enabled, old.diskEnabled()),
-            disk.apply(old.disk()));
+            old.console(), requireNonNullElse(enabled, old.diskEnabled()), disk.apply(old.disk()));
   }
 
   private static UnaryOperator<RuntimeLoggingConfigurator.Output> outputChange(
@@ -58,8 +57,7 @@ public final class DiagnosticsRequestReader {
     var format = fields.optional("format", RuntimeLoggingConfigurator.Format.class);
     return old ->
         new RuntimeLoggingConfigurator.Output(
-            Objects.requireNonNullElse(filter, old.filter()),
-            Objects.requireNonNullElse(format, old.format()));
+            requireNonNullElse(filter, old.filter()), requireNonNullElse(format, old.format()));
   }
 
   private static LogFilter logFilter(Json json) {
@@ -79,12 +77,12 @@ public final class DiagnosticsRequestReader {
             at,
             ValidationRule.within(1, AuditQuery.MAX_LIMIT));
     return new AuditQuery(
-        Objects.requireNonNullElse(
+        requireNonNullElse(
             fields.optional("time_from", DiagnosticsRequestReader::instant), Instant.MIN),
-        Objects.requireNonNullElse(
+        requireNonNullElse(
             fields.optional("time_to", DiagnosticsRequestReader::instant), Instant.MAX),
         fields.or("filters", DiagnosticsRequestReader::filters, Map.of()),
-        Objects.requireNonNullElse(limit, DEFAULT_AUDIT_LIMIT).intValue());
+        requireNonNullElse(limit, DEFAULT_AUDIT_LIMIT).intValue());
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.union;
+
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
@@ -66,8 +68,8 @@ final class FieldConditionReader {
   }
 
   private static Match match(Json json) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("MatchInterface"),
+    return union(
+        "MatchInterface",
         json,
         value -> {
           var fields = JsonObjectAccessor.of(value, "Match").onlySet(MATCHES);
@@ -143,8 +145,8 @@ final class FieldConditionReader {
                 fields.optional("gt", FieldConditionReader::datetime),
                 fields.optional("gte", FieldConditionReader::datetime),
                 fields.optional("lte", FieldConditionReader::datetime)))
-        : JsonValueConverters.variant(
-            JsonValueConverters.noVariantOf("RangeInterface"),
+        : union(
+            "RangeInterface",
             json,
             _ ->
                 new AnyRange.Numbers(

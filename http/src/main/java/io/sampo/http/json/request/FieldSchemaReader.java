@@ -1,5 +1,9 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+import static io.sampo.http.json.JsonValueConverters.union;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
@@ -37,8 +41,8 @@ public final class FieldSchemaReader {
         fields.optional(
             "field_schema",
             schema ->
-                JsonValueConverters.variant(
-                    JsonValueConverters.noVariantOf("PayloadFieldSchema"),
+                union(
+                    "PayloadFieldSchema",
                     schema,
                     value -> schema(value, at.member("field_schema")))));
   }
@@ -120,16 +124,10 @@ public final class FieldSchemaReader {
       return new Stopwords(true, List.of(stopwordLanguage(json)), List.of());
     }
     var fields = JsonObjectAccessor.of(json, "StopwordsSet");
-    var languages =
-        fields.optional(
-            "languages", l -> JsonValueConverters.list(l, FieldSchemaReader::stopwordLanguage));
-    var custom =
-        fields.optional(
-            "custom", words -> JsonValueConverters.list(words, JsonValueConverters::text));
+    var languages = fields.optional("languages", listOf(FieldSchemaReader::stopwordLanguage));
+    var custom = fields.optional("custom", listOf(JsonValueConverters::text));
     return new Stopwords(
-        false,
-        Objects.requireNonNullElse(languages, List.of()),
-        Objects.requireNonNullElse(custom, List.of()));
+        false, requireNonNullElse(languages, List.of()), requireNonNullElse(custom, List.of()));
   }
 
   private static Stemmer stemmer(Json json) {

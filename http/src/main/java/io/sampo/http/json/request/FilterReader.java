@@ -1,5 +1,8 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.each;
+import static io.sampo.http.json.JsonValueConverters.oneOrMore;
+
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
@@ -12,7 +15,6 @@ import io.sampo.storage.model.JsonPath;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 public final class FilterReader {
   private static final String NO_CONDITION =
@@ -29,36 +31,24 @@ public final class FilterReader {
   private static final List<String> CONDITION_FIELDS =
       Stream.of(List.of("key"), KINDS, CLAUSES).flatMap(List::stream).toList();
 
+  private static final JsonValueConverters.Validating<List<Condition>> CONDITIONS =
+      oneOrMore(FilterReader::condition);
+
   private FilterReader() {}
 
   /** Reads a filter. Unknown fields are an error at every level, because they would widen it. */
   public static Filter filter(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Filter").only(CLAUSES);
     return new Filter(
-        conditions(fields, "should", at),
-        conditions(fields, "must", at),
-        conditions(fields, "must_not", at),
-        fields.optional("min_should", min -> minShould(min, at.member("min_should"))));
-  }
-
-  private static @Nullable List<Condition> conditions(
-      JsonObjectAccessor fields, String name, FieldValidationContext at) {
-    var place = at.member(name);
-    return fields.optional(
-        name,
-        list ->
-            JsonValueConverters.oneOrMore(list, (json, i) -> condition(json, place.element(i))));
+        fields.optional("should", at, CONDITIONS),
+        fields.optional("must", at, CONDITIONS),
+        fields.optional("must_not", at, CONDITIONS),
+        fields.optional("min_should", at, FilterReader::minShould));
   }
 
   private static Filter.MinShould minShould(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "MinShould").onlySet("conditions", "min_count");
-    var place = at.member("conditions");
-    List<Condition> conditions =
-        fields.required(
-            "conditions",
-            list ->
-                JsonValueConverters.list(
-                    list, (element, i) -> condition(element, place.element(i))));
+    var conditions = fields.required("conditions", at, each(FilterReader::condition));
     long minCount = fields.required("min_count", JsonValueConverters::count);
     at.check(minCount, "min_count", RequestValidationLimits.MIN_SHOULD_COUNT);
     return new Filter.MinShould(conditions, minCount);
@@ -114,6 +104,6 @@ public final class FilterReader {
     var fields = JsonObjectAccessor.of(json, "Nested").onlySet("key", "filter");
     return new Condition.Nested(
         fields.required("key", PayloadPathParser::path),
-        fields.required("filter", filter -> filter(filter, at.member("filter"))));
+        fields.required("filter", at, FilterReader::filter));
   }
 }

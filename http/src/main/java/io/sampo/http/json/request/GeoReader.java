@@ -1,5 +1,8 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
@@ -10,7 +13,6 @@ import io.sampo.storage.model.Condition.GeoPolygon;
 import io.sampo.storage.model.Condition.GeoRadius;
 import io.sampo.storage.model.GeoPoint;
 import java.util.List;
-import java.util.Objects;
 
 /** Reads geo points, boxes, circles and polygons. */
 final class GeoReader {
@@ -52,16 +54,15 @@ final class GeoReader {
   static GeoPolygon polygon(Json json) {
     var fields = JsonObjectAccessor.of(json, "GeoPolygon").onlySet("exterior", "interiors");
     List<GeoPoint> exterior = fields.required("exterior", GeoReader::ring);
-    var interiors =
-        fields.optional("interiors", rings -> JsonValueConverters.list(rings, GeoReader::ring));
-    return new GeoPolygon(exterior, Objects.requireNonNullElse(interiors, List.of()));
+    var interiors = fields.optional("interiors", listOf(GeoReader::ring));
+    return new GeoPolygon(exterior, requireNonNullElse(interiors, List.of()));
   }
 
   private static List<GeoPoint> ring(Json json) {
     var points =
         JsonObjectAccessor.of(json, "GeoLineString")
             .onlySet("points")
-            .required("points", list -> JsonValueConverters.list(list, GeoReader::point));
+            .required("points", listOf(GeoReader::point));
     if (points.size() < RequestValidationLimits.MIN_RING_POINTS) {
       throw new JsonFormatException(
           "Validation failed: polygon invalid, the size must be at least %d, got %d"

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.union;
+
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonObjectAccessor;
@@ -35,8 +37,8 @@ final class IdReader {
   }
 
   static ShardKeySelector shardKeys(Json json) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("ShardKeySelector"),
+    return union(
+        "ShardKeySelector",
         json,
         value ->
             switch (value) {

@@ -1,5 +1,8 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.union;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.Query.Strategy;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -12,7 +15,6 @@ import io.sampo.http.json.JsonValueConverters;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.schema.VectorsConfig;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Reads the legacy search, recommend and discover requests as universal queries. Qdrant still
@@ -24,7 +26,7 @@ public final class LegacySearchReader {
   public static QueryRequest search(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SearchRequest");
     var place = at.member("search_request");
-    var vector = fields.required("vector", given -> namedVector(given, place.member("vector")));
+    var vector = fields.required("vector", place, LegacySearchReader::namedVector);
     return request(fields, place, new Query.Nearest(vector.input, null), vector.name);
   }
 
@@ -48,7 +50,7 @@ public final class LegacySearchReader {
     var positive = QueryClauseReader.inputs(fields, "positive", place);
     var negative = QueryClauseReader.inputs(fields, "negative", place);
     var given = fields.optional("strategy", Strategy.class);
-    var strategy = Objects.requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
+    var strategy = requireNonNullElse(given, Strategy.AVERAGE_VECTOR);
     return new Query.Recommend(positive, negative, strategy);
   }
 
@@ -60,12 +62,10 @@ public final class LegacySearchReader {
   public static QueryRequest discover(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "DiscoverRequest");
     var place = at.member("discover_request");
-    var target =
-        fields.optional("target", input -> VectorReader.input(input, place.member("target")));
+    var target = fields.optional("target", place, VectorReader::input);
     var pairs =
-        Objects.requireNonNullElse(
-            fields.optional(
-                "context", list -> QueryClauseReader.context(list, place.member("context"))),
+        requireNonNullElse(
+            fields.optional("context", place, QueryClauseReader::context),
             List.<Query.ContextPair>of());
     var query = target == null ? new Query.Context(pairs) : new Query.Discover(target, pairs);
     return request(fields, place, query, QueryReader.using(fields));
@@ -105,14 +105,14 @@ public final class LegacySearchReader {
   }
 
   static NamedVector vector(JsonObjectAccessor fields, FieldValidationContext at) {
-    return fields.required("vector", given -> namedVector(given, at.member("vector")));
+    return fields.required("vector", at, LegacySearchReader::namedVector);
   }
 
   record NamedVector(String name, VectorInput input) {}
 
   private static NamedVector namedVector(Json json, FieldValidationContext at) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("NamedVectorStruct"),
+    return union(
+        "NamedVectorStruct",
         json,
         value -> {
           if (value instanceof Json.Arr) {
@@ -121,7 +121,7 @@ public final class LegacySearchReader {
           var fields = JsonObjectAccessor.of(value, "NamedVector");
           return new NamedVector(
               fields.required("name", JsonValueConverters::text),
-              fields.required("vector", vector -> vector(vector, at.member("vector"))));
+              fields.required("vector", at, LegacySearchReader::vector));
         });
   }
 

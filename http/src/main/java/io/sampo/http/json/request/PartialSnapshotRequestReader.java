@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+
 import io.sampo.cluster.api.backup.ShardManifest;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
@@ -19,9 +21,7 @@ public final class PartialSnapshotRequestReader {
   public static ShardManifest manifest(Json json) {
     var fields = JsonObjectAccessor.of(json, "SnapshotManifest");
     return new ShardManifest(
-        new HashSet<>(
-            fields.required(
-                "files", files -> JsonValueConverters.list(files, JsonValueConverters::text))),
+        new HashSet<>(fields.required("files", listOf(JsonValueConverters::text))),
         fields.optional("indexes", JsonValueConverters::text),
         fields.optional("data", JsonValueConverters::text));
   }

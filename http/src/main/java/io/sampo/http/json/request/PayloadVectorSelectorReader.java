@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.union;
+
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
@@ -58,8 +60,8 @@ final class PayloadVectorSelectorReader {
   }
 
   private static VectorSelector vectors(Json json) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("WithVector"),
+    return union(
+        "WithVector",
         json,
         value ->
             value instanceof Json.Bool(var all)

@@ -1,5 +1,8 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.listOf;
+import static io.sampo.http.json.JsonValueConverters.union;
+
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
@@ -110,9 +113,7 @@ public final class PointUpdateRequestReader {
         in.value(),
         "DeletePayload",
         fields -> {
-          var keys =
-              fields.required(
-                  "keys", list -> JsonValueConverters.list(list, PayloadPathParser::path));
+          var keys = fields.required("keys", listOf(PayloadPathParser::path));
           return new UpdateRequest.DeletePayload(
               keys, points(fields, at), QueryReader.shardKey(fields));
         });
@@ -126,9 +127,7 @@ public final class PointUpdateRequestReader {
   }
 
   private static UpdateRequest deleteVectors(JsonObjectAccessor fields, FieldValidationContext at) {
-    var names =
-        fields.required(
-            "vector", list -> JsonValueConverters.list(list, JsonValueConverters::text));
+    var names = fields.required("vector", listOf(JsonValueConverters::text));
     if (names.isEmpty()) {
       at.member("vector").report(RequestValidationLimits.NO_VECTORS_TO_DELETE);
     }
@@ -216,8 +215,8 @@ public final class PointUpdateRequestReader {
 
   private static UpdateRequest selection(
       JsonReader in, BiFunction<PointSelector, @Nullable ShardKeySelector, UpdateRequest> update) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("PointsSelector"),
+    return union(
+        "PointsSelector",
         in.value(),
         json ->
             edit(

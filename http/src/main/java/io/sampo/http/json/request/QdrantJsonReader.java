@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
@@ -59,13 +61,13 @@ public final class QdrantJsonReader implements QdrantJson {
         new CollectionParams(
             given.vectors(),
             given.sparseVectors(),
-            Objects.requireNonNullElse(given.shardNumber(), 1),
+            requireNonNullElse(given.shardNumber(), 1),
             given.shardingMethod(),
-            Objects.requireNonNullElse(given.replicationFactor(), 1),
-            Objects.requireNonNullElse(given.writeConsistencyFactor(), 1),
+            requireNonNullElse(given.replicationFactor(), 1),
+            requireNonNullElse(given.writeConsistencyFactor(), 1),
             fields.optional("read_fan_out_factor", JsonValueConverters::u32),
             fields.optional("read_fan_out_delay_ms", JsonValueConverters::count),
-            Objects.requireNonNullElse(given.onDiskPayload(), true),
+            requireNonNullElse(given.onDiskPayload(), true),
             given.payloadMemory(),
             given.idTracker(),
             null),

@@ -1,5 +1,10 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.each;
+import static io.sampo.http.json.JsonValueConverters.listOf;
+import static io.sampo.http.json.JsonValueConverters.oneOrMore;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.Query.ContextPair;
 import io.sampo.cluster.api.points.Query.Feedback;
@@ -15,12 +20,26 @@ import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a request's {@code query}: a vector, a point id, or an object naming the query type. */
 final class QueryClauseReader {
   private static final String NO_QUERY = "Expected some form of vector, id, or a type of query";
+
+  private static final List<String> TYPES =
+      List.of(
+          "nearest",
+          "recommend",
+          "discover",
+          "context",
+          "order_by",
+          "fusion",
+          "rrf",
+          "dbsf",
+          "formula",
+          "text",
+          "sample",
+          "relevance_feedback");
 
   private enum Sampling {
     RANDOM
@@ -44,49 +63,32 @@ final class QueryClauseReader {
   }
 
   private static Query keyed(JsonObjectAccessor fields, FieldValidationContext at) {
-    if (fields.has("nearest")) {
-      VectorInput input =
-          fields.required("nearest", n -> VectorReader.input(n, at.member("nearest")));
-      return new Query.Nearest(input, fields.optional("mmr", mmr -> mmr(mmr, at.member("mmr"))));
-    }
-    if (fields.has("recommend")) {
-      return fields.required("recommend", r -> recommend(r, at.member("recommend")));
-    }
-    if (fields.has("discover")) {
-      return fields.required("discover", d -> discover(d, at.member("discover")));
-    }
-    if (fields.has("context")) {
-      return new Query.Context(fields.required("context", c -> context(c, at.member("context"))));
-    }
-    if (fields.has("order_by")) {
-      return new Query.Ordered(fields.required("order_by", QueryReader::orderBy));
-    }
-    if (fields.has("fusion")) {
-      return new Query.Fuse(fields.required("fusion", Fusion.class));
-    }
-    if (fields.has("rrf")) {
-      return fields.required("rrf", rrf -> rrf(rrf, at.member("rrf")));
-    }
-    if (fields.has("dbsf")) {
-      return fields.required(
-          "dbsf", dbsf -> new Query.Dbsf(weights(JsonObjectAccessor.of(dbsf, "Dbsf"))));
-    }
-    if (fields.has("formula")) {
-      var expression =
+    var type = fields.firstOf(TYPES);
+    return switch (type) {
+      case "nearest" ->
+          new Query.Nearest(
+              fields.required(type, at, VectorReader::input),
+              fields.optional("mmr", at, QueryClauseReader::mmr));
+      case "recommend" -> fields.required(type, at, QueryClauseReader::recommend);
+      case "discover" -> fields.required(type, at, QueryClauseReader::discover);
+      case "context" -> new Query.Context(fields.required(type, at, QueryClauseReader::context));
+      case "order_by" -> new Query.Ordered(fields.required(type, QueryReader::orderBy));
+      case "fusion" -> new Query.Fuse(fields.required(type, Fusion.class));
+      case "rrf" -> fields.required(type, at, QueryClauseReader::rrf);
+      case "dbsf" ->
           fields.required(
-              "formula", formula -> ExpressionReader.read(formula, at.member("formula")));
-      var defaults = fields.values("defaults");
-      return new Query.Formula(expression, Objects.requireNonNullElse(defaults, Map.of()));
-    }
-    if (fields.has("text")) {
-      return fields.required("text", text -> text(text, at.member("text")));
-    }
-    if (fields.has("sample")) {
-      fields.required("sample", Sampling.class);
-      return new Query.Sample();
-    }
-    return fields.required(
-        "relevance_feedback", f -> relevanceFeedback(f, at.member("relevance_feedback")));
+              type, dbsf -> new Query.Dbsf(weights(JsonObjectAccessor.of(dbsf, "Dbsf"))));
+      case "formula" ->
+          new Query.Formula(
+              fields.required(type, at, ExpressionReader::read),
+              requireNonNullElse(fields.values("defaults"), Map.of()));
+      case "text" -> fields.required(type, at, QueryClauseReader::text);
+      case "sample" -> {
+        fields.required(type, Sampling.class);
+        yield new Query.Sample();
+      }
+      default -> fields.required(type, at, QueryClauseReader::relevanceFeedback);
+    };
   }
 
   private static Query text(Json json, FieldValidationContext at) {
@@ -119,12 +121,8 @@ final class QueryClauseReader {
 
   private static Mmr mmr(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Mmr");
-    var diversity = fields.optional("diversity", JsonValueConverters::f32);
-    if (diversity != null) {
-      at.check(diversity.doubleValue(), "diversity", RequestValidationLimits.FRACTION);
-    }
     return new Mmr(
-        diversity,
+        parameter(fields, "diversity", at, RequestValidationLimits.FRACTION),
         fields.optional(
             "candidates_limit",
             JsonValueConverters::count,
@@ -142,42 +140,31 @@ final class QueryClauseReader {
           .reportCustom("At least one positive or negative vector/id must be provided");
     }
     return new Query.Recommend(
-        positive, negative, Objects.requireNonNullElse(strategy, Strategy.AVERAGE_VECTOR));
+        positive, negative, requireNonNullElse(strategy, Strategy.AVERAGE_VECTOR));
   }
 
   static List<VectorInput> inputs(
       JsonObjectAccessor fields, String name, FieldValidationContext at) {
-    var place = at.member(name);
-    List<VectorInput> inputs =
-        fields.optional(
-            name,
-            list ->
-                JsonValueConverters.list(
-                    list, (json, i) -> VectorReader.input(json, place.element(i))));
-    return Objects.requireNonNullElse(inputs, List.of());
+    return requireNonNullElse(fields.optional(name, at, each(VectorReader::input)), List.of());
   }
 
   /** Reads a discovery query. Its {@code context} field is required but may be {@code null}. */
   private static Query discover(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "DiscoverInput");
-    VectorInput target =
-        fields.required("target", input -> VectorReader.input(input, at.member("target")));
-    return new Query.Discover(
-        target, fields.required("context", pairs -> context(pairs, at.member("context"))));
+    var target = fields.required("target", at, VectorReader::input);
+    return new Query.Discover(target, fields.required("context", at, QueryClauseReader::context));
   }
 
   /** Reads a list of context pairs, a single pair, or {@code null} for none. */
   static List<ContextPair> context(Json json, FieldValidationContext at) {
-    return json.isNull()
-        ? List.of()
-        : JsonValueConverters.oneOrMore(json, (pair, i) -> pair(pair, at.element(i)));
+    return json.isNull() ? List.of() : oneOrMore(QueryClauseReader::pair).read(json, at);
   }
 
   private static ContextPair pair(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "ContextPair");
     return new ContextPair(
-        fields.required("positive", input -> VectorReader.input(input, at.member("positive"))),
-        fields.required("negative", input -> VectorReader.input(input, at.member("negative"))));
+        fields.required("positive", at, VectorReader::input),
+        fields.required("negative", at, VectorReader::input));
   }
 
   private static Query rrf(Json json, FieldValidationContext at) {
@@ -188,19 +175,13 @@ final class QueryClauseReader {
   }
 
   private static @Nullable List<Float> weights(JsonObjectAccessor fields) {
-    return fields.optional(
-        "weights", list -> JsonValueConverters.list(list, JsonValueConverters::f32));
+    return fields.optional("weights", listOf(JsonValueConverters::f32));
   }
 
   private static Query relevanceFeedback(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "RelevanceFeedbackInput");
-    VectorInput target =
-        fields.required("target", input -> VectorReader.input(input, at.member("target")));
-    var place = at.member("feedback");
-    List<Feedback> feedback =
-        fields.required(
-            "feedback",
-            list -> JsonValueConverters.list(list, (item, i) -> feedback(item, place.element(i))));
+    var target = fields.required("target", at, VectorReader::input);
+    var feedback = fields.required("feedback", at, each(QueryClauseReader::feedback));
     if (feedback.isEmpty()) {
       at.member("__all__").report(RequestValidationLimits.NO_FEEDBACK);
     }
@@ -223,7 +204,7 @@ final class QueryClauseReader {
   private static Feedback feedback(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "FeedbackItem");
     return new Feedback(
-        fields.required("example", input -> VectorReader.input(input, at.member("example"))),
+        fields.required("example", at, VectorReader::input),
         fields.required("score", JsonValueConverters::f32));
   }
 }

@@ -1,5 +1,10 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.each;
+import static io.sampo.http.json.JsonValueConverters.oneOrMore;
+import static io.sampo.http.json.JsonValueConverters.union;
+import static java.util.Objects.requireNonNullElse;
+
 import io.sampo.cluster.api.points.QueryBatchRequest;
 import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.QueryRequest.LookupLocation;
@@ -18,7 +23,6 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.schema.VectorsConfig;
 import java.util.List;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads requests of the universal query API. */
@@ -42,26 +46,15 @@ public final class QueryReader {
         : new QueryBatchRequest(queries, onError);
   }
 
-  /** Parses one request of a batch, and reports validation errors to {@code at}. */
-  @FunctionalInterface
-  interface Search<T> {
-    T read(Json json, FieldValidationContext at);
-  }
-
-  static <T> List<T> searches(Json json, FieldValidationContext at, Search<T> search) {
-    var place = at.member("searches");
-    return JsonObjectAccessor.of(json, "Batch")
-        .required(
-            "searches",
-            list ->
-                JsonValueConverters.list(
-                    list, (element, i) -> search.read(element, place.element(i))));
+  static <T> List<T> searches(
+      Json json, FieldValidationContext at, JsonValueConverters.Validating<T> search) {
+    return JsonObjectAccessor.of(json, "Batch").required("searches", at, each(search));
   }
 
   static QueryRequest request(JsonObjectAccessor fields, FieldValidationContext at) {
     return new QueryRequest(
         prefetches(fields, at),
-        fields.optional("query", query -> QueryClauseReader.read(query, at.member("query"))),
+        fields.optional("query", at, QueryClauseReader::read),
         using(fields),
         filter(fields, at),
         params(fields, at),
@@ -76,20 +69,15 @@ public final class QueryReader {
   }
 
   private static List<Prefetch> prefetches(JsonObjectAccessor fields, FieldValidationContext at) {
-    var place = at.member("prefetch");
-    List<Prefetch> prefetches =
-        fields.optional(
-            "prefetch",
-            list ->
-                JsonValueConverters.oneOrMore(list, (json, i) -> prefetch(json, place.element(i))));
-    return Objects.requireNonNullElse(prefetches, List.of());
+    return requireNonNullElse(
+        fields.optional("prefetch", at, oneOrMore(QueryReader::prefetch)), List.of());
   }
 
   private static Prefetch prefetch(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "Prefetch");
     return new Prefetch(
         prefetches(fields, at),
-        fields.optional("query", query -> QueryClauseReader.read(query, at.member("query"))),
+        fields.optional("query", at, QueryClauseReader::read),
         using(fields),
         filter(fields, at),
         params(fields, at),
@@ -99,23 +87,22 @@ public final class QueryReader {
   }
 
   static String using(JsonObjectAccessor fields) {
-    return Objects.requireNonNullElse(
+    return requireNonNullElse(
         fields.optional("using", JsonValueConverters::text), VectorsConfig.UNNAMED);
   }
 
   static int limit(JsonObjectAccessor fields, FieldValidationContext at) {
     var limit =
         fields.optional("limit", JsonValueConverters::smallCount, at, ValidationRule.atLeast(1));
-    return Objects.requireNonNullElse(limit, RequestValidationLimits.DEFAULT_LIMIT);
+    return requireNonNullElse(limit, RequestValidationLimits.DEFAULT_LIMIT);
   }
 
   static int offset(JsonObjectAccessor fields) {
-    return Objects.requireNonNullElse(
-        fields.optional("offset", JsonValueConverters::smallCount), 0);
+    return requireNonNullElse(fields.optional("offset", JsonValueConverters::smallCount), 0);
   }
 
   static @Nullable Filter filter(JsonObjectAccessor fields, FieldValidationContext at) {
-    return fields.optional("filter", filter -> FilterReader.filter(filter, at.member("filter")));
+    return fields.optional("filter", at, FilterReader::filter);
   }
 
   static @Nullable ShardKeySelector shardKey(JsonObjectAccessor fields) {
@@ -131,8 +118,8 @@ public final class QueryReader {
   }
 
   static SearchParams params(JsonObjectAccessor fields, FieldValidationContext at) {
-    var params = fields.optional("params", given -> params(given, at.member("params")));
-    return Objects.requireNonNullElse(params, SearchParams.DEFAULT);
+    var params = fields.optional("params", at, QueryReader::params);
+    return requireNonNullElse(params, SearchParams.DEFAULT);
   }
 
   private static SearchParams params(Json json, FieldValidationContext at) {
@@ -142,9 +129,9 @@ public final class QueryReader {
             fields.optional("hnsw_ef", JsonValueConverters::count, at, ValidationRule.atLeast(1L)),
             fields.or("exact", JsonValueConverters::bool, false),
             fields.or("indexed_only", JsonValueConverters::bool, false),
-            fields.optional("quantization", q -> quantization(q, at.member("quantization"))),
-            fields.optional("acorn", acorn -> acorn(acorn, at.member("acorn"))),
-            fields.optional("idf", idf -> idf(idf, at.member("idf"))),
+            fields.optional("quantization", at, QueryReader::quantization),
+            fields.optional("acorn", at, QueryReader::acorn),
+            fields.optional("idf", at, QueryReader::idf),
             fields.optional(
                 "max_sparse_dims", JsonValueConverters::count, at, ValidationRule.atLeast(1L)));
     if (params.exact() && params.maxSparseDims() != null) {
@@ -172,15 +159,15 @@ public final class QueryReader {
 
   /** Reads the filter that selects the IDF corpus; {@code "global"} selects all points. */
   private static Filter idf(Json json, FieldValidationContext at) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("IdfParams"),
+    return union(
+        "IdfParams",
         json,
         value -> {
           if (value instanceof Json.Text(var word) && word.equals("global")) {
             return Filter.ALL;
           }
           return JsonObjectAccessor.of(value, "IdfParams")
-              .required("corpus", corpus -> FilterReader.filter(corpus, at.member("corpus")));
+              .required("corpus", at, FilterReader::filter);
         });
   }
 
@@ -197,7 +184,7 @@ public final class QueryReader {
           var direction = fields.optional("direction", OrderBy.Direction.class);
           return new OrderBy(
               fields.required("key", PayloadPathParser::path),
-              Objects.requireNonNullElse(direction, OrderBy.Direction.ASC),
+              requireNonNullElse(direction, OrderBy.Direction.ASC),
               fields.optional("start_from", QueryReader::orderValue));
         });
   }

@@ -1,5 +1,7 @@
 package io.sampo.http.json.request;
 
+import static io.sampo.http.json.JsonValueConverters.union;
+
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
@@ -15,7 +17,6 @@ import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,8 @@ final class VectorConfigReader {
 
   /** Reads the configuration of one unnamed vector, or a map of named ones. */
   static VectorsConfig vectors(Json json, FieldValidationContext at) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("VectorsConfig"),
+    return union(
+        "VectorsConfig",
         json,
         value ->
             value instanceof Json.Obj object && isOneVector(object.members())
@@ -51,13 +52,10 @@ final class VectorConfigReader {
     return new VectorParams(
         size,
         fields.required("distance", Distance.class),
-        fields.optional("hnsw_config", hnsw -> hnsw(hnsw, at.member("hnsw_config"))),
+        fields.optional("hnsw_config", at, VectorConfigReader::hnsw),
         fields
             .alias("quantization_config", "quantization")
-            .optional(
-                "quantization_config",
-                config ->
-                    QuantizationConfigReader.config(config, at.member("quantization_config"))),
+            .optional("quantization_config", at, QuantizationConfigReader::config),
         fields.optional("on_disk", JsonValueConverters::bool),
         denseMemory(fields, at),
         fields.optional("datatype", Datatype.class),
@@ -89,48 +87,26 @@ final class VectorConfigReader {
 
   /** Reads HNSW settings. Absent fields stay unset. */
   static HnswConfig hnsw(Json json, FieldValidationContext at) {
-    var fields =
-        JsonObjectAccessor.of(json, "HnswConfig")
-            .alias("full_scan_threshold", "full_scan_threshold_kb");
-    return new HnswConfig(
-        fields.optional("m", JsonValueConverters::count),
-        fields.optional(
-            "ef_construct", JsonValueConverters::count, at, RequestValidationLimits.EF_CONSTRUCT),
-        fields.optional(
-            "full_scan_threshold",
-            JsonValueConverters::count,
-            at,
-            RequestValidationLimits.FULL_SCAN_THRESHOLD_KB),
-        fields.optional("max_indexing_threads", JsonValueConverters::count),
-        fields.optional("on_disk", JsonValueConverters::bool),
-        fields.optional("payload_m", JsonValueConverters::count),
-        fields.optional("inline_storage", JsonValueConverters::bool),
-        fields.optional("memory", Memory.class),
-        fields.optional("indexing_algorithm", HnswConfig.Algorithm.class),
-        fields.optional("indexing_effort", HnswConfig.Effort.class));
+    return JsonObjectAccessor.of(json, "HnswConfig")
+        .alias("full_scan_threshold", "full_scan_threshold_kb")
+        .settings(HnswConfig.class, at);
   }
 
   static Map<String, SparseVectorParams> sparse(Json json, FieldValidationContext at) {
-    var sparse = new LinkedHashMap<String, SparseVectorParams>();
-    JsonValueConverters.map(json, params -> sparseParams(params, at.element(sparse.size())))
-        .forEach(sparse::put);
-    return sparse;
+    return JsonValueConverters.map(json, params -> sparseParams(params, at.element(0)));
   }
 
   private static SparseVectorParams sparseParams(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SparseVectorParams");
     return new SparseVectorParams(
-        fields.optional("index", index -> sparseIndex(index, at.member("index"))),
+        fields.optional("index", at, VectorConfigReader::sparseIndex),
         fields.optional("modifier", Modifier.class));
   }
 
   private static SparseVectorParams.Index sparseIndex(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "SparseIndexParams");
-    return new SparseVectorParams.Index(
-        fields.optional("full_scan_threshold", JsonValueConverters::count),
-        fields.optional("on_disk", JsonValueConverters::bool),
-        fields.optional("memory", Memory.class),
-        sparseDatatype(fields, at));
+    return fields.settings(
+        SparseVectorParams.Index.class, at, Map.of("datatype", () -> sparseDatatype(fields, at)));
   }
 
   private static @Nullable Datatype sparseDatatype(
@@ -144,15 +120,10 @@ final class VectorConfigReader {
 
   /** Reads a named vector to add to a collection. If both types are given, dense is used. */
   static NewVector added(Json json, FieldValidationContext at) {
-    return JsonValueConverters.variant(
-        JsonValueConverters.noVariantOf("VectorNameConfig"),
-        json,
-        value -> {
-          var fields = JsonObjectAccessor.of(value, "VectorNameConfig");
-          return fields.has("dense")
-              ? fields.required("dense", dense -> addedDense(dense, at.member("dense")))
-              : fields.required("sparse", sparse -> addedSparse(sparse, at.member("sparse")));
-        });
+    var fields = JsonObjectAccessor.of(json, "VectorNameConfig");
+    return fields.has("dense")
+        ? fields.required("dense", at, VectorConfigReader::addedDense)
+        : fields.required("sparse", at, VectorConfigReader::addedSparse);
   }
 
   private static NewVector addedDense(Json json, FieldValidationContext at) {

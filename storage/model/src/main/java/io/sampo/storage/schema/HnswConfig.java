@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record HnswConfig(
     @Nullable Long m,
-    @Nullable Long efConstruct,
-    @Nullable Long fullScanThreshold,
+    @Bounds(min = 4) @Nullable Long efConstruct,
+    @Bounds(min = 10) @Nullable Long fullScanThreshold,
     @Nullable Long maxIndexingThreads,
     @Nullable Boolean onDisk,
     @Nullable Long payloadM,

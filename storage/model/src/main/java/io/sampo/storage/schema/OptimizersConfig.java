@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param maxOptimizationThreads the thread limit
  */
 public record OptimizersConfig(
-    @Nullable Double deletedThreshold,
-    @Nullable Long vacuumMinVectorNumber,
+    @Bounds(min = 0, max = 1) @Nullable Double deletedThreshold,
+    @Bounds(min = 100) @Nullable Long vacuumMinVectorNumber,
     @Nullable Long defaultSegmentNumber,
-    @Nullable Long maxSegmentSize,
+    @Bounds(min = 1) @Nullable Long maxSegmentSize,
     @Nullable Long memmapThreshold,
     @Nullable Long indexingThreshold,
     @Nullable Long flushIntervalSec,

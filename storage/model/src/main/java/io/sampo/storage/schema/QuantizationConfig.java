@@ -6,7 +6,10 @@ import org.jspecify.annotations.Nullable;
 public sealed interface QuantizationConfig {
 
   /** Scalar quantization: one byte per dimension. */
-  record Scalar(@Nullable Float quantile, @Nullable Boolean alwaysRam, @Nullable Memory memory)
+  record Scalar(
+      @Bounds(min = 0.5, max = 1) @Nullable Float quantile,
+      @Nullable Boolean alwaysRam,
+      @Nullable Memory memory)
       implements QuantizationConfig {}
 
   /** Product quantization, at the given compression ratio. */

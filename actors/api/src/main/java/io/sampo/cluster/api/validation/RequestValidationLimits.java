@@ -28,10 +28,7 @@ public final class RequestValidationLimits {
   public static final ValidationRule<Long> PERCENT = ValidationRule.within(1L, 100L);
   public static final ValidationRule<Long> VECTOR_SIZE =
       ValidationRule.within(1L, VectorParams.MAX_SIZE);
-  public static final ValidationRule<Long> EF_CONSTRUCT = ValidationRule.atLeast(4L);
-  public static final ValidationRule<Long> FULL_SCAN_THRESHOLD_KB = ValidationRule.atLeast(10L);
-  public static final ValidationRule<Long> VACUUM_MIN_VECTORS = ValidationRule.atLeast(100L);
-  public static final ValidationRule<Double> QUANTILE = ValidationRule.within(0.5, 1.0);
+
   public static final ValidationRule<Double> OVERSAMPLING = ValidationRule.atLeast(1.0);
   public static final ValidationRule<Long> MMR_CANDIDATES = ValidationRule.atMost(16_384L);
   public static final ValidationRule<Long> MIN_SHOULD_COUNT =

@@ -1,5 +1,6 @@
 package io.sampo.cluster.api.validation;
 
+import io.sampo.storage.schema.RecordFields;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +80,21 @@ public final class ValidationErrors {
   public void between(String path, @Nullable Double value, double min, double max) {
     if (value != null && !(value >= min && value <= max)) {
       add(path, "value " + value + " invalid, must be from " + min + " to " + max);
+    }
+  }
+
+  /** Checks a setting against the bounds that its record declares, if any. */
+  public void bounded(String path, RecordFields.Field setting, @Nullable Object value) {
+    var bounds = setting.bounds();
+    if (bounds == null || !(value instanceof Number number)) {
+      return;
+    }
+    if (value instanceof Double || value instanceof Float) {
+      between(path, number.doubleValue(), bounds.min(), bounds.max());
+    } else if (Double.isInfinite(bounds.max())) {
+      atLeast(path, number.longValue(), (long) bounds.min());
+    } else {
+      between(path, number.longValue(), (long) bounds.min(), (long) bounds.max());
     }
   }
 

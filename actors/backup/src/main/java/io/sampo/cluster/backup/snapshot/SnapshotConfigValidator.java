@@ -2,7 +2,6 @@ package io.sampo.cluster.backup.snapshot;
 
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationErrors;
-import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.storage.index.field.NestedFieldPathResolver;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.RejectedException;
@@ -13,6 +12,7 @@ import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
 import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.RecordFields;
 import io.sampo.storage.schema.SparseVectorParams;
 import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.TextIndexLanguages;
@@ -24,6 +24,7 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,9 +48,17 @@ record SnapshotConfigValidator(ValidationErrors violations) {
     }
   }
 
-  private <T> void check(String path, @Nullable T value, ValidationRule<T> rule) {
-    if (value != null) {
-      rule.check(violations, path, value);
+  private void bounded(String path, Record settings) {
+    for (var field : RecordFields.of(settings.getClass())) {
+      violations.bounded(path + "." + field.name(), field, field.valueIn(settings));
+    }
+  }
+
+  /** Checks a section in which every setting that has a default must be set. */
+  private <R extends Record> void complete(String path, R section, UnaryOperator<R> filled) {
+    if (present(path, section)) {
+      check(section.equals(filled.apply(section)), path, "is incomplete");
+      bounded(path, section);
     }
   }
 
@@ -57,20 +66,9 @@ record SnapshotConfigValidator(ValidationErrors violations) {
     if (present("params", config.params())) {
       params(config.params());
     }
-    var hnsw = config.hnsw();
-    if (present("hnsw_config", hnsw)) {
-      check(hnsw.equals(hnsw.over(HnswConfig.DEFAULTS)), "hnsw_config", "is incomplete");
-      hnsw("hnsw_config", hnsw);
-    }
-    if (present("optimizers_config", config.optimizers())) {
-      optimizers(config.optimizers());
-    }
-    var wal = config.wal();
-    if (present("wal_config", wal)) {
-      check(wal.equals(wal.over(WalConfig.DEFAULTS)), "wal_config", "is incomplete");
-      violations.atLeast("wal_config.wal_capacity_mb", wal.walCapacityMb(), 1);
-      violations.atLeast("wal_config.wal_retain_closed", wal.walRetainClosed(), 1);
-    }
+    complete("hnsw_config", config.hnsw(), hnsw -> hnsw.over(HnswConfig.DEFAULTS));
+    complete("optimizers_config", config.optimizers(), all -> all.over(OptimizersConfig.DEFAULTS));
+    complete("wal_config", config.wal(), wal -> wal.over(WalConfig.DEFAULTS));
     quantization("quantization_config", config.quantization());
     strictMode(Objects.requireNonNullElse(config.strictMode(), StrictModeConfig.UNSET));
     check(isJson(config.metadata(), 0), "metadata", "is nested too deeply or out of range");
@@ -102,7 +100,7 @@ record SnapshotConfigValidator(ValidationErrors violations) {
     if (present(path, vector)) {
       RequestValidationLimits.VECTOR_SIZE.check(violations, path + ".size", (long) vector.size());
       present(path + ".distance", vector.distance());
-      hnsw(
+      bounded(
           path + ".hnsw_config", Objects.requireNonNullElse(vector.hnswConfig(), HnswConfig.UNSET));
       quantization(path + ".quantization_config", vector.quantizationConfig());
       check(vector.memory() != Memory.PINNED, path + ".memory", "cannot be `pinned`");
@@ -122,46 +120,18 @@ record SnapshotConfigValidator(ValidationErrors violations) {
     }
   }
 
-  private void hnsw(String path, HnswConfig hnsw) {
-    check(path + ".ef_construct", hnsw.efConstruct(), RequestValidationLimits.EF_CONSTRUCT);
-    check(
-        path + ".full_scan_threshold",
-        hnsw.fullScanThreshold(),
-        RequestValidationLimits.FULL_SCAN_THRESHOLD_KB);
-  }
-
-  private void optimizers(OptimizersConfig config) {
-    var path = "optimizers_config";
-    check(config.equals(config.over(OptimizersConfig.DEFAULTS)), path, "is incomplete");
-    check(path + ".deleted_threshold", config.deletedThreshold(), RequestValidationLimits.FRACTION);
-    check(
-        path + ".vacuum_min_vector_number",
-        config.vacuumMinVectorNumber(),
-        RequestValidationLimits.VACUUM_MIN_VECTORS);
-    violations.atLeast(path + ".max_segment_size", config.maxSegmentSize(), 1);
-  }
-
   private void quantization(String path, @Nullable QuantizationConfig config) {
-    if (config instanceof QuantizationConfig.Scalar(var quantile, _, _) && quantile != null) {
-      check(path + ".quantile", quantile.doubleValue(), RequestValidationLimits.QUANTILE);
+    if (config instanceof QuantizationConfig.Scalar scalar) {
+      bounded(path, scalar);
     } else if (config instanceof QuantizationConfig.Product product) {
       present(path + ".compression", product.compression());
     }
   }
 
   private void strictMode(StrictModeConfig strict) {
-    var path = "strict_mode_config.";
-    violations.atLeast(path + "max_query_limit", strict.maxQueryLimit(), 1);
-    violations.atLeast(path + "max_timeout", strict.maxTimeout(), 1);
-    violations.atLeast(path + "max_points_count", strict.maxPointsCount(), 1);
-    violations.atLeast(path + "read_rate_limit", strict.readRateLimit(), 1);
-    violations.atLeast(path + "write_rate_limit", strict.writeRateLimit(), 1);
-    check(
-        path + "max_resident_memory_percent",
-        strict.maxResidentMemoryPercent(),
-        RequestValidationLimits.PERCENT);
-    limits(path + "multivector_config", strict.multivectorMaxVectors());
-    limits(path + "sparse_config", strict.sparseMaxLength());
+    bounded("strict_mode_config", strict);
+    limits("strict_mode_config.multivector_config", strict.multivectorMaxVectors());
+    limits("strict_mode_config.sparse_config", strict.sparseMaxLength());
   }
 
   private void limits(String path, @Nullable Map<String, Long> byVector) {
