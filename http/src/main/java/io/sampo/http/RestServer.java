@@ -6,7 +6,6 @@ import io.sampo.cluster.api.points.TenantPointsApi;
 import io.sampo.cluster.api.requests.ResponseMetricsRecorder;
 import io.sampo.cluster.api.settings.ServiceKeys;
 import io.sampo.cluster.socket.ConnectionAges;
-import io.sampo.http.routes.ArchiveRoutes;
 import io.sampo.http.routes.BackupRoutes;
 import io.sampo.http.routes.ChangeRoutes;
 import io.sampo.http.routes.ClusterRoutes;
@@ -19,11 +18,9 @@ import io.sampo.http.routes.InferenceRoutes;
 import io.sampo.http.routes.LocalShardRoutes;
 import io.sampo.http.routes.PointRoutes;
 import io.sampo.http.routes.QuotaAndIssueRoutes;
-import io.sampo.http.routes.ReplicaPromotionRoutes;
-import io.sampo.http.routes.RestoreRoutes;
+import io.sampo.http.routes.RepairRoutes;
 import io.sampo.http.routes.Route;
 import io.sampo.http.routes.Router;
-import io.sampo.http.routes.SalvageRoutes;
 import io.sampo.http.routes.ShardRoutes;
 import io.sampo.http.routes.SnapshotRoutes;
 import io.sampo.http.routes.StandbyRoutes;
@@ -77,27 +74,26 @@ public final class RestServer {
     var routes = new ArrayList<Route>();
     routes.addAll(
         HealthAndVersionRoutes.of(settings.identity(), settings.serving(), api.cluster()));
-    routes.addAll(CollectionRoutes.of(api.collections()));
-    routes.addAll(PointRoutes.of(new TenantPointsApi(api.points(), api.collections())));
+    routes.addAll(new CollectionRoutes(api.collections()).routes());
+    routes.addAll(new PointRoutes(new TenantPointsApi(api.points(), api.collections())).routes());
     routes.addAll(ChangeRoutes.of(api.changes()));
     routes.addAll(LocalShardRoutes.of(api.points()));
-    routes.addAll(InferenceRoutes.of(api.inference()));
-    routes.addAll(ClusterRoutes.of(api.cluster()));
-    routes.addAll(ShardRoutes.of(api.collections(), api.cluster()));
-    routes.addAll(ReplicaPromotionRoutes.of(api.promotions()));
-    routes.addAll(SalvageRoutes.of(api.salvages()));
-    routes.addAll(SnapshotRoutes.of(api.snapshots()));
-    routes.addAll(BackupRoutes.of(api.snapshots()));
-    routes.addAll(RestoreRoutes.of(api.snapshots()));
+    routes.addAll(new InferenceRoutes(api.inference()).routes());
+    routes.addAll(new ClusterRoutes(api.cluster()).routes());
+    routes.addAll(new ShardRoutes(api.collections(), api.cluster()).routes());
+    routes.addAll(new RepairRoutes(api.promotions(), api.salvages()).routes());
+    routes.addAll(new SnapshotRoutes(api.snapshots()).routes());
+    routes.addAll(new BackupRoutes(api.snapshots()).routes());
     routes.addAll(DeletionRoutes.of(api.deletions()));
-    routes.addAll(ArchiveRoutes.of(api.snapshots()));
     routes.addAll(QuotaAndIssueRoutes.of(api.upkeep()));
-    routes.addAll(StandbyRoutes.of(api.standby()));
-    routes.addAll(TelemetryRoutes.of(api.telemetry(), metricsPrefix(settings)));
+    routes.addAll(new StandbyRoutes(api.standby()).routes());
+    routes.addAll(new TelemetryRoutes(api.telemetry(), metricsPrefix(settings)).routes());
     routes.addAll(
-        DiagnosticRoutes.of(api.diagnostics(), api.telemetry().rest().profiler().slowRequests()));
+        new DiagnosticRoutes(api.diagnostics(), api.telemetry().rest().profiler().slowRequests())
+            .routes());
     routes.addAll(
-        DashboardApiRoutes.of(api.overview(), settings.clientSecurity().keys().areRequired()));
+        new DashboardApiRoutes(api.overview(), settings.clientSecurity().keys().areRequired())
+            .routes());
     return routes;
   }
 
@@ -105,7 +101,7 @@ public final class RestServer {
   public static CompletionStage<ServerBinding> startMetrics(
       ActorSystem<?> system, RestSettings settings, NodeApi api) {
     var routes = new ArrayList<>(HealthAndVersionRoutes.health(settings.serving(), api.cluster()));
-    routes.add(TelemetryRoutes.metricsOnly(api.telemetry(), metricsPrefix(settings)));
+    routes.add(new TelemetryRoutes(api.telemetry(), metricsPrefix(settings)).metricsOnly());
     return bind(
         system,
         settings,
@@ -127,7 +123,7 @@ public final class RestServer {
     return bind(
         system,
         settings,
-        PointRoutes.of(points),
+        new PointRoutes(points).routes(),
         Optional.empty(),
         responses,
         ConnectionAges.UNLIMITED);

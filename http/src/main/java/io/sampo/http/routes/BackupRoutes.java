@@ -1,95 +1,100 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
+import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RequestParamParser.timeout;
+import static io.sampo.http.routes.RestResponseFactory.awaited;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.result;
+import static io.sampo.http.routes.RestResponseFactory.withWarnings;
+
 import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.request.BackupRequestReader;
 import io.sampo.http.json.request.BackupRequestReader.RestoreRequest;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** The backup endpoints, which Qdrant does not have. */
-public final class BackupRoutes {
-  private static final String MANY = "/backups";
-  private static final String ONE = MANY + "/{backup_name}";
-  private static final String SCHEDULES = MANY + "/schedules";
-  private static final String SCHEDULE = SCHEDULES + "/{schedule_name}";
+/** The endpoints for backups, archives and running restores, which Qdrant does not have. */
+public record BackupRoutes(SnapshotsApi api) {
+  private static final String BACKUP = "/backups/{backup_name}";
+  private static final String SCHEDULE = "/backups/schedules/{schedule_name}";
+  private static final String RESTORE = "/collections/{collection_name}/restore";
 
-  private final SnapshotsApi snapshots;
-
-  private BackupRoutes(SnapshotsApi snapshots) {
-    this.snapshots = snapshots;
-  }
-
-  public static List<Route> of(SnapshotsApi snapshots) {
-    var routes = new BackupRoutes(snapshots);
+  public List<Route> routes() {
     return List.of(
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", MANY, _ -> routes.list()),
-        Route.withBody(RequiredAccess.MANAGE, "POST", MANY, routes::create),
-        Route.withBody(RequiredAccess.MANAGE, "POST", ONE + "/restore", routes::restore),
-        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete),
-        Route.withoutBody(RequiredAccess.MANAGE, "POST", ONE + "/verify", routes::verify),
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", SCHEDULES, _ -> routes.listSchedules()),
-        Route.withBody(RequiredAccess.MANAGE, "PUT", SCHEDULE, routes::putSchedule),
-        Route.withoutBody(RequiredAccess.MANAGE, "DELETE", SCHEDULE, routes::deleteSchedule));
+        Route.get(READ_ALL, "/backups", _ -> withWarnings(api.backups()::list)),
+        Route.withBody(MANAGE, "POST", "/backups", this::create),
+        Route.withBody(MANAGE, "POST", BACKUP + "/restore", this::restore),
+        Route.withoutBody(
+            MANAGE,
+            "DELETE",
+            BACKUP,
+            call -> awaited(call, () -> bool(api.backups().delete(backup(call))))),
+        Route.withoutBody(
+            MANAGE, "POST", BACKUP + "/verify", call -> later(api.backups().verify(backup(call)))),
+        Route.get(READ_ALL, "/backups/schedules", _ -> result(api.backups().schedules().list())),
+        Route.withBody(MANAGE, "PUT", SCHEDULE, this::putSchedule),
+        Route.withoutBody(
+            MANAGE,
+            "DELETE",
+            SCHEDULE,
+            call -> bool(api.backups().schedules().delete(call.variable("schedule_name")))),
+        Route.get(READ_ALL, "/restores", _ -> result(api.restores().list())),
+        Route.get(
+            INSPECT, RESTORE, call -> result(api.restores().get(collection(call), call.rights()))),
+        Route.withoutBody(
+            MANAGE,
+            "DELETE",
+            RESTORE,
+            call -> bool(api.restores().abort(collection(call), timeout(call)))),
+        Route.get(READ_ALL, "/archives", _ -> withWarnings(api.archives()::list)),
+        Route.get(READ_ALL, "/archives/status", _ -> later(api.archives().status())),
+        Route.withoutBody(
+            MANAGE,
+            "DELETE",
+            "/archives/{archive}",
+            call -> awaited(call, () -> bool(api.archives().delete(call.variable("archive"))))),
+        Route.withBody(MANAGE, "POST", "/restores", this::restoreMoment));
   }
 
-  private CompletionStage<RestResponse> list() {
-    return RestResponseFactory.withWarnings(warnings -> snapshots.backups().list(warnings));
-  }
-
+  /** An empty body means all collections. */
   private CompletionStage<RestResponse> create(RestCall call) {
-    var wanted = collections(call);
-    return SnapshotRoutes.awaited(
-        call, () -> RestResponseFactory.later(snapshots.backups().create(wanted), ApiJson::write));
+    var wanted =
+        call.body().length == 0 ? List.<String>of() : body(call, BackupRequestReader::collections);
+    return awaited(call, () -> later(api.backups().create(wanted)));
   }
 
   private CompletionStage<RestResponse> restore(RestCall call) {
     var wanted =
         call.body().length == 0
             ? new RestoreRequest(List.of(), null)
-            : RequestBodyParser.read(call, (json, _) -> BackupRequestReader.restore(json));
-    return SnapshotRoutes.awaited(
+            : body(call, BackupRequestReader::restore);
+    return awaited(
         call,
         () ->
-            RestResponseFactory.withWarnings(warnings ->
-                snapshots
-                    .backups()
-                    .restore(name(call), wanted.collections(), wanted.copy(), warnings)));
-  }
-
-  private CompletionStage<RestResponse> delete(RestCall call) {
-    return SnapshotRoutes.awaited(
-        call, () -> RestResponseFactory.bool(snapshots.backups().delete(name(call))));
-  }
-
-  private CompletionStage<RestResponse> verify(RestCall call) {
-    return RestResponseFactory.later(snapshots.backups().verify(name(call)), ApiJson::write);
-  }
-
-  private CompletionStage<RestResponse> listSchedules() {
-    return RestResponseFactory.of(snapshots.backups().schedules().list());
+            withWarnings(warn ->
+                api.backups().restore(backup(call), wanted.collections(), wanted.copy(), warn)));
   }
 
   private CompletionStage<RestResponse> putSchedule(RestCall call) {
-    var schedule = RequestBodyParser.read(call, (json, _) -> BackupRequestReader.schedule(json));
-    return RestResponseFactory.bool(
-        snapshots.backups().schedules().put(call.variable("schedule_name"), schedule));
+    var schedule = body(call, BackupRequestReader::schedule);
+    return bool(api.backups().schedules().put(call.variable("schedule_name"), schedule));
   }
 
-  private CompletionStage<RestResponse> deleteSchedule(RestCall call) {
-    return RestResponseFactory.bool(
-        snapshots.backups().schedules().delete(call.variable("schedule_name")));
+  private CompletionStage<RestResponse> restoreMoment(RestCall call) {
+    var wanted = body(call, BackupRequestReader::moment);
+    return awaited(
+        call,
+        () ->
+            withWarnings(warn ->
+                api.archives().restore(wanted.collection(), wanted.at(), wanted.name(), warn)));
   }
 
-  /** Reads the requested collections. An empty body means all collections. */
-  private static List<String> collections(RestCall call) {
-    return call.body().length == 0
-        ? List.of()
-        : RequestBodyParser.read(call, (json, _) -> BackupRequestReader.collections(json));
-  }
-
-  private static String name(RestCall call) {
+  private static String backup(RestCall call) {
     return call.variable("backup_name");
   }
 }

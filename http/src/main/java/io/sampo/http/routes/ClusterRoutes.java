@@ -1,11 +1,21 @@
 package io.sampo.http.routes;
 
-import static java.util.concurrent.CompletableFuture.completedFuture;
+import static io.sampo.cluster.api.access.RequiredAccess.ANY;
+import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RequestParamParser.timeout;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.notImplemented;
+import static io.sampo.http.routes.RestResponseFactory.now;
+import static io.sampo.http.routes.RestResponseFactory.result;
+import static io.sampo.http.routes.RestResponseFactory.text;
 
-import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.cluster.ShardDigests;
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.request.ClusterOperationReader;
@@ -15,66 +25,53 @@ import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** The endpoints for the cluster, its peers and its metadata. */
-public final class ClusterRoutes {
+public record ClusterRoutes(ClusterApi cluster) {
   private static final String KEY = "/cluster/metadata/keys/{key}";
   private static final String SHARED_INDEXING = "/cluster/settings/shared_indexing";
 
-  private final ClusterApi cluster;
-
-  private ClusterRoutes(ClusterApi cluster) {
-    this.cluster = cluster;
-  }
-
-  public static List<Route> of(ClusterApi cluster) {
-    var routes = new ClusterRoutes(cluster);
+  public List<Route> routes() {
+    var sharedIndexing = notImplemented("the shared indexing service");
     return List.of(
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/cluster", routes::status),
+        Route.get(READ_ALL, "/cluster", this::status),
+        Route.withoutBody(MANAGE, "POST", "/cluster/recover", _ -> bool(cluster.recover())),
+        Route.withoutBody(MANAGE, "DELETE", "/cluster/peer/{peer_id}", this::removePeer),
         Route.withoutBody(
-            RequiredAccess.MANAGE,
-            "POST",
-            "/cluster/recover",
-            _ -> RestResponseFactory.bool(cluster.recover())),
-        Route.withoutBody(
-            RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}", routes::removePeer),
-        Route.withoutBody(
-            RequiredAccess.MANAGE, "DELETE", "/cluster/peer/{peer_id}/drain", routes::cancelDrain),
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/cluster/plan", routes::plan),
-        Route.withBody(RequiredAccess.MANAGE, "PUT", "/cluster/plan", routes::balance),
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", SHARED_INDEXING, _ -> sharedIndexing()),
-        Route.withoutBody(RequiredAccess.MANAGE, "PUT", SHARED_INDEXING, _ -> sharedIndexing()),
-        Route.withoutBody(
-            RequiredAccess.READ_ALL, "GET", "/cluster/metadata/keys", routes::metadataKeys),
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", KEY, routes::metadata),
-        Route.withBody(RequiredAccess.MANAGE, "PUT", KEY, routes::putMetadata),
-        Route.withoutBody(
-            RequiredAccess.MANAGE, "DELETE", KEY, call -> routes.change(call, Optional.empty())),
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/cluster/telemetry", routes::telemetry),
-        Route.withoutBody(
-            RequiredAccess.INSPECT,
-            "GET",
+            MANAGE,
+            "DELETE",
+            "/cluster/peer/{peer_id}/drain",
+            call -> peer(call, cluster::cancelDrain)),
+        Route.get(READ_ALL, "/cluster/plan", _ -> later(cluster.plan())),
+        Route.withBody(MANAGE, "PUT", "/cluster/plan", this::balance),
+        Route.get(READ_ALL, SHARED_INDEXING, sharedIndexing),
+        Route.withoutBody(MANAGE, "PUT", SHARED_INDEXING, sharedIndexing),
+        Route.get(READ_ALL, "/cluster/metadata/keys", _ -> result(cluster.metadataKeys())),
+        Route.get(READ_ALL, KEY, this::metadata),
+        Route.withBody(MANAGE, "PUT", KEY, this::putMetadata),
+        Route.withoutBody(MANAGE, "DELETE", KEY, call -> change(call, Optional.empty())),
+        Route.get(ANY, "/cluster/telemetry", this::telemetry),
+        Route.get(
+            INSPECT,
             "/collections/{collection_name}/cluster",
-            routes::collection),
-        Route.withoutBody(
-            RequiredAccess.INSPECT,
-            "GET",
+            call -> later(cluster.collection(collection(call)), ClusterStatusWriter::collection)),
+        Route.get(
+            INSPECT,
             "/collections/{collection_name}/digest",
-            routes::digests));
+            call -> later(cluster.digests(collection(call)).thenApply(ShardDigests::of))));
   }
 
   private CompletionStage<RestResponse> status(RestCall call) {
     var status = cluster.status();
-    return RestResponseFactory.now(out -> ClusterStatusWriter.status(status, out));
+    return now(out -> ClusterStatusWriter.status(status, out));
   }
 
   private CompletionStage<RestResponse> removePeer(RestCall call) {
     boolean force = RequestParamParser.bool(call, "force");
     boolean drain = RequestParamParser.bool(call, "drain");
-    var timeout = RequestParamParser.timeout(call);
+    var timeout = timeout(call);
     if (force && drain) {
       throw new RejectedException(
           new Rejection.BadRequest(
@@ -87,53 +84,37 @@ public final class ClusterRoutes {
             drain ? cluster.drainPeer(peer, timeout) : cluster.removePeer(peer, force, timeout));
   }
 
-  private CompletionStage<RestResponse> cancelDrain(RestCall call) {
-    return peer(call, cluster::cancelDrain);
-  }
-
   private static CompletionStage<RestResponse> peer(
       RestCall call, Function<PeerId, CompletionStage<Boolean>> change) {
     var peer = RequestParamParser.peer(call);
     return peer.isEmpty()
-        ? completedFuture(
-            new RestResponse.Text(
-                404, "can not parse " + quoted(call.variable("peer_id")) + " to a u64"))
-        : RestResponseFactory.bool(change.apply(peer.get()));
-  }
-
-  private CompletionStage<RestResponse> plan(RestCall call) {
-    return RestResponseFactory.later(cluster.plan(), ApiJson::write);
+        ? text(404, "can not parse " + quoted(call.variable("peer_id")) + " to a u64")
+        : bool(change.apply(peer.get()));
   }
 
   private CompletionStage<RestResponse> balance(RestCall call) {
-    return RestResponseFactory.bool(
-        cluster.balance(
-            RequestBodyParser.read(call, ClusterOperationReader::balanceMode).orElse(null)));
+    return bool(cluster.balance(body(call, ClusterOperationReader::balanceMode).orElse(null)));
   }
 
   private static String quoted(String text) {
     return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
   }
 
-  private CompletionStage<RestResponse> metadataKeys(RestCall call) {
-    return RestResponseFactory.of(cluster.metadataKeys());
-  }
-
   private CompletionStage<RestResponse> metadata(RestCall call) {
     var value = cluster.metadata(call.variable("key"));
-    return RestResponseFactory.now(out -> out.writeRawValue(value.orElse("null")));
+    return now(out -> out.writeRawValue(value.orElse("null")));
   }
 
   /** Sets a metadata key. Unlike other endpoints, it reports a bad body in plain text. */
   private CompletionStage<RestResponse> putMetadata(RestCall call) {
     if (!isJson(call.contentType())) {
-      return completedFuture(new RestResponse.Text(400, "Content type error"));
+      return text(400, "Content type error");
     }
     Json value;
     try {
       value = Json.parse(call.reader());
     } catch (JsonFormatException e) {
-      return completedFuture(new RestResponse.Text(400, "Json deserialize error: " + e.text()));
+      return text(400, "Json deserialize error: " + e.text());
     }
     return change(call, value.isNull() ? Optional.empty() : Optional.of(value.text()));
   }
@@ -144,32 +125,13 @@ public final class ClusterRoutes {
 
   private CompletionStage<RestResponse> change(RestCall call, Optional<String> json) {
     boolean await = RequestParamParser.bool(call, "wait");
-    return RestResponseFactory.bool(
-        cluster.putMetadata(
-            call.variable("key"), json.orElse(null), await, RequestParamParser.timeout(call)));
+    return bool(cluster.putMetadata(call.variable("key"), json.orElse(null), await, timeout(call)));
   }
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
     int level = RequestParamParser.detailsLevel(call);
-    return RestResponseFactory.later(
-        cluster.telemetry(level, RequestParamParser.timeout(call)),
+    return later(
+        cluster.telemetry(level, timeout(call)),
         (response, out) -> ClusterStatusWriter.telemetry(response, level, call.rights(), out));
-  }
-
-  /** Returns the content digests of this peer's replicas. Qdrant does not have this endpoint. */
-  private CompletionStage<RestResponse> digests(RestCall call) {
-    return RestResponseFactory.later(
-        cluster.digests(RequestParamParser.collection(call)).thenApply(ShardDigests::of),
-        ApiJson::write);
-  }
-
-  private CompletionStage<RestResponse> collection(RestCall call) {
-    return RestResponseFactory.later(
-        cluster.collection(RequestParamParser.collection(call)), ClusterStatusWriter::collection);
-  }
-
-  private static CompletionStage<RestResponse> sharedIndexing() {
-    return CompletableFuture.failedStage(
-        new RejectedException(new Rejection.NotImplemented("the shared indexing service")));
   }
 }

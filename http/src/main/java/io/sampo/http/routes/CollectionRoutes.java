@@ -1,6 +1,18 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
+import static io.sampo.cluster.api.access.RequiredAccess.ANY;
+import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RequestParamParser.timeout;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.result;
+
+import io.sampo.cluster.api.collections.Alias;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.http.json.request.CollectionRequestReader;
 import io.sampo.http.json.request.FieldSchemaReader;
@@ -14,156 +26,126 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The endpoints for collections, aliases, payload indexes and vector names. */
-public final class CollectionRoutes {
+public record CollectionRoutes(CollectionsApi collections) {
   private static final String ONE = "/collections/{collection_name}";
 
   /** Default number of completed optimizations to list. */
   private static final int COMPLETED = 16;
 
-  private final CollectionsApi collections;
-
-  private CollectionRoutes(CollectionsApi collections) {
-    this.collections = collections;
-  }
-
-  public static List<Route> of(CollectionsApi collections) {
-    var routes = new CollectionRoutes(collections);
+  public List<Route> routes() {
     return List.of(
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/collections", routes::list),
-        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE, routes::info),
-        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE + "/exists", routes::exists),
+        Route.get(ANY, "/collections", this::list),
+        Route.get(READ_SCOPED, ONE, this::info),
+        Route.get(
+            READ_SCOPED,
+            ONE + "/exists",
+            call -> result(Map.of("exists", collections.exists(collection(call))))),
+        Route.get(READ, ONE + "/optimizations", this::optimizations),
+        Route.withBody(MANAGE, "PUT", ONE, this::create),
+        Route.withBody(MANAGE, "PATCH", ONE, this::update),
+        Route.withBody(MANAGE, "DELETE", ONE, this::delete),
+        Route.withBody(MANAGE, "POST", "/collections/aliases", this::changeAliases),
+        Route.get(ANY, "/aliases", call -> visible(call, collections.aliases())),
+        Route.get(
+            READ_SCOPED,
+            ONE + "/aliases",
+            call -> visible(call, collections.aliases(collection(call)))),
+        Route.withBody(CHANGE_COLLECTION, "PUT", ONE + "/index", this::createIndex),
         Route.withoutBody(
-            RequiredAccess.READ, "GET", ONE + "/optimizations", routes::optimizations),
-        Route.withBody(RequiredAccess.MANAGE, "PUT", ONE, routes::create),
-        Route.withBody(RequiredAccess.MANAGE, "PATCH", ONE, routes::update),
-        Route.withBody(RequiredAccess.MANAGE, "DELETE", ONE, routes::delete),
+            CHANGE_COLLECTION, "DELETE", ONE + "/index/{field_name}", this::deleteIndex),
         Route.withBody(
-            RequiredAccess.MANAGE, "POST", "/collections/aliases", routes::changeAliases),
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/aliases", routes::aliases),
-        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE + "/aliases", routes::aliasesOf),
-        Route.withBody(
-            RequiredAccess.CHANGE_COLLECTION, "PUT", ONE + "/index", routes::createIndex),
+            CHANGE_COLLECTION, "PUT", ONE + "/vectors/{vector_name}", this::createVector),
         Route.withoutBody(
-            RequiredAccess.CHANGE_COLLECTION,
-            "DELETE",
-            ONE + "/index/{field_name}",
-            routes::deleteIndex),
-        Route.withBody(
-            RequiredAccess.CHANGE_COLLECTION,
-            "PUT",
-            ONE + "/vectors/{vector_name}",
-            routes::createVector),
-        Route.withoutBody(
-            RequiredAccess.CHANGE_COLLECTION,
-            "DELETE",
-            ONE + "/vectors/{vector_name}",
-            routes::deleteVector));
+            CHANGE_COLLECTION, "DELETE", ONE + "/vectors/{vector_name}", this::deleteVector));
   }
 
   private CompletionStage<RestResponse> list(RestCall call) {
     var names = collections.list().stream().filter(call.rights()::lists);
-    return RestResponseFactory.of(
-        Map.of("collections", names.map(name -> Map.of("name", name)).toList()));
+    return result(Map.of("collections", names.map(name -> Map.of("name", name)).toList()));
   }
 
   private CompletionStage<RestResponse> info(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     var keys = call.rights().shardKeys(name);
-    return RestResponseFactory.later(
+    return later(
         keys.isPresent() ? collections.info(name, keys.get()) : collections.info(name),
         CollectionInfoWriter::info);
   }
 
-  private CompletionStage<RestResponse> exists(RestCall call) {
-    boolean exists = collections.exists(RequestParamParser.collection(call));
-    return RestResponseFactory.of(Map.of("exists", exists));
-  }
-
   private CompletionStage<RestResponse> optimizations(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     var most = RequestParamParser.number(call, "completed_limit", COMPLETED);
     var parts = OptimizerStatusJsonWriter.Part.parse(call.query().get("with"));
-    return RestResponseFactory.later(
+    return later(
         collections.optimizations(name),
         (all, out) -> new OptimizerStatusJsonWriter(all, parts, most).write(out));
   }
 
   private CompletionStage<RestResponse> create(RestCall call) {
     var name = RequestParamParser.newCollection(call);
-    var timeout = RequestParamParser.timeout(call);
-    var settings = RequestBodyParser.read(call, CollectionRequestReader::create);
-    return RestResponseFactory.bool(collections.create(name, settings, timeout));
+    var timeout = timeout(call);
+    var settings = body(call, CollectionRequestReader::create);
+    return bool(collections.create(name, settings, timeout));
   }
 
   private CompletionStage<RestResponse> update(RestCall call) {
-    var name = RequestParamParser.collection(call);
-    var timeout = RequestParamParser.timeout(call);
-    var diff = RequestBodyParser.read(call, CollectionRequestReader::diff);
-    return RestResponseFactory.bool(collections.update(name, diff, timeout));
+    var name = collection(call);
+    var timeout = timeout(call);
+    var diff = body(call, CollectionRequestReader::diff);
+    return bool(collections.update(name, diff, timeout));
   }
 
   private CompletionStage<RestResponse> delete(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     RequestBodyParser.none(call);
-    return RestResponseFactory.bool(collections.delete(name, RequestParamParser.timeout(call)));
+    return bool(collections.delete(name, timeout(call)));
   }
 
   private CompletionStage<RestResponse> changeAliases(RestCall call) {
-    var timeout = RequestParamParser.timeout(call);
-    var actions = RequestBodyParser.read(call, CollectionRequestReader::aliasActions);
-    return RestResponseFactory.bool(collections.changeAliases(actions, timeout));
+    var timeout = timeout(call);
+    var actions = body(call, CollectionRequestReader::aliasActions);
+    return bool(collections.changeAliases(actions, timeout));
   }
 
-  private CompletionStage<RestResponse> aliases(RestCall call) {
-    var aliases = collections.aliases().stream().filter(call.rights()::lists).toList();
-    return RestResponseFactory.of(Map.of("aliases", aliases));
-  }
-
-  private CompletionStage<RestResponse> aliasesOf(RestCall call) {
-    var aliases =
-        collections.aliases(RequestParamParser.collection(call)).stream()
-            .filter(call.rights()::lists)
-            .toList();
-    return RestResponseFactory.of(Map.of("aliases", aliases));
+  private static CompletionStage<RestResponse> visible(RestCall call, List<Alias> aliases) {
+    return result(Map.of("aliases", aliases.stream().filter(call.rights()::lists).toList()));
   }
 
   private CompletionStage<RestResponse> createIndex(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     var options = RequestParamParser.writeOptions(call);
-    var index = RequestBodyParser.read(call, FieldSchemaReader::read);
+    var index = body(call, FieldSchemaReader::read);
     var schema = index.schema();
     if (schema == null) {
       throw new RejectedException(
           new Rejection.BadRequest(
               "Can't auto-detect field type, please specify `field_schema` in the request"));
     }
-    return RestResponseFactory.later(
+    return later(
         collections.createFieldIndex(name, index.field(), schema, options),
         PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> deleteIndex(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     var field = RequestParamParser.field(call);
     var options = RequestParamParser.writeOptions(call);
-    return RestResponseFactory.later(
-        collections.deleteFieldIndex(name, field, options), PointJsonWriter::result);
+    return later(collections.deleteFieldIndex(name, field, options), PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> createVector(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     var vector = RequestParamParser.vectorName(call);
     var options = RequestParamParser.writeOptions(call);
-    var settings = RequestBodyParser.read(call, CollectionRequestReader::newVector);
-    return RestResponseFactory.later(
+    var settings = body(call, CollectionRequestReader::newVector);
+    return later(
         collections.createVectorName(name, vector, settings, options), PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> deleteVector(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     var vector = RequestParamParser.vectorName(call);
     var options = RequestParamParser.writeOptions(call);
-    return RestResponseFactory.later(
-        collections.deleteVectorName(name, vector, options), PointJsonWriter::result);
+    return later(collections.deleteVectorName(name, vector, options), PointJsonWriter::result);
   }
 }

@@ -1,7 +1,11 @@
 package io.sampo.http.routes;
 
+import static io.sampo.cluster.api.access.RequiredAccess.ANY;
+import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RestResponseFactory.result;
+
 import io.sampo.cluster.api.access.Permissions;
-import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.monitoring.ClusterOverviewApi;
 import io.sampo.http.json.JsonFragmentWriter;
@@ -11,28 +15,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The endpoints that a dashboard polls. Qdrant has none of them. */
-public final class DashboardApiRoutes {
+public record DashboardApiRoutes(ClusterOverviewApi api, boolean authRequired) {
   private static final int DEFAULT_EVENTS = 100;
 
-  private final ClusterOverviewApi api;
-  private final boolean authRequired;
-
-  private DashboardApiRoutes(ClusterOverviewApi api, boolean authRequired) {
-    this.api = api;
-    this.authRequired = authRequired;
-  }
-
-  public static List<Route> of(ClusterOverviewApi api, boolean authRequired) {
-    var routes = new DashboardApiRoutes(api, authRequired);
+  public List<Route> routes() {
     return List.of(
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/access", routes::access),
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/cluster/overview", routes::overview),
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/cluster/events", routes::events),
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", "/telemetry/history", routes::history));
+        Route.get(ANY, "/access", this::access),
+        Route.get(ANY, "/cluster/overview", this::overview),
+        Route.get(ANY, "/cluster/events", this::events),
+        Route.get(READ_ALL, "/telemetry/history", this::history));
   }
 
   private CompletionStage<RestResponse> access(RestCall call) {
-    return RestResponseFactory.of(Permissions.of(call.rights(), authRequired));
+    return result(Permissions.of(call.rights(), authRequired));
   }
 
   private CompletionStage<RestResponse> overview(RestCall call) {
@@ -43,10 +38,8 @@ public final class DashboardApiRoutes {
     long limit = RequestParamParser.number(call, "limit", DEFAULT_EVENTS);
     var events =
         api.events().stream()
-            .filter(event ->
-                call.rights()
-                    .rejection(RequiredAccess.INSPECT, event.change().collection())
-                    .isEmpty())
+            .filter(
+                event -> call.rights().rejection(INSPECT, event.change().collection()).isEmpty())
             .limit(limit)
             .toList();
     return CompletableFuture.completedStage(budgeted(call, Map.of("events", events)));

@@ -1,6 +1,11 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RequestParamParser.timeout;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.result;
+
 import io.sampo.cluster.api.collections.DeletionsApi;
 import io.sampo.cluster.api.validation.ValidationErrors;
 import io.sampo.http.error.RequestError.Part;
@@ -13,25 +18,15 @@ public final class DeletionRoutes {
 
   public static List<Route> of(DeletionsApi deletions) {
     return List.of(
+        Route.get(READ_ALL, "/deleted", _ -> result(deletions.list())),
         Route.withoutBody(
-            RequiredAccess.READ_ALL,
-            "GET",
-            "/deleted",
-            _ -> RestResponseFactory.of(deletions.list())),
+            MANAGE, "POST", "/deleted/{deletion_id}/restore", call -> restore(deletions, call)),
         Route.withoutBody(
-            RequiredAccess.MANAGE,
-            "POST",
-            "/deleted/{deletion_id}/restore",
-            call -> restore(deletions, call)),
-        Route.withoutBody(
-            RequiredAccess.MANAGE,
+            MANAGE,
             "DELETE",
             "/deleted/{deletion_id}",
             call ->
-                RestResponseFactory.bool(
-                    deletions.purge(
-                        List.of(RequestParamParser.deletion(call)),
-                        RequestParamParser.timeout(call)))));
+                bool(deletions.purge(List.of(RequestParamParser.deletion(call)), timeout(call)))));
   }
 
   private static CompletionStage<RestResponse> restore(DeletionsApi deletions, RestCall call) {
@@ -41,8 +36,6 @@ public final class DeletionRoutes {
       violations.newCollectionName("as", copy);
       RequestParamParser.reject(Part.QUERY, violations);
     }
-    return RestResponseFactory.bool(
-        deletions.restore(
-            RequestParamParser.deletion(call), copy, RequestParamParser.timeout(call)));
+    return bool(deletions.restore(RequestParamParser.deletion(call), copy, timeout(call)));
   }
 }

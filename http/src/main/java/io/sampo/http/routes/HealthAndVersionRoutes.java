@@ -1,8 +1,10 @@
 package io.sampo.http.routes;
 
+import static io.sampo.cluster.api.access.RequiredAccess.ANY;
+import static io.sampo.cluster.api.access.RequiredAccess.OPEN;
+import static io.sampo.http.routes.RestResponseFactory.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.cluster.ClusterApi;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,10 +32,8 @@ public final class HealthAndVersionRoutes {
    */
   public static List<Route> of(Identity identity, BooleanSupplier serving, ClusterApi cluster) {
     var routes = new ArrayList<>(health(serving, cluster));
-    routes.add(Route.withoutBody(RequiredAccess.OPEN, "GET", "/", _ -> identity(identity)));
-    routes.add(
-        Route.withoutBody(
-            RequiredAccess.ANY, "GET", "/openapi.json", _ -> description(identity.version())));
+    routes.add(Route.get(OPEN, "/", _ -> identity(identity)));
+    routes.add(Route.get(ANY, "/openapi.json", _ -> description(identity.version())));
     return routes;
   }
 
@@ -41,9 +41,9 @@ public final class HealthAndVersionRoutes {
   public static List<Route> health(BooleanSupplier serving, ClusterApi cluster) {
     Endpoint alive = _ -> text(200, "healthz check passed");
     return List.of(
-        Route.withoutBody(RequiredAccess.OPEN, "GET", "/healthz", alive),
-        Route.withoutBody(RequiredAccess.OPEN, "GET", "/livez", alive),
-        Route.withoutBody(RequiredAccess.OPEN, "GET", "/readyz", _ -> readiness(serving, cluster)));
+        Route.get(OPEN, "/healthz", alive),
+        Route.get(OPEN, "/livez", alive),
+        Route.get(OPEN, "/readyz", _ -> readiness(serving, cluster)));
   }
 
   private static CompletionStage<RestResponse> description(String version) {
@@ -72,9 +72,5 @@ public final class HealthAndVersionRoutes {
           out.writeStringField("commit", identity.commit());
           out.writeEndObject();
         }));
-  }
-
-  private static CompletionStage<RestResponse> text(int status, String text) {
-    return completedFuture(new RestResponse.Text(status, text));
   }
 }

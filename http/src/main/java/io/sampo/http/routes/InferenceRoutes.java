@@ -1,7 +1,10 @@
 package io.sampo.http.routes;
 
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.result;
+
 import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.http.json.Json;
@@ -13,30 +16,18 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** The endpoints that describe the configured models. Qdrant has none of them. */
-public final class InferenceRoutes {
+public record InferenceRoutes(InferenceApi api) {
   private static final String PROBE_TEXT = "probe";
 
-  private final InferenceApi api;
-
-  private InferenceRoutes(InferenceApi api) {
-    this.api = api;
-  }
-
-  public static List<Route> of(InferenceApi api) {
-    var routes = new InferenceRoutes(api);
+  public List<Route> routes() {
     return List.of(
-        Route.withoutBody(
-            RequiredAccess.ANY,
-            "GET",
-            "/inference/models",
-            _ -> RestResponseFactory.of(api.models())),
-        Route.withBody(RequiredAccess.MANAGE, "POST", "/inference/describe", routes::describe));
+        Route.get(RequiredAccess.ANY, "/inference/models", _ -> result(api.models())),
+        Route.withBody(RequiredAccess.MANAGE, "POST", "/inference/describe", this::describe));
   }
 
   private CompletionStage<RestResponse> describe(RestCall call) {
-    var probe = RequestBodyParser.read(call, (json, _) -> readProbe(json));
-    return RestResponseFactory.later(
-        api.embed(probe, call.context().inference()).thenApply(ModelShape::of), ApiJson::write);
+    var probe = body(call, (json, _) -> readProbe(json));
+    return later(api.embed(probe, call.context().inference()).thenApply(ModelShape::of));
   }
 
   private static InferenceInput readProbe(Json json) {

@@ -1,11 +1,16 @@
 package io.sampo.http.routes;
 
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RequestParamParser.shard;
+
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.http.json.JsonValueConverters.Validating;
 import io.sampo.http.json.request.PointReadRequestReader;
 import io.sampo.http.json.response.PagedResultWriter;
 import io.sampo.storage.model.ShardId;
@@ -31,18 +36,18 @@ public final class LocalShardRoutes {
   private static <R> Route read(
       PointsApi points,
       String path,
-      RequestBodyParser.Parser<PointRead<R>> parser,
+      Validating<PointRead<R>> parser,
       Function<ResultPage<R>, JsonFragmentWriter> writer) {
     return Route.withBody(
         RequiredAccess.READ,
         "POST",
         POINTS + path,
         call -> {
-          var collection = RequestParamParser.collection(call);
-          var shard = new ShardId(RequestParamParser.shard(call));
+          var collection = collection(call);
+          var shard = shard(call);
           var options = RequestParamParser.readOptions(call);
           var body =
-              RequestBodyParser.read(
+              body(
                   call,
                   (json, at) ->
                       new Body<>(

@@ -1,6 +1,11 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
+import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_POINTS;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RestResponseFactory.later;
+
 import io.sampo.cluster.api.points.LegacyQueryValidator;
 import io.sampo.cluster.api.points.PointRead;
 import io.sampo.cluster.api.points.PointsApi;
@@ -9,6 +14,7 @@ import io.sampo.cluster.api.points.QueryRequest;
 import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ResultPage;
 import io.sampo.http.json.JsonFragmentWriter;
+import io.sampo.http.json.JsonValueConverters.Validating;
 import io.sampo.http.json.request.AggregationRequestReader;
 import io.sampo.http.json.request.LegacySearchReader;
 import io.sampo.http.json.request.PointReadRequestReader;
@@ -29,117 +35,101 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The endpoints that update, read and search points. */
-public final class PointRoutes {
+public record PointRoutes(PointsApi points) {
   private static final String ONE = "/collections/{collection_name}";
   private static final String POINTS = ONE + "/points";
 
-  private final PointsApi points;
-
-  private PointRoutes(PointsApi points) {
-    this.points = points;
-  }
-
   /** Returns the routes. They admit tenant tokens, which {@code points} must restrict. */
-  public static List<Route> of(PointsApi points) {
-    var routes = new PointRoutes(points);
+  public List<Route> routes() {
     return List.of(
-        routes.update("PUT", "", PointUpdateRequestReader::upsert),
-        routes.update("POST", "/delete", PointUpdateRequestReader::delete),
-        routes.update("PUT", "/vectors", PointUpdateRequestReader::updateVectors),
-        routes.update("POST", "/vectors/delete", PointUpdateRequestReader::deleteVectors),
-        routes.update("POST", "/payload", PointUpdateRequestReader::setPayload),
-        routes.update("PUT", "/payload", PointUpdateRequestReader::overwritePayload),
-        routes.update("POST", "/payload/delete", PointUpdateRequestReader::deletePayload),
-        routes.update("POST", "/payload/clear", PointUpdateRequestReader::clearPayload),
-        Route.withBody(
-            RequiredAccess.CHANGE_POINTS, "POST", POINTS + "/batch", routes::updateBatch),
-        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", POINTS + "/{id}", routes::get),
-        Route.withBody(RequiredAccess.READ_SCOPED, "POST", POINTS, routes::retrieve),
-        routes.read(POINTS + "/scroll", PointReadRequestReader::scroll, PagedResultWriter::scroll),
-        routes.read(POINTS + "/count", PointReadRequestReader::count, PointRoutes::count),
-        routes.read(POINTS + "/query", QueryReader::query, PagedResultWriter::query),
-        routes.read(POINTS + "/query/batch", QueryReader::batch, PagedResultWriter::queries),
-        routes.read(
+        update("PUT", "", PointUpdateRequestReader::upsert),
+        update("POST", "/delete", PointUpdateRequestReader::delete),
+        update("PUT", "/vectors", PointUpdateRequestReader::updateVectors),
+        update("POST", "/vectors/delete", PointUpdateRequestReader::deleteVectors),
+        update("POST", "/payload", PointUpdateRequestReader::setPayload),
+        update("PUT", "/payload", PointUpdateRequestReader::overwritePayload),
+        update("POST", "/payload/delete", PointUpdateRequestReader::deletePayload),
+        update("POST", "/payload/clear", PointUpdateRequestReader::clearPayload),
+        Route.withBody(CHANGE_POINTS, "POST", POINTS + "/batch", this::updateBatch),
+        Route.get(READ_SCOPED, POINTS + "/{id}", this::get),
+        Route.withBody(READ_SCOPED, "POST", POINTS, this::retrieve),
+        read(POINTS + "/scroll", PointReadRequestReader::scroll, PagedResultWriter::scroll),
+        read(POINTS + "/count", PointReadRequestReader::count, PointRoutes::count),
+        read(POINTS + "/query", QueryReader::query, PagedResultWriter::query),
+        read(POINTS + "/query/batch", QueryReader::batch, PagedResultWriter::queries),
+        read(
             POINTS + "/query/groups",
             AggregationRequestReader::queryGroups,
             PagedResultWriter::groups),
-        routes.legacy(
-            "/search/groups", AggregationRequestReader::searchGroups, PagedResultWriter::groups),
-        routes.legacy(
+        legacy("/search/groups", AggregationRequestReader::searchGroups, PagedResultWriter::groups),
+        legacy(
             "/recommend/groups",
             AggregationRequestReader::recommendGroups,
             PagedResultWriter::groups),
-        routes.read(
+        read(
             POINTS + "/search/matrix/pairs",
             AggregationRequestReader::matrix,
             PagedResultWriter::pairs),
-        routes.read(
+        read(
             POINTS + "/search/matrix/offsets",
             AggregationRequestReader::matrix,
             PagedResultWriter::offsets),
-        routes.read(
+        read(
             ONE + "/facet",
             AggregationRequestReader::facet,
             page -> PagedResultWriter.facet(page.content())),
-        routes.legacy("/search", LegacySearchReader::search, PagedResultWriter::hits),
-        routes.legacyBatch("/search/batch", LegacySearchReader::searchBatch),
-        routes.legacy("/recommend", LegacySearchReader::recommend, PagedResultWriter::hits),
-        routes.legacyBatch("/recommend/batch", LegacySearchReader::recommendBatch),
-        routes.legacy("/discover", LegacySearchReader::discover, PagedResultWriter::hits),
-        routes.legacyBatch("/discover/batch", LegacySearchReader::discoverBatch));
+        legacy("/search", LegacySearchReader::search, PagedResultWriter::hits),
+        legacyBatch("/search/batch", LegacySearchReader::searchBatch),
+        legacy("/recommend", LegacySearchReader::recommend, PagedResultWriter::hits),
+        legacyBatch("/recommend/batch", LegacySearchReader::recommendBatch),
+        legacy("/discover", LegacySearchReader::discover, PagedResultWriter::hits),
+        legacyBatch("/discover/batch", LegacySearchReader::discoverBatch));
   }
 
   private Route update(String method, String path, PointUpdateRequestReader.Parser form) {
     return Route.withBody(
-        RequiredAccess.CHANGE_POINTS,
+        CHANGE_POINTS,
         method,
         POINTS + path,
         call -> {
-          var collection = RequestParamParser.collection(call);
+          var collection = collection(call);
           var options = RequestParamParser.updateOptions(call);
           var request = RequestBodyParser.stream(call, form::read);
           call.audit().add(request);
-          return RestResponseFactory.later(
-              points.update(collection, request, options), PointJsonWriter::result);
+          return later(points.update(collection, request, options), PointJsonWriter::result);
         });
   }
 
   private CompletionStage<RestResponse> updateBatch(RestCall call) {
-    var collection = RequestParamParser.collection(call);
+    var collection = collection(call);
     var options = RequestParamParser.updateOptions(call);
     var requests = RequestBodyParser.stream(call, PointUpdateRequestReader::batch);
     requests.forEach(call.audit()::add);
-    return RestResponseFactory.later(
-        points.updateBatch(collection, requests, options), PointJsonWriter::results);
+    return later(points.updateBatch(collection, requests, options), PointJsonWriter::results);
   }
 
   private <R> Route read(
       String path,
-      RequestBodyParser.Parser<PointRead<R>> form,
+      Validating<PointRead<R>> form,
       Function<ResultPage<R>, JsonFragmentWriter> writer) {
     return Route.withBody(
-        RequiredAccess.READ_SCOPED,
-        "POST",
-        path,
-        call -> respond(call, () -> RequestBodyParser.read(call, form), writer));
+        READ_SCOPED, "POST", path, call -> respond(call, () -> body(call, form), writer));
   }
 
   private <R> Route legacy(
       String path,
-      RequestBodyParser.Parser<PointRead.Search<R>> form,
+      Validating<PointRead.Search<R>> form,
       Function<ResultPage<R>, JsonFragmentWriter> writer) {
     return Route.withBody(
-        RequiredAccess.READ_SCOPED,
+        READ_SCOPED,
         "POST",
         POINTS + path,
         call ->
             respond(
-                call,
-                () -> LegacyQueryValidator.check(RequestBodyParser.read(call, form), call.rights()),
-                writer));
+                call, () -> LegacyQueryValidator.check(body(call, form), call.rights()), writer));
   }
 
-  private Route legacyBatch(String path, RequestBodyParser.Parser<List<QueryRequest>> form) {
+  private Route legacyBatch(String path, Validating<List<QueryRequest>> form) {
     return legacy(
         path,
         (json, at) -> new QueryBatchRequest(form.read(json, at)),
@@ -149,7 +139,7 @@ public final class PointRoutes {
   private CompletionStage<RestResponse> retrieve(RestCall call) {
     return respond(
         call,
-        () -> RequestBodyParser.read(call, PointReadRequestReader::retrieve),
+        () -> body(call, PointReadRequestReader::retrieve),
         RequestParamParser.bool(call, "hash_vectors")
             ? PagedResultWriter::hashedRecords
             : PagedResultWriter::records);
@@ -160,7 +150,7 @@ public final class PointRoutes {
       RestCall call,
       Supplier<PointRead<R>> body,
       Function<ResultPage<R>, JsonFragmentWriter> writer) {
-    var collection = RequestParamParser.collection(call);
+    var collection = collection(call);
     var options =
         RequestParamParser.readOptions(call).partial(RequestParamParser.missingShards(call));
     return pages(points.readPages(collection, body.get(), options).thenApply(writer), options);
@@ -177,7 +167,7 @@ public final class PointRoutes {
   }
 
   private CompletionStage<RestResponse> get(RestCall call) {
-    var collection = RequestParamParser.collection(call);
+    var collection = collection(call);
     var options = RequestParamParser.readOptions(call);
     var id = id(call.variable("id"));
     var request =

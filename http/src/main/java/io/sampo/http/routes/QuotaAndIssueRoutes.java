@@ -1,6 +1,13 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
+import static io.sampo.cluster.api.access.RequiredAccess.ANY;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.now;
+
 import io.sampo.cluster.api.access.Rights;
 import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.api.upkeep.UpkeepApi;
@@ -14,33 +21,27 @@ public final class QuotaAndIssueRoutes {
 
   public static List<Route> of(UpkeepApi upkeep) {
     return List.of(
-        Route.withoutBody(
-            RequiredAccess.ANY,
-            "GET",
+        Route.get(
+            ANY,
             "/issues",
             call -> {
               var issues =
                   upkeep.listIssues().stream()
                       .filter(issue -> isVisible(issue, call.rights()))
                       .toList();
-              return RestResponseFactory.now(out -> QuotaAndIssueJsonCodec.issues(issues, out));
+              return now(out -> QuotaAndIssueJsonCodec.issues(issues, out));
             }),
-        Route.withoutBody(
-            RequiredAccess.MANAGE,
-            "DELETE",
-            "/issues",
-            _ -> RestResponseFactory.bool(upkeep.clearIssues())),
-        Route.withoutBody(
-            RequiredAccess.READ_ALL,
-            "GET",
+        Route.withoutBody(MANAGE, "DELETE", "/issues", _ -> bool(upkeep.clearIssues())),
+        Route.get(
+            READ_ALL,
             "/quotas",
             _ -> {
               var status = upkeep.quotaStatus();
-              return RestResponseFactory.later(
+              return later(
                   upkeep.peerUsage(),
                   (peers, out) -> QuotaAndIssueJsonCodec.quotas(status, peers, out));
             }),
-        Route.withBody(RequiredAccess.MANAGE, "PUT", "/quotas", call -> change(upkeep, call)));
+        Route.withBody(MANAGE, "PUT", "/quotas", call -> change(upkeep, call)));
   }
 
   private static boolean isVisible(Issue issue, Rights rights) {
@@ -51,7 +52,7 @@ public final class QuotaAndIssueRoutes {
   /** Updates the quotas and waits until this peer applies them, regardless of {@code wait}. */
   private static CompletionStage<RestResponse> change(UpkeepApi upkeep, RestCall call) {
     RequestParamParser.bool(call, "wait");
-    var config = RequestBodyParser.read(call, QuotaAndIssueJsonCodec::quotas);
-    return RestResponseFactory.bool(upkeep.setQuotas(config));
+    var config = body(call, QuotaAndIssueJsonCodec::quotas);
+    return bool(upkeep.setQuotas(config));
   }
 }

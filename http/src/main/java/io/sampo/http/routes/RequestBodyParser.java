@@ -8,6 +8,8 @@ import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
 import io.sampo.http.json.JsonReader;
 import io.sampo.http.json.JsonValueConverters;
+import io.sampo.http.json.JsonValueConverters.Converter;
+import io.sampo.http.json.JsonValueConverters.Validating;
 import io.sampo.http.json.UnreadMembers;
 import io.sampo.storage.model.RejectedException;
 import java.util.List;
@@ -20,19 +22,18 @@ import java.util.Map;
 final class RequestBodyParser {
   private RequestBodyParser() {}
 
-  /** Converts a body that was parsed into a JSON tree. */
-  @FunctionalInterface
-  interface Parser<T> {
-    T read(Json json, FieldValidationContext at);
-  }
-
   /** Converts a body directly from the parser, without a tree. */
   @FunctionalInterface
   interface StreamParser<T> {
     T read(JsonReader in, FieldValidationContext at);
   }
 
-  static <T> T read(RestCall call, Parser<T> form) {
+  /** Parses the body into a tree, and converts that. */
+  static <T> T body(RestCall call, Converter<T> form) {
+    return body(call, (json, _) -> form.read(json));
+  }
+
+  static <T> T body(RestCall call, Validating<T> form) {
     return stream(
         call,
         (in, at) -> {

@@ -6,6 +6,7 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.ReadOptions.Consistency;
 import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.api.validation.ValidationErrors;
+import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.error.RequestError;
 import io.sampo.http.error.RequestError.Part;
 import io.sampo.http.error.RequestErrorException;
@@ -17,6 +18,7 @@ import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
+import io.sampo.storage.model.ShardId;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -37,35 +39,30 @@ final class RequestParamParser {
   /** Returns the validated collection name from the path, and rejects restrictions in the query. */
   static String collection(RestCall call) {
     rejectRestrictions(call, UnreadMembers.IN_REQUEST);
-    var name = call.variable("collection_name");
-    var violations = new ValidationErrors();
-    violations.collectionName("collection_name", name);
-    reject(Part.PATH, violations);
-    return name;
+    return name(call, "collection_name", ValidationErrors::collectionName);
   }
 
   /** Returns the collection name from the path, validated by the rules for new collections. */
   static String newCollection(RestCall call) {
-    var name = call.variable("collection_name");
-    var violations = new ValidationErrors();
-    violations.newCollectionName("collection_name", name);
-    reject(Part.PATH, violations);
-    return name;
+    return name(call, "collection_name", ValidationErrors::newCollectionName);
   }
 
   /** Returns the validated vector name from the path. */
   static String vectorName(RestCall call) {
-    var name = call.variable("vector_name");
-    var violations = new ValidationErrors();
-    violations.vectorName("vector_name", name);
-    reject(Part.PATH, violations);
-    return name;
+    return name(call, "vector_name", ValidationErrors::vectorName);
   }
 
-  static int shard(RestCall call) {
+  private static String name(RestCall call, String variable, ValidationRule<String> rule) {
+    var violations = new ValidationErrors();
+    rule.check(violations, variable, call.variable(variable));
+    reject(Part.PATH, violations);
+    return call.variable(variable);
+  }
+
+  static ShardId shard(RestCall call) {
     var text = call.variable("shard_id");
     try {
-      return Integer.parseUnsignedInt(text);
+      return new ShardId(Integer.parseUnsignedInt(text));
     } catch (NumberFormatException _) {
       throw malformed(Part.PATH, "can not parse \"" + text + "\" to a u32");
     }

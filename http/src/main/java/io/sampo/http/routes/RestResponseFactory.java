@@ -2,7 +2,10 @@ package io.sampo.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.sampo.cluster.api.json.ApiJson;
+import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.JsonValueWriter;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,8 +13,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 final class RestResponseFactory {
+  private static final Logger LOG = LoggerFactory.getLogger(RestResponseFactory.class);
+
   private RestResponseFactory() {}
 
   static CompletionStage<RestResponse> now(JsonValueWriter result) {
@@ -19,12 +27,32 @@ final class RestResponseFactory {
   }
 
   /** Responds with a record of the API, or a list or map of them. */
-  static CompletionStage<RestResponse> of(Object result) {
+  static CompletionStage<RestResponse> result(Object result) {
     return now(out -> ApiJson.write(result, out));
   }
 
-  static CompletionStage<RestResponse> accepted() {
+  /** Runs the work. With {@code wait=false}, returns "accepted" at once and only logs failures. */
+  static CompletionStage<RestResponse> awaited(
+      RestCall call, Supplier<CompletionStage<RestResponse>> work) {
+    if (RequestParamParser.bool(call, "wait", true)) {
+      return work.get();
+    }
+    work.get()
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            LOG.warn(
+                "A background snapshot operation failed: {}", ErrorResponse.of(failure).text());
+          }
+        });
     return CompletableFuture.completedFuture(new RestResponse.Accepted());
+  }
+
+  static CompletionStage<RestResponse> text(int status, String text) {
+    return CompletableFuture.completedFuture(new RestResponse.Text(status, text));
+  }
+
+  static Endpoint notImplemented(String feature) {
+    return _ -> RejectedException.failed(new Rejection.NotImplemented(feature));
   }
 
   static CompletionStage<RestResponse> bool(CompletionStage<Boolean> stage) {
@@ -35,6 +63,11 @@ final class RestResponseFactory {
   @FunctionalInterface
   interface Writer<T> {
     void write(T value, JsonGenerator out) throws IOException;
+  }
+
+  /** Like {@link #result}, for a result that is still to come. */
+  static CompletionStage<RestResponse> later(CompletionStage<?> stage) {
+    return later(stage, ApiJson::write);
   }
 
   static <T> CompletionStage<RestResponse> later(CompletionStage<T> stage, Writer<T> writer) {

@@ -34,6 +34,10 @@ public record Route(
     STREAMED
   }
 
+  static Route get(RequiredAccess access, String template, Endpoint endpoint) {
+    return withoutBody(access, "GET", template, endpoint);
+  }
+
   /** Creates a route that ignores the body. */
   static Route withoutBody(
       RequiredAccess access, String method, String template, Endpoint endpoint) {

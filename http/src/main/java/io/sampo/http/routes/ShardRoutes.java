@@ -1,6 +1,15 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RequestParamParser.shard;
+import static io.sampo.http.routes.RequestParamParser.timeout;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.now;
+
 import io.sampo.cluster.api.cluster.ClusterApi;
 import io.sampo.cluster.api.collections.CollectionsApi;
 import io.sampo.http.json.request.ClusterOperationReader;
@@ -9,94 +18,79 @@ import io.sampo.http.json.response.CollectionInfoWriter;
 import io.sampo.http.json.response.PointJsonWriter;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
-import io.sampo.storage.model.ShardId;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 
 /**
  * The endpoints for shard keys and cluster operations on shards. A standalone server rejects all
  * changes without reading their body.
  */
-public final class ShardRoutes {
+public record ShardRoutes(CollectionsApi collections, ClusterApi cluster) {
   private static final String ONE = "/collections/{collection_name}";
 
-  private final CollectionsApi collections;
-  private final ClusterApi cluster;
-
-  private ShardRoutes(CollectionsApi collections, ClusterApi cluster) {
-    this.collections = collections;
-    this.cluster = cluster;
-  }
-
-  public static List<Route> of(CollectionsApi collections, ClusterApi cluster) {
-    var routes = new ShardRoutes(collections, cluster);
+  public List<Route> routes() {
     return List.of(
-        Route.withoutBody(RequiredAccess.READ_SCOPED, "GET", ONE + "/shards", routes::keys),
-        routes.change("PUT", "/shards", routes::createKey),
-        routes.change("POST", "/shards/delete", routes::dropKey),
-        routes.change("POST", "/cluster", routes::operation),
-        Route.withoutBody(
-            RequiredAccess.MANAGE, "POST", ONE + "/shards/{shard_id}/cleanup", routes::clean));
+        Route.get(READ_SCOPED, ONE + "/shards", this::keys),
+        change("PUT", "/shards", this::createKey),
+        change("POST", "/shards/delete", this::dropKey),
+        change("POST", "/cluster", this::operation),
+        Route.withoutBody(MANAGE, "POST", ONE + "/shards/{shard_id}/cleanup", this::clean));
   }
 
-  private Route change(
-      String method, String path, Function<RestCall, CompletionStage<RestResponse>> inCluster) {
+  private Route change(String method, String path, Endpoint inCluster) {
     return Route.withBody(
-        RequiredAccess.MANAGE,
+        MANAGE,
         method,
         ONE + path,
         call -> {
           if (cluster.status().isEmpty()) {
             throw new RejectedException(new Rejection.Standalone());
           }
-          return inCluster.apply(call);
+          return inCluster.handle(call);
         });
   }
 
   private CompletionStage<RestResponse> keys(RestCall call) {
-    var name = RequestParamParser.collection(call);
+    var name = collection(call);
     var keys = collections.shardKeys(name).map(all -> call.rights().visibleKeys(name, all));
-    return RestResponseFactory.now(
+    return now(
         out -> CollectionInfoWriter.shardKeys(keys, key -> collections.placement(name, key), out));
   }
 
   private CompletionStage<RestResponse> createKey(RestCall call) {
-    var collection = RequestParamParser.collection(call);
-    var timeout = RequestParamParser.timeout(call);
-    var key = RequestBodyParser.read(call, ClusterOperationReader::newKey);
-    return RestResponseFactory.bool(collections.createShardKey(collection, key, timeout));
+    var collection = collection(call);
+    var timeout = timeout(call);
+    var key = body(call, ClusterOperationReader::newKey);
+    return bool(collections.createShardKey(collection, key, timeout));
   }
 
   private CompletionStage<RestResponse> dropKey(RestCall call) {
-    var collection = RequestParamParser.collection(call);
-    var timeout = RequestParamParser.timeout(call);
-    var key = RequestBodyParser.read(call, ClusterOperationReader::dropped);
-    return RestResponseFactory.bool(collections.deleteShardKey(collection, key, timeout));
+    var collection = collection(call);
+    var timeout = timeout(call);
+    var key = body(call, ClusterOperationReader::dropped);
+    return bool(collections.deleteShardKey(collection, key, timeout));
   }
 
   private CompletionStage<RestResponse> clean(RestCall call) {
-    return RestResponseFactory.later(
+    return later(
         collections.cleanShard(
-            RequestParamParser.collection(call),
-            new ShardId(RequestParamParser.shard(call)),
-            RequestParamParser.bool(call, "wait"),
-            RequestParamParser.timeout(call)),
+            collection(call), shard(call), RequestParamParser.bool(call, "wait"), timeout(call)),
         PointJsonWriter::result);
   }
 
   private CompletionStage<RestResponse> operation(RestCall call) {
-    var collection = RequestParamParser.collection(call);
-    var timeout = RequestParamParser.timeout(call);
-    return switch (RequestBodyParser.read(call, ClusterOperationReader::operation)) {
-      case ClusterOperationRequest.CreateKey(var key) ->
-          RestResponseFactory.bool(collections.createShardKey(collection, key, timeout));
-      case ClusterOperationRequest.DropKey(var key) ->
-          RestResponseFactory.bool(collections.deleteShardKey(collection, key, timeout));
-      case ClusterOperationRequest.Change(var change) ->
-          RestResponseFactory.bool(collections.changeShards(collection, change, timeout));
-      case ClusterOperationRequest.Reshard(var change) ->
-          RestResponseFactory.bool(collections.reshard(collection, change, timeout));
-    };
+    var collection = collection(call);
+    var timeout = timeout(call);
+    return bool(
+        switch (body(call, ClusterOperationReader::operation)) {
+          case ClusterOperationRequest.CreateKey(var key) ->
+              collections.createShardKey(collection, key, timeout);
+          case ClusterOperationRequest.DropKey(var key) ->
+              collections.deleteShardKey(collection, key, timeout);
+          case ClusterOperationRequest.Change(var change) ->
+              collections.changeShards(collection, change, timeout);
+          case ClusterOperationRequest.Reshard(var change) ->
+              collections.reshard(collection, change, timeout);
+        });
   }
 }

@@ -1,65 +1,60 @@
 package io.sampo.http.routes;
 
+import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
+import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RequestParamParser.shard;
+import static io.sampo.http.routes.RestResponseFactory.awaited;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+import static io.sampo.http.routes.RestResponseFactory.text;
+import static io.sampo.http.routes.RestResponseFactory.withWarnings;
+
 import io.sampo.cluster.api.access.RequiredAccess;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
 import io.sampo.cluster.api.backup.SnapshotsApi;
-import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.http.error.ErrorResponse;
 import io.sampo.http.json.request.PartialSnapshotRequestReader;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
-import io.sampo.storage.model.ShardId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The snapshot endpoints for collections, shards and the whole node. */
-public final class SnapshotRoutes {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotRoutes.class);
+public record SnapshotRoutes(SnapshotsApi snapshots) {
+
   private static final String COLLECTION = "/collections/{collection_name}";
   private static final String SHARD = COLLECTION + "/shards/{shard_id}";
 
-  private final SnapshotsApi snapshots;
-
-  private SnapshotRoutes(SnapshotsApi snapshots) {
-    this.snapshots = snapshots;
-  }
-
-  public static List<Route> of(SnapshotsApi snapshots) {
-    var routes = new SnapshotRoutes(snapshots);
+  public List<Route> routes() {
     var all = new ArrayList<Route>();
-    all.addAll(
-        routes.below(
-            "", _ -> new SnapshotScope.OfNode(), RequiredAccess.READ_ALL, RequiredAccess.MANAGE));
-    all.addAll(routes.below(COLLECTION, SnapshotRoutes::collection));
-    all.addAll(routes.recoveries(COLLECTION, SnapshotRoutes::collection));
-    all.addAll(routes.below(SHARD, SnapshotRoutes::shard));
-    all.addAll(routes.recoveries(SHARD, SnapshotRoutes::shard));
-    all.add(
-        Route.withoutBody(
-            RequiredAccess.CHANGE_COLLECTION, "GET", SHARD + "/snapshot", routes::pass));
-    all.addAll(routes.partial(SHARD + "/snapshot/partial"));
+    all.addAll(below("", _ -> new SnapshotScope.OfNode(), READ_ALL, MANAGE));
+    all.addAll(below(COLLECTION, SnapshotRoutes::ofCollection));
+    all.addAll(recoveries(COLLECTION, SnapshotRoutes::ofCollection));
+    all.addAll(below(SHARD, SnapshotRoutes::ofShard));
+    all.addAll(recoveries(SHARD, SnapshotRoutes::ofShard));
+    all.add(Route.get(CHANGE_COLLECTION, SHARD + "/snapshot", this::pass));
+    all.addAll(partial(SHARD + "/snapshot/partial"));
     return all;
   }
 
   private List<Route> partial(String path) {
     return List.of(
-        Route.withoutBody(RequiredAccess.READ_ALL, "GET", path + "/manifest", this::manifest),
-        Route.withBody(RequiredAccess.CHANGE_COLLECTION, "POST", path + "/create", this::passOthers)
+        Route.get(READ_ALL, path + "/manifest", call -> later(snapshots.manifest(ofShard(call)))),
+        Route.withBody(CHANGE_COLLECTION, "POST", path + "/create", this::passOthers)
             .returningData(),
-        Route.withForm(
-            RequiredAccess.MANAGE, "POST", path + "/recover", call -> upload(shard(call), call)),
-        Route.withBody(RequiredAccess.MANAGE, "POST", path + "/recover_from", this::follow));
+        Route.withForm(MANAGE, "POST", path + "/recover", call -> upload(ofShard(call), call)),
+        Route.withBody(MANAGE, "POST", path + "/recover_from", this::follow));
   }
 
   private List<Route> below(String path, Function<RestCall, SnapshotScope> scope) {
-    return below(path, scope, RequiredAccess.INSPECT, RequiredAccess.CHANGE_COLLECTION);
+    return below(path, scope, INSPECT, CHANGE_COLLECTION);
   }
 
   private List<Route> below(
@@ -70,48 +65,37 @@ public final class SnapshotRoutes {
     var many = path + "/snapshots";
     var one = many + "/{snapshot_name}";
     return List.of(
-        Route.withoutBody(read, "GET", many, call -> list(scope.apply(call))),
+        Route.get(read, many, call -> later(snapshots.list(scope.apply(call)))),
         Route.withBody(change, "POST", many, call -> create(scope.apply(call), call)),
-        Route.withoutBody(read, "GET", one, call -> file(scope.apply(call), call)),
+        Route.get(read, one, call -> file(scope.apply(call), call)),
         Route.withoutBody(change, "DELETE", one, call -> delete(scope.apply(call), call)));
   }
 
   private List<Route> recoveries(String path, Function<RestCall, SnapshotScope> scope) {
     return List.of(
         Route.withBody(
-            RequiredAccess.MANAGE,
-            "PUT",
-            path + "/snapshots/recover",
-            call -> recover(scope.apply(call), call)),
+            MANAGE, "PUT", path + "/snapshots/recover", call -> recover(scope.apply(call), call)),
         Route.withForm(
-            RequiredAccess.MANAGE,
-            "POST",
-            path + "/snapshots/upload",
-            call -> upload(scope.apply(call), call)));
+            MANAGE, "POST", path + "/snapshots/upload", call -> upload(scope.apply(call), call)));
   }
 
-  private static SnapshotScope collection(RestCall call) {
-    return new SnapshotScope.OfCollection(RequestParamParser.collection(call));
+  private static SnapshotScope ofCollection(RestCall call) {
+    return new SnapshotScope.OfCollection(collection(call));
   }
 
-  private static SnapshotScope.OfShard shard(RestCall call) {
-    return new SnapshotScope.OfShard(
-        RequestParamParser.collection(call), new ShardId(RequestParamParser.shard(call)));
-  }
-
-  private CompletionStage<RestResponse> list(SnapshotScope scope) {
-    return RestResponseFactory.later(snapshots.list(scope), ApiJson::write);
+  private static SnapshotScope.OfShard ofShard(RestCall call) {
+    return new SnapshotScope.OfShard(collection(call), shard(call));
   }
 
   private CompletionStage<RestResponse> create(SnapshotScope scope, RestCall call) {
     RequestBodyParser.none(call);
-    return awaited(call, () -> RestResponseFactory.later(snapshots.create(scope), ApiJson::write));
+    return awaited(call, () -> later(snapshots.create(scope)));
   }
 
   private CompletionStage<RestResponse> recover(SnapshotScope scope, RestCall call) {
     RequestParamParser.bool(call, "wait", true);
     var request =
-        RequestBodyParser.read(
+        body(
             call,
             (json, at) ->
                 scope instanceof SnapshotScope.OfShard
@@ -126,7 +110,7 @@ public final class SnapshotRoutes {
     return awaited(
         call,
         () ->
-            RestResponseFactory.withWarnings(
+            withWarnings(
                 warnings ->
                     snapshots.recover(
                         scope, source, options.reportingTo(warnings, missing::addAll)),
@@ -136,8 +120,7 @@ public final class SnapshotRoutes {
   /** Recovers from an uploaded snapshot. Reads the whole form even with {@code wait=false}. */
   private CompletionStage<RestResponse> upload(SnapshotScope scope, RestCall call) {
     if (!call.contentType().startsWith("multipart/")) {
-      return CompletableFuture.completedFuture(
-          new RestResponse.Text(400, "Could not find Content-Type header of a form"));
+      return text(400, "Could not find Content-Type header of a form");
     }
     var recovery = RequestParamParser.recovery(call);
     var source = new SnapshotSource.Upload(file -> call.upload().save("snapshot", file));
@@ -145,7 +128,7 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> delete(SnapshotScope scope, RestCall call) {
-    return awaited(call, () -> RestResponseFactory.bool(snapshots.delete(scope, name(call))));
+    return awaited(call, () -> bool(snapshots.delete(scope, name(call))));
   }
 
   /** Downloads a snapshot. Errors are returned as plain text. */
@@ -160,49 +143,25 @@ public final class SnapshotRoutes {
   }
 
   private CompletionStage<RestResponse> pass(RestCall call) {
-    return snapshots.createTemporary(shard(call)).thenApply(RestResponse.File::new);
-  }
-
-  private CompletionStage<RestResponse> manifest(RestCall call) {
-    return RestResponseFactory.later(snapshots.manifest(shard(call)), ApiJson::write);
+    return snapshots.createTemporary(ofShard(call)).thenApply(RestResponse.File::new);
   }
 
   private CompletionStage<RestResponse> passOthers(RestCall call) {
     return snapshots
-        .createTemporary(
-            shard(call),
-            RequestBodyParser.read(call, (json, _) -> PartialSnapshotRequestReader.manifest(json)))
+        .createTemporary(ofShard(call), body(call, PartialSnapshotRequestReader::manifest))
         .thenApply(made ->
             made.<RestResponse>map(RestResponse.File::new).orElseGet(RestResponse.Unchanged::new));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
-    var source =
-        RequestBodyParser.read(call, (json, _) -> PartialSnapshotRequestReader.source(json));
+    var source = body(call, PartialSnapshotRequestReader::source);
     return awaited(
         call,
         () ->
-            RestResponseFactory.bool(
-                snapshots.follow(shard(call), source.server(), source.apiKey(), call.client())));
+            bool(snapshots.follow(ofShard(call), source.server(), source.apiKey(), call.client())));
   }
 
   private static String name(RestCall call) {
     return call.variable("snapshot_name");
-  }
-
-  /** Runs the work. With {@code wait=false}, returns "accepted" at once and only logs failures. */
-  static CompletionStage<RestResponse> awaited(
-      RestCall call, Supplier<CompletionStage<RestResponse>> work) {
-    if (RequestParamParser.bool(call, "wait", true)) {
-      return work.get();
-    }
-    work.get()
-        .whenComplete((_, failure) -> {
-          if (failure != null) {
-            LOG.warn(
-                "A background snapshot operation failed: {}", ErrorResponse.of(failure).text());
-          }
-        });
-    return RestResponseFactory.accepted();
   }
 }

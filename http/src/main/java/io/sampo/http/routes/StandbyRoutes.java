@@ -1,8 +1,14 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
-import io.sampo.cluster.api.json.ApiJson;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+
 import io.sampo.cluster.api.standby.StandbyApi;
+import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonObjectAccessor;
 import io.sampo.http.json.JsonValueConverters;
 import java.nio.charset.StandardCharsets;
@@ -10,78 +16,43 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The endpoints of standby clusters and their sources, which Qdrant does not have. */
-public final class StandbyRoutes {
+public record StandbyRoutes(StandbyApi standby) {
   private static final String ONE = "/collections/{collection_name}/standby";
 
-  private final StandbyApi standby;
+  private record Link(List<String> collections, String remote) {}
 
-  private record Link(String remote, List<String> collections) {}
-
-  private StandbyRoutes(StandbyApi standby) {
-    this.standby = standby;
-  }
-
-  public static List<Route> of(StandbyApi standby) {
-    var routes = new StandbyRoutes(standby);
+  public List<Route> routes() {
     return List.of(
-        Route.withoutBody(
-            RequiredAccess.READ_ALL,
-            "GET",
-            "/standby",
-            _ -> RestResponseFactory.later(standby.status(), ApiJson::write)),
-        Route.withBody(RequiredAccess.MANAGE, "PUT", "/standby", routes::follow),
-        Route.withoutBody(
-            RequiredAccess.MANAGE,
-            "POST",
-            "/standby/switchover",
-            _ -> RestResponseFactory.bool(standby.switchOver())),
-        Route.withoutBody(
-            RequiredAccess.MANAGE,
-            "POST",
-            "/standby/promote",
-            _ -> RestResponseFactory.bool(standby.promote())),
-        Route.withBody(
-            RequiredAccess.READ_ALL, "POST", "/standby/feed", call -> routes.serve(call, false)),
-        Route.withBody(
-                RequiredAccess.MANAGE, "POST", "/standby/control", call -> routes.serve(call, true))
+        Route.get(READ_ALL, "/standby", _ -> later(standby.status())),
+        Route.withBody(MANAGE, "PUT", "/standby", this::follow),
+        Route.withoutBody(MANAGE, "POST", "/standby/switchover", _ -> bool(standby.switchOver())),
+        Route.withoutBody(MANAGE, "POST", "/standby/promote", _ -> bool(standby.promote())),
+        Route.withBody(READ_ALL, "POST", "/standby/feed", call -> serve(call, false)),
+        Route.withBody(MANAGE, "POST", "/standby/control", call -> serve(call, true))
             .returningData(),
         Route.withoutBody(
-            RequiredAccess.MANAGE,
-            "POST",
-            ONE + "/overwrite",
-            call ->
-                RestResponseFactory.bool(standby.overwrite(RequestParamParser.collection(call)))),
-        Route.withoutBody(
-            RequiredAccess.READ_ALL,
-            "GET",
-            ONE + "/digests",
-            call ->
-                RestResponseFactory.later(
-                    standby.compare(RequestParamParser.collection(call)), ApiJson::write)));
+            MANAGE, "POST", ONE + "/overwrite", call -> bool(standby.overwrite(collection(call)))),
+        Route.get(READ_ALL, ONE + "/digests", call -> later(standby.compare(collection(call)))));
   }
 
   private CompletionStage<RestResponse> follow(RestCall call) {
-    var link =
-        RequestBodyParser.read(
-            call,
-            (json, _) -> {
-              var fields = JsonObjectAccessor.of(json, "Follow").only("remote", "collections");
-              List<String> names =
-                  fields.optional(
-                      "collections",
-                      list ->
-                          JsonValueConverters.array(list).stream()
-                              .map(JsonValueConverters::text)
-                              .toList());
-              return new Link(
-                  fields.required("remote", JsonValueConverters::text),
-                  names == null ? List.of() : names);
-            });
-    return RestResponseFactory.bool(standby.follow(link.remote(), link.collections()));
+    var link = body(call, StandbyRoutes::readLink);
+    return bool(standby.follow(link.remote(), link.collections()));
+  }
+
+  private static Link readLink(Json json) {
+    var fields = JsonObjectAccessor.of(json, "Follow").only("remote", "collections");
+    var names =
+        fields.optional(
+            "collections",
+            list ->
+                JsonValueConverters.array(list).stream().map(JsonValueConverters::text).toList());
+    return new Link(
+        names == null ? List.of() : names, fields.required("remote", JsonValueConverters::text));
   }
 
   private CompletionStage<RestResponse> serve(RestCall call, boolean mayChange) {
-    return RestResponseFactory.later(
+    return later(
         standby.serve(call.body(), mayChange, call.memory()),
         (json, out) -> out.writeRawValue(new String(json, StandardCharsets.UTF_8)));
   }

@@ -1,6 +1,10 @@
 package io.sampo.http.routes;
 
-import io.sampo.cluster.api.access.RequiredAccess;
+import static io.sampo.cluster.api.access.RequiredAccess.ANY;
+import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
+import static io.sampo.http.routes.RequestParamParser.timeout;
+import static io.sampo.http.routes.RestResponseFactory.later;
+
 import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.monitoring.TelemetryApi;
 import io.sampo.http.json.response.TelemetryWriter;
@@ -9,30 +13,16 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The {@code /telemetry} and {@code /metrics} endpoints. */
-public final class TelemetryRoutes {
-  private final TelemetryApi telemetry;
-  private final String prefix;
-
-  private TelemetryRoutes(TelemetryApi telemetry, String prefix) {
-    this.telemetry = telemetry;
-    this.prefix = prefix;
-  }
+public record TelemetryRoutes(TelemetryApi telemetry, String prefix) {
 
   /** Returns the telemetry and metrics routes. All metric names start with {@code prefix}. */
-  public static List<Route> of(TelemetryApi telemetry, String prefix) {
-    var routes = new TelemetryRoutes(telemetry, prefix);
-    return List.of(
-        Route.withoutBody(RequiredAccess.ANY, "GET", "/telemetry", routes::telemetry),
-        metricsOnly(telemetry, prefix));
+  public List<Route> routes() {
+    return List.of(Route.get(ANY, "/telemetry", this::telemetry), metricsOnly());
   }
 
   /** Returns only the metrics route, for the dedicated metrics port. */
-  public static Route metricsOnly(TelemetryApi telemetry, String prefix) {
-    return Route.withoutBody(
-        RequiredAccess.READ_ALL,
-        "GET",
-        "/metrics",
-        new TelemetryRoutes(telemetry, prefix)::metrics);
+  public Route metricsOnly() {
+    return Route.get(READ_ALL, "/metrics", this::metrics);
   }
 
   private CompletionStage<RestResponse> telemetry(RestCall call) {
@@ -40,15 +30,14 @@ public final class TelemetryRoutes {
     var anonymity = TelemetryAnonymizationMode.of(RequestParamParser.bool(call, "anonymize"));
     boolean perCollection = RequestParamParser.bool(call, "per_collection");
     if (!call.rights().isGlobal()) {
-      return RestResponseFactory.later(
-          telemetry.view(true, RequestParamParser.timeout(call)),
+      return later(
+          telemetry.view(true, timeout(call)),
           (view, out) ->
               TelemetryWriter.writeCollections(
                   view.restrictedTo(call.rights()::sees), level, anonymity, out));
     }
-    return RestResponseFactory.later(
-        telemetry.view(
-            level >= TelemetryWriter.COLLECTIONS_LEVEL, RequestParamParser.timeout(call)),
+    return later(
+        telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, timeout(call)),
         (view, out) -> TelemetryWriter.write(view, level, anonymity, perCollection, out));
   }
 
@@ -56,7 +45,7 @@ public final class TelemetryRoutes {
     var anonymity = TelemetryAnonymizationMode.of(RequestParamParser.bool(call, "anonymize"));
     boolean perCollection = RequestParamParser.bool(call, "per_collection");
     return telemetry
-        .view(true, RequestParamParser.timeout(call))
+        .view(true, timeout(call))
         .thenCompose(view ->
             telemetry
                 .own(view, anonymity)

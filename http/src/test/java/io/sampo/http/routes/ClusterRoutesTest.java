@@ -38,7 +38,7 @@ class ClusterRoutesTest {
   private static final PeerId TWO = new PeerId(4659554574945231L);
 
   private final FakeCluster cluster = new FakeCluster();
-  private final Router router = new Router(ClusterRoutes.of(cluster));
+  private final Router router = new Router(new ClusterRoutes(cluster).routes());
   private Rights rights = Rights.ALL;
 
   @Test

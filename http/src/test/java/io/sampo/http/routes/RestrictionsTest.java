@@ -34,8 +34,8 @@ class RestrictionsTest {
   private final Router router =
       new Router(
           Stream.of(
-                  PointRoutes.of(recording(PointsApi.class)),
-                  CollectionRoutes.of(recording(CollectionsApi.class)))
+                  new PointRoutes(recording(PointsApi.class)).routes(),
+                  new CollectionRoutes(recording(CollectionsApi.class)).routes())
               .flatMap(List::stream)
               .toList());
 

@@ -52,7 +52,7 @@ class ShardRoutesTest {
   private final FakeCluster cluster = new FakeCluster();
   private final List<Object> asked = new ArrayList<>();
   private Optional<List<ShardKey>> keys = Optional.empty();
-  private final Router router = new Router(ShardRoutes.of(collections(), cluster));
+  private final Router router = new Router(new ShardRoutes(collections(), cluster).routes());
 
   private CollectionsApi collections() {
     return (CollectionsApi)

@@ -1,0 +1,45 @@
+package io.sampo.http.routes;
+
+import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
+import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
+import static io.sampo.http.routes.RequestBodyParser.body;
+import static io.sampo.http.routes.RequestParamParser.collection;
+import static io.sampo.http.routes.RequestParamParser.shard;
+import static io.sampo.http.routes.RequestParamParser.timeout;
+import static io.sampo.http.routes.RestResponseFactory.bool;
+import static io.sampo.http.routes.RestResponseFactory.later;
+
+import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
+import io.sampo.cluster.api.cluster.SalvageApi;
+import io.sampo.http.json.request.ClusterOperationReader;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** The endpoints that compare a shard's replicas, promote a stale one or rebuild a damaged one. */
+public record RepairRoutes(ReplicaPromotionApi promotions, SalvageApi salvages) {
+  private static final String SHARD = "/collections/{collection_name}/shards/{shard_id}";
+
+  public List<Route> routes() {
+    return List.of(
+        Route.get(
+            INSPECT,
+            SHARD + "/replicas",
+            call -> later(promotions.replicas(collection(call), shard(call)))),
+        Route.withBody(MANAGE, "POST", SHARD + "/replicas/promote", this::promote),
+        Route.withBody(MANAGE, "POST", SHARD + "/salvage", this::salvage));
+  }
+
+  private CompletionStage<RestResponse> promote(RestCall call) {
+    var name = collection(call);
+    var shard = shard(call);
+    var timeout = timeout(call);
+    return bool(
+        promotions.promote(name, shard, body(call, ClusterOperationReader::promoted), timeout));
+  }
+
+  private CompletionStage<RestResponse> salvage(RestCall call) {
+    return later(
+        salvages.salvage(
+            collection(call), shard(call), body(call, ClusterOperationReader::salvage)));
+  }
+}
