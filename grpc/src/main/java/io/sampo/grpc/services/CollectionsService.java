@@ -5,7 +5,7 @@ import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
 import static io.sampo.grpc.mapping.PointRequestValidator.collectionName;
-import static io.sampo.grpc.services.Responses.method;
+import static io.sampo.grpc.services.MethodResponses.method;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.Message;

@@ -3,7 +3,7 @@ package io.sampo.grpc.services;
 import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
 import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_POINTS;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
-import static io.sampo.grpc.services.Responses.method;
+import static io.sampo.grpc.services.MethodResponses.method;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -156,7 +156,7 @@ public record PointsService(CollectionsApi collections, PointsApi points) {
                 call,
                 records,
                 form ->
-                    Responses.of(
+                    MethodResponses.of(
                         PointsGrpc.getGetMethod(), call, ResultMapper.records(records, form))));
   }
 

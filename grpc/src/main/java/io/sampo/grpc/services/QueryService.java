@@ -1,7 +1,7 @@
 package io.sampo.grpc.services;
 
 import static io.sampo.cluster.api.access.RequiredAccess.READ_SCOPED;
-import static io.sampo.grpc.services.Responses.method;
+import static io.sampo.grpc.services.MethodResponses.method;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -80,7 +80,7 @@ public record QueryService(PointsApi points) {
         call ->
             read(points, call, mapper)
                 .thenApply(hits ->
-                    Responses.ofHits(
+                    MethodResponses.ofHits(
                         method, call, List.of(hits), form -> ResultMapper.hits(hits, form))));
   }
 
@@ -93,7 +93,7 @@ public record QueryService(PointsApi points) {
             read(points, call, mapper)
                 .thenApply(batch -> {
                   var hits = batch.items().stream().map(QueryResult::hits).toList();
-                  return Responses.ofHits(
+                  return MethodResponses.ofHits(
                       method, call, hits, form -> ResultMapper.batch(batch.items(), form));
                 }));
   }
@@ -108,7 +108,7 @@ public record QueryService(PointsApi points) {
                 .thenApply(page -> {
                   ResponseHeapEstimator.reserveGroups(call.memory(), page.items());
                   var hits = page.items().stream().map(PointGroup::hits).toList();
-                  return Responses.ofHits(
+                  return MethodResponses.ofHits(
                       method, call, hits, form -> AggregationMapper.groups(page.items(), form));
                 }));
   }

@@ -4,7 +4,7 @@ import static io.sampo.cluster.api.access.RequiredAccess.CHANGE_COLLECTION;
 import static io.sampo.cluster.api.access.RequiredAccess.INSPECT;
 import static io.sampo.cluster.api.access.RequiredAccess.MANAGE;
 import static io.sampo.cluster.api.access.RequiredAccess.READ_ALL;
-import static io.sampo.grpc.services.Responses.method;
+import static io.sampo.grpc.services.MethodResponses.method;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /** Builds the usual response of Qdrant's methods: a result in the first field, and the time. */
-final class Responses {
-  private Responses() {}
+final class MethodResponses {
+  private MethodResponses() {}
 
   /** Binds a handler that returns only the result of the response. */
   static <Q extends Message, A extends Message> GrpcMethod method(
