@@ -14,7 +14,7 @@ import org.apache.pekko.persistence.JournalProtocol;
  * reorders the commands behind them.
  */
 final class JournalFailureDeduplicator extends BehaviorInterceptor<Object, Object> {
-  private OptionalInt failedIncarnation = OptionalInt.empty();
+  private OptionalInt failedInstance = OptionalInt.empty();
 
   private JournalFailureDeduplicator() {
     super(Object.class);
@@ -41,10 +41,10 @@ final class JournalFailureDeduplicator extends BehaviorInterceptor<Object, Objec
           default -> OptionalInt.empty();
         };
     if (life.isPresent()) {
-      if (life.equals(failedIncarnation)) {
+      if (life.equals(failedInstance)) {
         return Behaviors.same();
       }
-      failedIncarnation = life;
+      failedInstance = life;
     }
     return target.apply(context, message);
   }

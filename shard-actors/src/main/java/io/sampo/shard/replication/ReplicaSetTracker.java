@@ -23,10 +23,37 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/**
- * The replica set of every shard as this peer sees it: the committed states, plus the replicas that
- * this peer has disabled after a failure. Thread-safe.
- */
+/// The replica set of every shard as this peer sees it: the committed states, plus the replicas
+/// that this peer has disabled after a failure. Thread-safe.
+///
+/// ## Terms
+///
+/// - A state is *committed* once this peer has applied it from the Raft log.
+/// - A *disabled* replica gets no requests from this peer, and is *treated* as Dead here, before
+///   the catalog says so. Only this peer knows that, and forgets it at a restart.
+///
+/// ## States of a replica
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | enabled | disabled | It has failed, and another enabled replica is in sync. |
+/// | disabled | enabled | Its committed state changes, or it is removed. |
+/// | disabled | enabled | No enabled replica may lead writes, or the local one may not. |
+///
+/// ## Steps
+///
+/// 1. A shard's {@link ReplicaSet} is built at its first use, and cached with the metadata index.
+/// 2. {@link ReplicaDeactivator} disables a replica that has failed, and has it declared Dead.
+/// 3. Each change of the metadata outdates the cache, and enables replicas as in the table.
+///
+/// ## Invariants
+///
+/// - A cached set is never older than its index, so that no change of the metadata is missed.
+/// - The last enabled in-sync replica is never disabled.
+/// - After a change of the metadata, a disabled replica is still in the state in which it failed.
+/// - Nothing is accepted from a peer whose metadata precede the shard's incarnation.
+///
+/// See `docs/contributing/protocols.md#writes`.
 public final class ReplicaSetTracker {
   private static final int MIN_EVICTION_THRESHOLD = 10_000;
 
@@ -218,6 +245,7 @@ public final class ReplicaSetTracker {
    *     concurrent change forces a rebuild
    */
   private CachedSet make(long index, ReplicaId id) {
+    assert index <= committed.index() : "metadata index " + index + " is not applied";
     var states = new TreeMap<PeerId, ReplicaState>(ReplicaSet.BY_ID);
     var shard = committed.shard(id);
     shard.ifPresent(found -> states.putAll(found.replicas()));
@@ -257,6 +285,8 @@ public final class ReplicaSetTracker {
       }
       var now = new HashMap<>(disabled.getOrDefault(id, Map.of()));
       now.put(peer, state);
+      assert set.states().keySet().stream().anyMatch(other -> !now.containsKey(other))
+          : "all replicas of " + id + " would be disabled";
       disabled.put(id, Collections.unmodifiableMap(now));
       known.remove(id);
     }
@@ -301,6 +331,7 @@ public final class ReplicaSetTracker {
       if (noneLeft || (own != null && !own.mayLeadWrites())) {
         left.clear();
       }
+      assert replicas.keySet().containsAll(left.keySet()) : "a removed replica stays disabled";
       if (left.isEmpty()) {
         disabled.remove(id);
       } else {

@@ -97,7 +97,7 @@ class FlushSchedulerTest {
   }
 
   @Test
-  void aNewIncarnationDoesNotWaitForAnEarlierFlush() {
+  void aRestartedActorDoesNotWaitForAnEarlierFlush() {
     flushes.flush(ACTIVE);
     flushes.begin();
     flushes.flush(LATER);

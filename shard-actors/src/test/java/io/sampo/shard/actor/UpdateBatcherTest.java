@@ -212,7 +212,7 @@ class UpdateBatcherTest {
   }
 
   @Test
-  void aNewIncarnationDoesNotWaitForAnEarlierResolution() {
+  void aRestartedActorDoesNotWaitForAnEarlierResolution() {
     offer(new ReplicaWriteRequest.Conditional((_, _) -> upsert(7)));
     var later = offer(upsert(1));
     assertThat(drain.next()).isEmpty();

@@ -16,7 +16,7 @@ class WriteTimestampAssignerTest {
   private Instant now = Instant.parse("2026-01-02T00:00:00Z");
 
   @Test
-  void incarnationsAreNumberedByTimeSoThatNoneIsReused() {
+  void writersAreNumberedByTimeSoThatNoneIsReused() {
     var clock = clock(least -> least);
     clock.begin(ReplicaFsmState.NEW);
     int first = stamp(clock, ReplicaFsmState.NEW).clock();
@@ -27,7 +27,7 @@ class WriteTimestampAssignerTest {
   }
 
   @Test
-  void anIncarnationFollowsAllKnownOnesEvenIfTheClockWentBack() {
+  void aWriterFollowsAllKnownOnesEvenIfTheClockWentBack() {
     now = Instant.EPOCH;
     var known = ReplicaFsmState.NEW.versionVector().with(new Stamp(ReplicaFixture.SELF, 41, 1, 1));
     var state = ReplicaFsmState.NEW.after(1, known, 1, ReplicaFsmState.NEW.coverage());

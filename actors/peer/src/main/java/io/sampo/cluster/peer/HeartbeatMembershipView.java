@@ -2,9 +2,9 @@ package io.sampo.cluster.peer;
 
 import io.sampo.cluster.control.formation.Heartbeat;
 import io.sampo.cluster.control.formation.PeerLivenessTracker;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.PeerRegistry;
-import io.sampo.cluster.placement.balance.Balancer;
 import io.sampo.cluster.raft.MemberId;
 import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.wire.PeerNetwork;
@@ -121,7 +121,7 @@ record HeartbeatMembershipView(
 
   @Override
   public List<PeerId> candidates(PeerUse use) {
-    var draining = Balancer.draining(metadata.catalog().state());
+    var draining = BalancerState.of(metadata.catalog().state().keys()).draining();
     var peers = metadata.state().peers();
     return allowing(use).stream()
         .filter(peer -> !draining.contains(peer) && !peers.isLeaving(peer))

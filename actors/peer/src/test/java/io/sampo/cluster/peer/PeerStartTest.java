@@ -89,7 +89,7 @@ class PeerStartTest {
     awaitCluster(1, 2, 3);
     assertThat(count(1)).isEqualTo(POINTS);
     assertThat(running.values())
-        .map(peer -> peer.node().metadataPlane().group().view().self().incarnation())
+        .map(peer -> peer.node().metadataPlane().group().view().self().joinNumber())
         .containsExactly(1, 0, 0);
     assertThat(volume(1).resolve("raft.damaged/mirror")).hasContent("damaged");
     assertThat(new PeerIdFile(LocalDisk.INSTANCE, volume(2)).read()).contains(new PeerId(2));

@@ -40,7 +40,7 @@ final class MembershipInvariants {
     check(first == null || first.equals(peers), "OneRegistry", index, peers);
     if (view.leads()) {
       for (var member : view.members()) {
-        boolean isSuperseded = peers.nextIncarnation(member.peer()) > member.incarnation() + 1;
+        boolean isSuperseded = peers.nextJoinNumber(member.peer()) > member.joinNumber() + 1;
         check(isSuperseded || !peers.wasRemoved(member), "Registered", member, view);
       }
     }

@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wire format of Raft messages: version int8, cluster id 2 × int64, receiver int64, kind int8,
- * sender int64, term int32, then the body. Messages for another cluster or another incarnation of
- * this peer are detected before the body is read. In version 2, the sender's {@link LogHistory}
- * follows the body. Immutable.
+ * sender int64, term int32, then the body. Messages for another cluster or another member of this
+ * peer are detected before the body is read. In version 2, the sender's {@link LogHistory} follows
+ * the body. Immutable.
  */
 final class RaftCodec {
   /** The MicroRaft group id. Each process runs exactly one group. */

@@ -52,7 +52,7 @@ public final class RaftStoreInitializer {
    * applied here are lost, so only an operator should trigger this, after permanent loss of quorum.
    * Atomic, and durable on return.
    *
-   * @param self a new incarnation of this peer
+   * @param self a new member of this peer
    * @param cluster a new cluster id, so that messages from old members are ignored
    */
   public static void reinit(

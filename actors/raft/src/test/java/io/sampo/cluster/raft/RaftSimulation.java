@@ -238,7 +238,7 @@ final class RaftSimulation {
       member.disk().neverForce(RaftSimulation::isVote);
     }
     members.put(start.self(), member);
-    livesUsed.merge(member(peerOf(start.self()), 0), start.self().incarnation(), Math::max);
+    livesUsed.merge(member(peerOf(start.self()), 0), start.self().joinNumber(), Math::max);
     member.start();
   }
 
@@ -379,8 +379,8 @@ final class RaftSimulation {
   }
 
   /**
-   * Starts a new incarnation of the peer with an empty disk. The previous one is left running, like
-   * any member that does not learn of its removal.
+   * Starts a new member of the peer with an empty disk. The previous one is left running, like any
+   * member that does not learn of its removal.
    */
   private MemberId newLife(int peer) {
     var life = livesUsed.getOrDefault(member(peer, 0), -1) + 1;

@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.Address;
@@ -40,14 +41,45 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Manages this peer's membership in the control cluster, the Pekko cluster that hosts the
- * coordinator. It restarts the actor system whenever the peer is downed. One thread carries out the
- * decisions of {@link PekkoClusterJoinStateMachine} and {@link DowningRule} up to ten times per
- * second, and every wait has a timeout.
- *
- * @param <T> the message type of the cluster singleton
- */
+/// Manages this peer's membership in the *control cluster*, the Pekko cluster that hosts the
+/// coordinator. One thread carries out the decisions of {@link PekkoClusterJoinStateMachine} and
+/// {@link DowningRule} up to ten times per second, and every wait has a timeout.
+///
+/// ## Terms
+///
+/// - A *generation* is one forming of the control cluster. The Raft log numbers them, and only the
+///   latest is valid.
+/// - A *system* is one actor system of this peer. A downed one cannot join again, so it is
+///   replaced.
+///
+/// ## Stages of a system
+///
+/// | from | to | when |
+/// |---|---|---|
+/// | | Outside | It has started. |
+/// | Outside | Joining | This peer leads Raft and forms a generation, or joins at the leader. |
+/// | Joining | Up | Pekko admits it. |
+/// | any | Gone | It is downed or quarantined, or ends. |
+/// | Joining, Up, Gone | replaced | It is gone or outdated, its join has failed, it stays apart from the leader, or this peer no longer belongs. |
+///
+/// ## Steps
+///
+/// 1. It starts a system if it has none, and observes its stage, Raft and the heartbeats.
+/// 2. It forms, joins, hands over Raft, leaves or replaces the system, as the state machine
+///    decides.
+/// 3. If it is Up and leads Raft, it downs the members that the rule names. It first commits a Raft
+///    entry, which proves that it has a majority, and then applies the rule again.
+///
+/// ## Invariants
+///
+/// - A peer has at most one current system, and a system joins at most one generation.
+/// - A generation is committed before its first member joins it.
+/// - Only a Raft leader downs a member, and never itself. So a minority never takes the coordinator
+///   from the majority.
+///
+/// See `docs/contributing/protocols.md#health` for what makes a member unfit.
+///
+/// @param <T> the message type of the cluster singleton
 public final class ControlPlane<T> implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
   private static final Duration PERIOD = Duration.ofMillis(100);
@@ -64,7 +96,7 @@ public final class ControlPlane<T> implements AutoCloseable {
   private final Map<Long, Long> unreachableSince = new HashMap<>();
   private final LeaderPollTimer timer;
   private volatile @Nullable Thread thread;
-  private volatile @Nullable Incarnation<T> current;
+  private volatile @Nullable LocalSystem<T> current;
   private volatile boolean closed;
   private volatile boolean leaving;
   private final AtomicInteger failedJoins = new AtomicInteger();
@@ -96,7 +128,7 @@ public final class ControlPlane<T> implements AutoCloseable {
    * One actor system of this peer, with its Pekko cluster membership. A downed actor system cannot
    * rejoin, so it is replaced by a new instance.
    */
-  private static final class Incarnation<T> {
+  private static final class LocalSystem<T> {
     final Hosted<T> hosted;
     final Cluster cluster;
     final Duration startup;
@@ -109,7 +141,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     /** Since when the Raft leader's actor system has been no reachable member, if it is none. */
     volatile @Nullable Long apartSinceNanos;
 
-    Incarnation(Hosted<T> hosted, Duration startup) {
+    LocalSystem(Hosted<T> hosted, Duration startup) {
       this.startup = startup;
       this.hosted = hosted;
       this.cluster = Cluster.get(hosted.system());
@@ -117,6 +149,10 @@ public final class ControlPlane<T> implements AutoCloseable {
 
     boolean isUp() {
       return cluster.selfMember().status().equals(MemberStatus.up());
+    }
+
+    Stream<Member> members() {
+      return StreamSupport.stream(cluster.state().getMembers().spliterator(), false);
     }
 
     /** Notes whether the Raft leader's actor system is a reachable member in this one's view. */
@@ -204,7 +240,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     if (now == null || now.check() != Stage.UP) {
       return Optional.empty();
     }
-    return StreamSupport.stream(now.cluster.state().getMembers().spliterator(), false)
+    return now.members()
         .filter(member -> member.status().equals(MemberStatus.up()))
         .min(Member.ageOrdering())
         .map(Member::uniqueAddress)
@@ -223,7 +259,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     if (now == null) {
       return false;
     }
-    return StreamSupport.stream(now.cluster.state().getMembers().spliterator(), false)
+    return now.members()
         .min(Member.ageOrdering())
         .filter(oldest -> !oldest.uniqueAddress().equals(now.cluster.selfUniqueAddress()))
         .flatMap(oldest -> dependencies.liveness().owner(oldest.uniqueAddress().longUid()))
@@ -261,10 +297,10 @@ public final class ControlPlane<T> implements AutoCloseable {
   }
 
   /** Leaves the control cluster gracefully. This times out if too few other members respond. */
-  private void leave(Incarnation<T> last) {
+  private void leave(LocalSystem<T> last) {
     var self = last.cluster.selfMember();
     boolean hasOthers =
-        StreamSupport.stream(last.cluster.state().getMembers().spliterator(), false)
+        last.members()
             .anyMatch(member -> !member.equals(self) && member.status().equals(MemberStatus.up()));
     if (last.isUp() && hasOthers) {
       var left = new CompletableFuture<Done>();
@@ -311,7 +347,7 @@ public final class ControlPlane<T> implements AutoCloseable {
     return action instanceof Action.Wait && stage == (eligible ? Stage.UP : Stage.OUTSIDE);
   }
 
-  private Observation seen(@Nullable Incarnation<T> now, Stage stage, long nanos) {
+  private Observation seen(@Nullable LocalSystem<T> now, Stage stage, long nanos) {
     var raft = dependencies.group().view();
     Map<MemberId, Heartbeat> heartbeats = new HashMap<>();
     raft.members()
@@ -338,26 +374,27 @@ public final class ControlPlane<T> implements AutoCloseable {
     if (closed) {
       return;
     }
+    assert current == null : "a second actor system would start";
     long beganNanos = dependencies.scheduler().nanoTime();
     var hosted = systems.get();
     long nanos = dependencies.scheduler().nanoTime();
     var system = hosted.system();
-    var incarnation = new Incarnation<>(hosted, Duration.ofNanos(nanos - beganNanos));
-    incarnation.stageNanos = nanos;
+    var local = new LocalSystem<>(hosted, Duration.ofNanos(nanos - beganNanos));
+    local.stageNanos = nanos;
     QuarantineListener.start(
         system,
         () -> {
-          incarnation.quarantined = true;
+          local.quarantined = true;
           timer.wake();
         });
     system.getWhenTerminated().thenRun(timer::wake);
     GossipAccelerator.start(system, FAST_GOSSIP_DURATION);
-    current = incarnation;
-    LOG.info("Started the control plane at {}", incarnation.cluster.selfAddress());
+    current = local;
+    LOG.info("Started the control plane at {}", local.cluster.selfAddress());
   }
 
   private void act(
-      Incarnation<T> now,
+      LocalSystem<T> now,
       Action action,
       Map<MemberId, Heartbeat> heartbeats,
       long nanos,
@@ -410,14 +447,15 @@ public final class ControlPlane<T> implements AutoCloseable {
     }
   }
 
-  private void join(Incarnation<T> now, long number, @Nullable MemberId member, Address address) {
+  private void join(LocalSystem<T> now, long number, @Nullable MemberId member, Address address) {
+    assert now.formation == 0 && number > 0 : "generation " + number + " after " + now.formation;
     now.formation = number;
     now.joinedAt = member;
     // Unlike joinSeedNodes, join skips Pekko's config check, which another release may fail.
     now.cluster.join(address);
   }
 
-  private void down(Incarnation<T> now, long nanos) {
+  private void down(LocalSystem<T> now, long nanos) {
     var state = now.cluster.state();
     var members = dependencies.group().view().members();
     for (var member : state.getMembers()) {
@@ -468,7 +506,8 @@ public final class ControlPlane<T> implements AutoCloseable {
    * Downs and quarantines a member. Downing alone would wait for Pekko's failure detector, whereas
    * a quarantined member is removed at once.
    */
-  private void drop(Incarnation<T> now, Member member, String reason) {
+  private void drop(LocalSystem<T> now, Member member, String reason) {
+    assert !member.uniqueAddress().equals(now.cluster.selfUniqueAddress()) : "it would down itself";
     LOG.info("Removing {} from the control cluster: {}", member.address(), reason);
     now.cluster.down(member.address());
     var classic = (ExtendedActorSystem) now.hosted.system().classicSystem();
@@ -484,7 +523,7 @@ public final class ControlPlane<T> implements AutoCloseable {
    * but still counts as reachable would otherwise block new joins. That state arises if the peer
    * that downed the member has failed, or if the member restarted before it was quarantined.
    */
-  private void forget(Incarnation<T> now, Member member) {
+  private void forget(LocalSystem<T> now, Member member) {
     var gone = member.uniqueAddress();
     now.hosted
         .system()
@@ -493,9 +532,9 @@ public final class ControlPlane<T> implements AutoCloseable {
         .publish(new QuarantinedEvent(new UniqueAddress(gone.address(), gone.longUid())));
   }
 
-  private void end(Incarnation<T> incarnation) {
+  private void end(LocalSystem<T> local) {
     await(
-        ActorSystemTerminator.end(incarnation.hosted.system(), dependencies.scheduler()),
+        ActorSystemTerminator.end(local.hosted.system(), dependencies.scheduler()),
         TERMINATION_TIMEOUT);
   }
 

@@ -35,7 +35,7 @@ public record Heartbeat(
   /**
    * A peer's actor system in the Pekko cluster that hosts the coordinator.
    *
-   * @param uid distinguishes incarnations at the same address
+   * @param uid distinguishes actor systems at the same address
    * @param formation the generation of the cluster that it has joined; 0 if none
    * @param up true if its member status is Up
    */

@@ -54,7 +54,7 @@ public final class PeerLivenessTracker {
   private final Duration failureTimeout;
   private final PeerClockSkewTracker clocks = new PeerClockSkewTracker();
   private final Map<Long, LastHeartbeat> recordHeartbeat = new HashMap<>();
-  private final Map<Long, MemberId> incarnations = new HashMap<>();
+  private final Map<Long, MemberId> systemOwners = new HashMap<>();
   private final List<Runnable> stallListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> beatListeners = new CopyOnWriteArrayList<>();
   private final AtomicInteger runningListeners = new AtomicInteger();
@@ -188,7 +188,7 @@ public final class PeerLivenessTracker {
     known.hasStopped = false;
     known.ledNanos = heartbeat.led() ? nowNanos : known.ledNanos;
     known.clock.read(heartbeat.clockMillis() - clockMillis, nowNanos);
-    heartbeat.control().ifPresent(control -> incarnations.put(control.uid(), heartbeat.from()));
+    heartbeat.control().ifPresent(control -> systemOwners.put(control.uid(), heartbeat.from()));
   }
 
   /**
@@ -344,7 +344,7 @@ public final class PeerLivenessTracker {
 
   /** Returns the member that announced the actor system with this uid. */
   public synchronized Optional<MemberId> owner(long uid) {
-    return Optional.ofNullable(incarnations.get(uid));
+    return Optional.ofNullable(systemOwners.get(uid));
   }
 
   /** Returns the time since the member's last heartbeat, or empty if there was none. */

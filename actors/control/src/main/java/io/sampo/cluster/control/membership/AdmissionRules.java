@@ -121,7 +121,7 @@ public final class AdmissionRules {
       return move(request, new MemberId(request.member()), state.peers(), view);
     }
     var decision = join(request, peer, state, view.isHeard());
-    boolean returns = state.peers().nextIncarnation(peer) > 0 && state.peers().of(peer).isEmpty();
+    boolean returns = state.peers().nextJoinNumber(peer) > 0 && state.peers().of(peer).isEmpty();
     return decision instanceof Admit && returns && !view.hasAsked().test(request.token())
         ? new Retry("peer %s was removed, and has to confirm that it returns".formatted(peer))
         : decision;
@@ -188,7 +188,7 @@ public final class AdmissionRules {
     var member =
         repeated
             .map(PeerRegistry.Peer::memberId)
-            .orElseGet(() -> MemberId.of(peer, peers.nextIncarnation(peer)));
+            .orElseGet(() -> MemberId.of(peer, peers.nextJoinNumber(peer)));
     var lost =
         Stream.concat(missing.stream(), altered.stream())
             .filter(Assigned::isLastCopy)

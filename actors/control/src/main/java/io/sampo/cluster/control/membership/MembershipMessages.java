@@ -94,7 +94,7 @@ public final class MembershipMessages {
    * A peer's version, Raft status and replicas by collection, as reported to another peer.
    *
    * @param knowsAsker true if the responder lists the requester as a member
-   * @param newestLife the requester's highest incarnation (join count from 0); -1 if unknown
+   * @param newestLife the requester's highest {@linkplain MemberId join number}; -1 if unknown
    * @param askerMayVote true if the requester is removed, but Raft may still count its vote
    * @param activity grows with the reads and writes of its replicas
    * @param starting true until the process has first been ready
@@ -119,7 +119,7 @@ public final class MembershipMessages {
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean starting) {
     /** Returns true if the responder knows that the requester has been removed. */
     public boolean showsRemovalOf(MemberId asker) {
-      return !knowsAsker && newestLife >= asker.incarnation();
+      return !knowsAsker && newestLife >= asker.joinNumber();
     }
   }
 

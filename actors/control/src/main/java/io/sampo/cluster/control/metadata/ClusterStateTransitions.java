@@ -23,7 +23,7 @@ public final class ClusterStateTransitions {
       case Acquire acquire -> acquire(state, acquire);
       case Append append -> append(state, append);
       case Announce(var peer) when isOutdated(state, peer.memberId()) ->
-          new Step(state, new RaftApplyResult.Conflict(peer.memberId().incarnation()));
+          new Step(state, new RaftApplyResult.Conflict(peer.memberId().joinNumber()));
       case Announce(var peer) ->
           new Step(state.with(state.peers().with(peer)), new RaftApplyResult.Done());
       case Deregister(var member) ->

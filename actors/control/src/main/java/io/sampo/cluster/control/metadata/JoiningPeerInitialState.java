@@ -7,8 +7,8 @@ import io.sampo.cluster.raft.MemberId;
  * state until the peer has replayed the Raft log up to the entry that added it.
  *
  * <p>Earlier states are hidden from the rest of the node. They may list replicas of an earlier
- * incarnation of the peer, collections that were deleted since, and the peer's removal. Acting on
- * them would open or delete the wrong folders and stop consensus.
+ * member of the peer, collections that were deleted since, and the peer's removal. Acting on them
+ * would open or delete the wrong folders and stop consensus.
  *
  * @param member the value of the {@link MemberId} assigned to the peer
  * @param peers the peer registry at admission, which the peer needs to receive the log
@@ -20,7 +20,7 @@ public record JoiningPeerInitialState(long member, PeerRegistry peers) {
    */
   ClusterState visible(ClusterState applied) {
     var self = new MemberId(member);
-    boolean admitted = applied.peers().nextIncarnation(self.peer()) > self.incarnation();
+    boolean admitted = applied.peers().nextJoinNumber(self.peer()) > self.joinNumber();
     return admitted ? applied : ClusterState.of(peers);
   }
 }

@@ -107,7 +107,7 @@ public record MembershipStore(KeyValueStore store) {
             : before.lineage().succeededBy(cluster, before.state());
     var peers = before.state().peers();
     var self = before.member().peer();
-    var member = MemberId.of(self, peers.nextIncarnation(self));
+    var member = MemberId.of(self, peers.nextJoinNumber(self));
     var machine = new MetadataStateMachine(batch, metadata);
     machine.replace(before.state().with(peers.only(member)));
     RaftStoreInitializer.reinit(batch, member, cluster, machine);

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * The registry of the cluster's peers. Immutable.
  *
  * @param known the current peers by id
- * @param lives each peer's highest incarnation (join count from 0), including removed peers
+ * @param lives each peer's highest {@linkplain MemberId join number}, including removed peers
  * @param leaving the ids of the current peers whose removal has begun
  */
 public record PeerRegistry(
@@ -99,22 +99,22 @@ public record PeerRegistry(
   }
 
   /**
-   * Returns the incarnation number for the peer's next Raft member id. It equals the number of
-   * times that the peer has joined before.
+   * Returns the join number for the peer's next Raft member id. It equals the number of times that
+   * the peer has joined before.
    */
-  public int nextIncarnation(PeerId peer) {
+  public int nextJoinNumber(PeerId peer) {
     return lives.containsKey(peer.value()) ? lives.get(peer.value()) + 1 : 0;
   }
 
   /** Returns true if the member was registered once and has been removed. */
   public boolean wasRemoved(MemberId member) {
-    return lives.getOrDefault(member.peer().value(), -1) >= member.incarnation()
+    return lives.getOrDefault(member.peer().value(), -1) >= member.joinNumber()
         && uriOf(member).isEmpty();
   }
 
   /** Returns true if the member's peer has since rejoined under a newer member id. */
   boolean isSuperseded(MemberId member) {
-    return lives.getOrDefault(member.peer().value(), 0) > member.incarnation();
+    return lives.getOrDefault(member.peer().value(), 0) > member.joinNumber();
   }
 
   /** Registers a member. It is not leaving if it replaces an earlier member of its peer. */
@@ -123,7 +123,7 @@ public record PeerRegistry(
     var changed = new TreeMap<>(known);
     changed.put(id.peer().value(), peer);
     var lived = new TreeMap<>(lives);
-    lived.merge(id.peer().value(), id.incarnation(), Math::max);
+    lived.merge(id.peer().value(), id.joinNumber(), Math::max);
     var stillLeaving = new TreeSet<>(leaving);
     if (uriOf(id).isEmpty()) {
       stillLeaving.remove(id.peer().value());

@@ -24,7 +24,7 @@ public sealed interface RaftLogOperation {
    * Appends catalog changes to the coordinator's journal. Succeeds only if {@code fencingToken} is
    * current and {@code previous} is the journal's last sequence number.
    *
-   * @param writer a random id per coordinator incarnation
+   * @param writer a random id per start of the coordinator
    * @param previous the sequence number that the first change follows
    */
   record Append(

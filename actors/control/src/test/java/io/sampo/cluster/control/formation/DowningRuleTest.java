@@ -32,13 +32,13 @@ class DowningRuleTest {
   }
 
   @Test
-  void aLivePeerAnnouncingThisIncarnationIsNotDowned() {
+  void aLivePeerAnnouncingThisSystemIsNotDowned() {
     assertThat(reason(A, UID, false, null)).isEmpty();
     assertThat(reason(A, Long.valueOf("" + UID), false, Duration.ofHours(1))).isEmpty();
   }
 
   @Test
-  void aLivePeerAnnouncingNoIncarnationIsNotDowned() {
+  void aLivePeerAnnouncingNoSystemIsNotDowned() {
     assertThat(reason(A, null, false, null)).isEmpty();
   }
 
@@ -49,7 +49,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void aSupersededIncarnationIsDowned() {
+  void aSupersededSystemIsDowned() {
     assertThat(reason(A, UID + 1, false, null)).isPresent();
   }
 
@@ -60,7 +60,7 @@ class DowningRuleTest {
   }
 
   @Test
-  void anIncarnationOfNobodyKnownGoesWhenItIsUnreachableForLong() {
+  void aSystemOfNobodyKnownGoesWhenItIsUnreachableForLong() {
     assertThat(reason(null, null, false, null)).isEmpty();
     assertThat(reason(null, null, false, Duration.ofSeconds(4))).isEmpty();
     assertThat(reason(null, null, false, Duration.ofMillis(4001))).isPresent();

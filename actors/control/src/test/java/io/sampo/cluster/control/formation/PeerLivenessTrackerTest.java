@@ -345,7 +345,7 @@ class PeerLivenessTrackerTest {
   }
 
   @Test
-  void incarnationsHaveOwnersAlsoWhenTheyAreGone() {
+  void actorSystemsHaveOwnersAlsoWhenTheyAreGone() {
     hear(A, 0, Optional.of(new Heartbeat.Control("pekko://a", 7, 1, true)));
     hear(B, 0, Optional.of(new Heartbeat.Control("pekko://b", 8, 1, true)));
     hear(A, 0, Optional.of(new Heartbeat.Control("pekko://a", 9, 0, false)));

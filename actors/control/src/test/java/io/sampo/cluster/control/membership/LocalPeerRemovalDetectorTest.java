@@ -57,8 +57,7 @@ class LocalPeerRemovalDetectorTest {
   }
 
   /**
-   * Builds a peer list that records peer 5's latest incarnation, and contains that peer if {@code
-   * known}.
+   * Builds a peer list that records peer 5's latest join, and contains that peer if {@code known}.
    */
   private static PeerRegistry book(int newestLife, boolean known) {
     var lives = new TreeMap<Long, Integer>();
@@ -86,7 +85,7 @@ class LocalPeerRemovalDetectorTest {
   }
 
   @Test
-  void anEarlierIncarnationOfARejoinedPeerIsRemoved() {
+  void anEarlierMemberOfARejoinedPeerIsRemoved() {
     assertThat(book(2, true).wasRemoved(life(1))).isTrue();
   }
 

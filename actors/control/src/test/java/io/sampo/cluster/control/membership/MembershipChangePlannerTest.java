@@ -206,7 +206,7 @@ class MembershipChangePlannerTest {
   }
 
   @Test
-  void anOldIncarnationIsReplacedByTheNewOne() {
+  void anOldMemberIsReplacedByTheNewOne() {
     var reborn = member(2, 1);
     assertThat(next(Set.of(A, B), Set.of(A, B), Map.of(), book(A, reborn))).contains(new Remove(B));
     assertThat(next(Set.of(A), Set.of(A), Map.of(), book(A, reborn)))

@@ -138,7 +138,7 @@ class ClusterStateTransitionsTest {
   }
 
   @Test
-  void aRemovedPeerLosesItsAddressButNotItsIncarnation() {
+  void aRemovedPeerLosesItsAddressButNotItsJoinNumber() {
     var announced = after(taken, new Announce(peer(5, 0)), new Announce(peer(6, 0)));
 
     var state =
@@ -148,7 +148,7 @@ class ClusterStateTransitionsTest {
 
     assertThat(state.peers().known()).containsOnlyKeys(6L);
     assertThat(state.peers().uriOf(member(5, 0))).isEmpty();
-    assertThat(state.peers().nextIncarnation(new PeerId(5))).isEqualTo(1);
+    assertThat(state.peers().nextJoinNumber(new PeerId(5))).isEqualTo(1);
   }
 
   /** Returns a state with peers 5 and 6, of which 5 is leaving. */
@@ -206,7 +206,7 @@ class ClusterStateTransitionsTest {
   }
 
   @Test
-  void incarnationsNeverDecrease() {
+  void joinNumbersNeverDecrease() {
     var state = after(taken, new Announce(peer(5, 0)), new Announce(peer(5, 2)));
 
     var late = ClusterStateTransitions.apply(state, new Announce(peer(5, 1)));
@@ -215,19 +215,19 @@ class ClusterStateTransitionsTest {
     assertThat(late.state()).isSameAs(state);
     assertThat(state.peers().uriOf(member(5, 1))).isEmpty();
     assertThat(state.peers().uriOf(member(5, 2))).contains("http://p5");
-    assertThat(state.peers().nextIncarnation(new PeerId(5))).isEqualTo(3);
+    assertThat(state.peers().nextJoinNumber(new PeerId(5))).isEqualTo(3);
   }
 
   @Test
-  void aReinitializedPeerIsKnownByItsNewIncarnation() {
+  void aReinitializedPeerIsKnownByItsNewMember() {
     var state = after(taken, new Announce(peer(5, 0)), new Announce(peer(6, 0)));
 
     var alone = state.peers().only(member(5, 1));
 
     assertThat(alone.known()).containsOnlyKeys(5L);
     assertThat(alone.uriOf(member(5, 1))).contains("http://p5");
-    assertThat(alone.nextIncarnation(new PeerId(5))).isEqualTo(2);
-    assertThat(alone.nextIncarnation(new PeerId(6))).isEqualTo(1);
+    assertThat(alone.nextJoinNumber(new PeerId(5))).isEqualTo(2);
+    assertThat(alone.nextJoinNumber(new PeerId(6))).isEqualTo(1);
     assertThat(state.peers().only(member(7, 0)).known()).isEmpty();
   }
 

@@ -23,7 +23,43 @@ import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Translates a query, with its input ids already resolved to vectors, into a tree of stages. */
+/// Translates a query into a tree of {@link QueryStage}s, which `QueryExecutor` runs from the
+/// leaves up. It reads no shard. {@link QueryValidator} has accepted the query, and its input ids
+/// are already resolved to vectors.
+///
+/// ## Terms
+///
+/// - A *level* is the query itself or one of its prefetches. Each becomes one stage.
+/// - A stage's *inner* stages are those of its level's prefetches. Their hits are its candidates.
+///
+/// ## Stages
+///
+/// | query of the level | without prefetches | with prefetches |
+/// |---|---|---|
+/// | none | Find, in the order of ids | rejected |
+/// | vectors, examples, text or `order_by` | Find | Rescore |
+/// | nearest with `mmr` | Diversify over Find | Diversify over Rescore |
+/// | `sample` | Find | Shuffle |
+/// | a fusion | rejected | Fuse |
+/// | a formula | rejected | Compute |
+/// | a reranking | rejected | Rerank |
+///
+/// ## Steps
+///
+/// 1. The root asks for its limit plus its offset. The executor skips the offset.
+/// 2. Each level adds its filter to those of its prefetches, and plans them.
+/// 3. It checks each input vector against the collection, and builds its stage. A stage that asks
+///    shards gets a {@link ShardQuery}.
+///
+/// ## Invariants
+///
+/// - A stage has its level's limit, and one inner stage per prefetch, in order. Weights and the
+///   scores of prefetches refer to them by position.
+/// - The filters of all outer levels, and the excluded points, apply in the leaves. So a later
+///   stage never has to drop a candidate for them.
+/// - A nearest search among candidates is exact.
+///
+/// See "A search" in `docs/INTERNALS.md`.
 public final class QueryPlan {
   private static final float DEFAULT_DIVERSITY = 0.5f;
   private static final float DEFAULT_K = 1.2f;
@@ -94,15 +130,11 @@ public final class QueryPlan {
   private static List<Prefetch> larger(List<Prefetch> prefetches, int times) {
     return prefetches.stream()
         .map(inner ->
-            new Prefetch(
+            with(
+                inner,
                 larger(inner.prefetch(), times),
-                inner.query(),
-                inner.using(),
                 inner.filter(),
-                inner.params(),
-                inner.scoreThreshold(),
-                (int) Math.min(Integer.MAX_VALUE - 1L, (long) inner.limit() * times),
-                inner.lookupFrom()))
+                (int) Math.min(Integer.MAX_VALUE - 1L, (long) inner.limit() * times)))
         .toList();
   }
 
@@ -129,6 +161,8 @@ public final class QueryPlan {
     var inner =
         asked.prefetch().stream().map(prefetch -> stage(within(prefetch, asked.filter()))).toList();
     var stage = stage(asked, inner);
+    assert stage.limit() == asked.limit() : stage.label() + " has changed its limit";
+    assert stage.inner().equals(inner) : stage.label() + " has lost a prefetch";
     return withPrefetchScores && !inner.isEmpty()
         ? new QueryStage.WithPrefetchScores(stage)
         : stage;
@@ -186,18 +220,7 @@ public final class QueryPlan {
     }
     var limit = mmr.candidatesLimit();
     int candidates = limit == null ? asked.limit() : Math.clamp(limit, 0, Integer.MAX_VALUE);
-    var found =
-        asking(
-            new Prefetch(
-                asked.prefetch(),
-                asked.query(),
-                asked.using(),
-                asked.filter(),
-                asked.params(),
-                asked.scoreThreshold(),
-                candidates,
-                null),
-            inner);
+    var found = asking(with(asked, asked.prefetch(), asked.filter(), candidates), inner);
     float share = Objects.requireNonNullElse(mmr.diversity(), DEFAULT_DIVERSITY);
     return new QueryStage.Diversify(
         found,
@@ -334,15 +357,20 @@ public final class QueryPlan {
   private static Prefetch within(Prefetch asked, @Nullable Filter outer) {
     return outer == null
         ? asked
-        : new Prefetch(
-            asked.prefetch(),
-            asked.query(),
-            asked.using(),
-            and(outer, asked.filter()),
-            asked.params(),
-            asked.scoreThreshold(),
-            asked.limit(),
-            asked.lookupFrom());
+        : with(asked, asked.prefetch(), and(outer, asked.filter()), asked.limit());
+  }
+
+  private static Prefetch with(
+      Prefetch level, List<Prefetch> prefetches, @Nullable Filter filter, int limit) {
+    return new Prefetch(
+        prefetches,
+        level.query(),
+        level.using(),
+        filter,
+        level.params(),
+        level.scoreThreshold(),
+        limit,
+        level.lookupFrom());
   }
 
   private static Filter and(Filter one, @Nullable Filter other) {

@@ -202,7 +202,7 @@ class MembershipServiceTest {
   }
 
   @Test
-  void aJoinerGetsItsFirstIncarnationAndThePeerList() throws Exception {
+  void aJoinerGetsItsFirstMemberIdAndThePeerList() throws Exception {
     letIn();
 
     var admitted = join(COMER, there.uri(), null, 1);
@@ -255,7 +255,7 @@ class MembershipServiceTest {
   }
 
   @Test
-  void aRepeatedJoinIsIdempotentAndAnotherGetsANewIncarnation() throws Exception {
+  void aRepeatedJoinIsIdempotentAndAnotherGetsANewMemberId() throws Exception {
     letIn();
     join(COMER, there.uri(), null, 1);
 

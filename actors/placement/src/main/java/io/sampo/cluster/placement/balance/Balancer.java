@@ -53,11 +53,43 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Maintains the number and placement of replicas. Every peer tracks liveness, so that any peer can
- * report the plan or take over, but only the peer that hosts the coordinator acts. Durable state is
- * in the cluster metadata. Thread-safe.
- */
+/// Maintains the number and placement of replicas. Every peer tracks liveness, so that any peer can
+/// report the plan or take over, but only the host of {@link BalancerActor} acts. Thread-safe.
+///
+/// ## Terms
+///
+/// - A *survey* is a snapshot of the catalog and of the peers' states, taken every second.
+/// - A *target* is the number of replicas that a shard is to get back to. Targets, drains and the
+///   lengths of outages are metadata keys ({@link BalancerState}), and so survive a failover.
+/// - A *step* replicates, moves or drops one replica, or removes a drained peer.
+///
+/// ## States of a peer
+///
+/// | state | when | its replicas |
+/// |---|---|---|
+/// | available | it may hold replicas | stay, and are sources |
+/// | full | it is available, but has no room | stay; it gets no new ones |
+/// | away | it is not available | stay for the grace period |
+/// | lost | it is away for longer, or in a crash loop | get targets, and are rebuilt elsewhere |
+/// | draining | an operator drains or removes it | move away, and then it is removed |
+///
+/// ## Steps of a round
+///
+/// 1. It takes a survey, and measures the shards if it spreads load or may have to repair.
+/// 2. It stores the targets that are missing. If there are any, the round ends there.
+/// 3. {@link BalanceAgenda} keeps the last plan's steps, or asks {@link BalancePlanner} for a new
+///    one.
+/// 4. {@link TransferThrottle} and {@link RaftVoterLiveness} select the steps that may start now.
+/// 5. It proposes their commands. The next rounds plan a rejected step again.
+///
+/// ## Invariants
+///
+/// - It follows the catalogs in order, so that no outage or change of a factor is counted twice.
+/// - A transfer joins two different peers, and a round starts at most one step per shard.
+/// - It holds no lock while it proposes. Two peers may act at once, because the coordinator decides
+///   each command on its own catalog, and never gives up a shard's last good copy.
+///
+/// See `docs/contributing/protocols.md#replica-recovery`.
 public final class Balancer {
   private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
   private static final Duration PERIOD = Duration.ofSeconds(1);
@@ -146,6 +178,7 @@ public final class Balancer {
   /** Records outages and changed factors. Runs on the thread that applies the Raft log. */
   private void follow(CatalogState next) {
     var before = last;
+    assert next.index() >= before.index() : "catalog " + next.index() + " after " + before.index();
     last = next;
     changed.entrySet().removeIf(change -> isOrdered(next, change.getKey(), change.getValue()));
     for (var change : next.changesSince(before)) {
@@ -452,6 +485,7 @@ public final class Balancer {
   }
 
   private CatalogCommand transfer(ReplicaId shard, PeerId from, PeerId to, boolean sync) {
+    assert !from.equals(to) : "a transfer of " + shard + " within peer " + from;
     return new CatalogCommand.StartTransfer(
         shard.collection(), shard.shard(), from, to, sync, TransferMethod.SNAPSHOT);
   }
@@ -461,6 +495,7 @@ public final class Balancer {
    * next balancing round plans the step again.
    */
   private CompletionStage<Void> propose(CatalogCommand command, String action) {
+    assert !Thread.holdsLock(this) && !Thread.holdsLock(agenda) : "a lock is held to " + action;
     return dependencies
         .propose()
         .apply(command)
@@ -604,14 +639,5 @@ public final class Balancer {
   /** Returns true if lost replicas are replaced automatically. */
   public boolean replaces() {
     return !dependencies.config().get(ClusterKeys.RECOVERY_GRACE).isZero();
-  }
-
-  public static Set<PeerId> draining(CatalogState state) {
-    return BalancerState.of(state.keys()).draining();
-  }
-
-  /** Returns true if the metadata key belongs to the balancer. */
-  public static boolean isOwn(String key) {
-    return BalancerState.isOwn(key);
   }
 }

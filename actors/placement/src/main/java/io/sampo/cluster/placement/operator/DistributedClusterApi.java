@@ -18,6 +18,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.StandbyKey;
 import io.sampo.cluster.control.catalog.VolumeRules;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.CollectionClusterInfoProvider;
 import io.sampo.cluster.control.membership.MembershipMessages.StatusReport;
 import io.sampo.cluster.control.membership.PeerStatusService;
@@ -150,7 +151,7 @@ public final class DistributedClusterApi implements ClusterApi {
 
   private boolean isInternal(String key) {
     return key.equals(CatalogQuotaStore.KEY)
-        || Balancer.isOwn(key)
+        || BalancerState.isOwn(key)
         || StandbyKey.isOwn(key)
         || VolumeRules.isOwn(key)
         || dependencies.isFeatureKey().test(key);

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.PeerRemovalRules;
 import io.sampo.cluster.control.journal.RaftProposalClient;
+import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.MembershipChangePlanner;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.RaftLogOperation;
@@ -63,7 +64,8 @@ public record PeerRemover(
   public CompletionStage<Boolean> drain(PeerId peer, @Nullable Duration timeout) {
     var state = metadata.state();
     boolean hasBegun =
-        !state.peers().stays(peer) || Balancer.draining(state.catalog()).contains(peer);
+        !state.peers().stays(peer)
+            || BalancerState.of(state.catalog().keys()).draining().contains(peer);
     var notYet = CompletableFuture.completedStage(false);
     return catchUp(peer, hasBegun, Objects.requireNonNullElse(timeout, MIN_WAIT))
         .thenCompose(isCurrent -> isCurrent ? balancer.drain(peer, timeout) : notYet)
