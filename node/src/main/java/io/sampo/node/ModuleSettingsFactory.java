@@ -20,6 +20,7 @@ import io.sampo.cluster.monitoring.telemetry.NodeTelemetry;
 import io.sampo.cluster.peer.ClusterJoinException;
 import io.sampo.cluster.peer.DistributedModeSettings;
 import io.sampo.cluster.peer.LocalNode;
+import io.sampo.cluster.peer.LocalNodeSettings;
 import io.sampo.cluster.peer.NodeMetrics;
 import io.sampo.cluster.standby.remote.HttpRemote;
 import io.sampo.cluster.standby.remote.Remote;
@@ -87,7 +88,7 @@ final class ModuleSettingsFactory {
         Runtime.getRuntime().maxMemory(), settings.get(ServiceKeys.MEMORY_BUDGET_PERCENT));
   }
 
-  static LocalNode.Settings local(
+  static LocalNodeSettings local(
       NodeSettings settings,
       Optional<DistributedModeSettings> cluster,
       NodeMetrics metrics,
@@ -96,7 +97,7 @@ final class ModuleSettingsFactory {
     int maxOpen = settings.get(StorageKeys.MAX_OPEN_REPLICAS);
     var connector = new OutboundConnector(settings.outbound(), System::nanoTime);
     var meter = new MemoryAndDiskUsageMeter(settings.storagePath());
-    return new LocalNode.Settings(
+    return new LocalNodeSettings(
         settings.config(),
         new SnapshotSettings(
             settings.config(), settings.bucket(), connector, SnapshotSettings.FREE_SPACE),

@@ -10,6 +10,7 @@ import io.sampo.cluster.api.upkeep.Issue;
 import io.sampo.cluster.peer.ClusterJoinException;
 import io.sampo.cluster.peer.DistributedModeSettings;
 import io.sampo.cluster.peer.LocalNode;
+import io.sampo.cluster.peer.LocalNodeSettings;
 import io.sampo.cluster.peer.NodeMetrics;
 import io.sampo.cluster.wire.PeerBindException;
 import io.sampo.grpc.GrpcServer;
@@ -358,7 +359,7 @@ final class Node {
   }
 
   private static LocalNode opened(
-      ActorSystem<?> system, NodeSettings settings, LocalNode.Settings local) throws StartFailure {
+      ActorSystem<?> system, NodeSettings settings, LocalNodeSettings local) throws StartFailure {
     try {
       return LocalNode.start(system, local).toCompletableFuture().join();
     } catch (ClusterJoinException e) {

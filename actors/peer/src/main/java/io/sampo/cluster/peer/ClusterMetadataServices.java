@@ -47,10 +47,10 @@ import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerNetwork;
-import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.PeerId;
@@ -80,7 +80,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
 
   private final MemberParts parts;
-  private final LocalNode.Settings settings;
+  private final LocalNodeSettings settings;
   private final RaftGroup group;
   private final ClusterStateHolder metadata;
   private final PeerNetwork network;
@@ -123,7 +123,7 @@ final class ClusterMetadataServices implements MetadataServices {
     status = newStatusService();
     demand =
         RecoveryDemand.start(others.controlCalls(), control::controlPeers, settings.nanoTime());
-    placement = newPlacement();
+    placement = new RecoveryAndBalancerWiring(parts, peers, control.commands(), status, demand);
     move = newMoveAnnouncer();
     heartbeats = new HeartbeatLoop(parts, others, control.controlPlane(), status, move);
 
@@ -146,23 +146,6 @@ final class ClusterMetadataServices implements MetadataServices {
             settings.diskBudget(),
             settings.clock(),
             settings.nanoTime()));
-  }
-
-  private RecoveryAndBalancerWiring newPlacement() {
-    return new RecoveryAndBalancerWiring(
-        parts.self(),
-        settings,
-        group,
-        metadata,
-        parts.liveness(),
-        peers,
-        demand,
-        () -> commands().allPeersSupport(PeerProtocolVersions.RELEASE_0_7),
-        command -> commands().execute(command, PROPOSAL_TIMEOUT),
-        peer -> status.hasStarted(peer, PROPOSAL_TIMEOUT),
-        () -> status.replicaLoads(PROPOSAL_TIMEOUT),
-        status::disks,
-        parts.executors().management());
   }
 
   private MoveAnnouncer newMoveAnnouncer() {
@@ -222,7 +205,7 @@ final class ClusterMetadataServices implements MetadataServices {
         || (group.view().leader().isEmpty() && member.filter(peers::rejects).isPresent());
   }
 
-  /** Registers this peer in the control.log(), retrying until it is committed. */
+  /** Registers this peer in the Raft log, retrying until it is committed. */
   void announce(PeerRegistry.Peer peer) {
     control
         .log()
@@ -269,10 +252,7 @@ final class ClusterMetadataServices implements MetadataServices {
 
   private List<PeerId> activePeers(ReplicaId shard) {
     return metadata.catalog().state().collection(shard.collection()).stream()
-        .flatMap(entry ->
-            entry.shards().getOrDefault(shard.shard().value(), Map.of()).entrySet().stream())
-        .filter(replica -> replica.getValue().isActive())
-        .map(replica -> new PeerId(replica.getKey()))
+        .flatMap(entry -> entry.holders(shard.shard(), ReplicaState::isActive))
         .toList();
   }
 
@@ -345,16 +325,8 @@ final class ClusterMetadataServices implements MetadataServices {
   public void serve(
       DataPlane data, InternalWriteService updates, FeedPeer feed, IssueRegistry issues) {
     new PeerRequestHandlers(
-            network,
-            metadata.catalog(),
-            remote,
-            client(parts.self(), parts.executors().gathers()),
-            throttle,
-            new ReplicaDivergenceReporter(
-                parts.self(), issues, settings.metrics()::foundDifference),
-            settings,
-            parts.executors())
-        .start(data, updates, feed);
+            parts, remote, client(parts.self(), parts.executors().gathers()), throttle)
+        .start(data, updates, feed, issues);
     var replication = data.replication();
     parts.liveness().onStall(ownThread("sampo-resume"), replication.caughtUp()::markAllStale);
     parts.liveness().onBeat(replication.partitionHealing()::check);

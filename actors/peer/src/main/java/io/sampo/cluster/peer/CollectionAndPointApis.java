@@ -67,7 +67,7 @@ record CollectionAndPointApis(
 
   /** {@code commands} sends the changes of collections. */
   static CollectionAndPointApis of(
-      LocalNode.Settings settings,
+      LocalNodeSettings settings,
       PeerId self,
       NodeExecutors executors,
       MetadataServices services,

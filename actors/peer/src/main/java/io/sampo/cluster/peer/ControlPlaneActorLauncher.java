@@ -37,7 +37,7 @@ record ControlPlaneActorLauncher(
     CollectionSupervisor.Dependencies supervisors,
     Supplier<CompletionStage<Void>> balance,
     Predicate<PeerId> reachable,
-    LocalNode.Settings settings) {
+    LocalNodeSettings settings) {
 
   /** Starts the singletons and Cluster Sharding here, and returns the coordinator's proxy. */
   ActorRef<Coordinator.Command> start(ActorSystem<Void> system) {

@@ -86,7 +86,7 @@ final class DataPlane {
   /** The soak test switches fencing off to show that its checker notices. */
   private static final boolean FENCING = !"false".equals(System.getProperty("sampo.fencing"));
 
-  private final LocalNode.Settings settings;
+  private final LocalNodeSettings settings;
   private final PeerId self;
   private final NodeExecutors executors;
   private final MetadataServices services;
@@ -117,7 +117,7 @@ final class DataPlane {
   /** Starts the actor that hosts replicas. No shard is opened before {@link #openShards}. */
   DataPlane(
       ActorSystem<?> system,
-      LocalNode.Settings settings,
+      LocalNodeSettings settings,
       PeerId self,
       NodeExecutors executors,
       MetadataServices services,

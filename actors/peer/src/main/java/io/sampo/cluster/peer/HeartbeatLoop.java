@@ -27,7 +27,7 @@ final class HeartbeatLoop implements AutoCloseable {
   private static final Duration CATCH_UP_WAIT = Duration.ofSeconds(4);
 
   private final MemberParts parts;
-  private final LocalNode.Settings settings;
+  private final LocalNodeSettings settings;
   private final OtherPeers others;
   private final ControlPlane<?> controlPlane;
   private final MoveAnnouncer move;

@@ -20,7 +20,7 @@ final class LocalHealth {
   private long sinceNanos;
 
   /** {@code prober} runs the probes of the disk, which may block for ever. */
-  LocalHealth(LocalNode.Settings settings, Disk disk, Executor prober) {
+  LocalHealth(LocalNodeSettings settings, Disk disk, Executor prober) {
     sinceNanos = settings.scheduler().nanoTime();
     watch =
         DiskWatch.of(

@@ -15,7 +15,7 @@ import io.sampo.storage.model.PeerId;
  */
 record MemberParts(
     DistributedModeSettings setup,
-    LocalNode.Settings settings,
+    LocalNodeSettings settings,
     MembershipStarter.Started started,
     MembershipStarter.Contacts contacts,
     RaftGroup group,

@@ -56,7 +56,7 @@ final class MembershipStarter {
    */
   record Started(StoredMembership membership, boolean joined) {}
 
-  private final LocalNode.Settings settings;
+  private final LocalNodeSettings settings;
   private final PeerVolume volume;
   private final StartFlags flags;
   private final StoredVolume stored;
@@ -64,7 +64,7 @@ final class MembershipStarter {
   private final PeerId self;
 
   MembershipStarter(
-      LocalNode.Settings settings, PeerVolume volume, StoredVolume stored, StartFlags flags) {
+      LocalNodeSettings settings, PeerVolume volume, StoredVolume stored, StartFlags flags) {
     this.settings = settings;
     this.volume = volume;
     this.flags = flags;

@@ -41,7 +41,7 @@ final class MetadataBootstrap {
   /** Raft settings for a standalone node, where the leader timeout is irrelevant. */
   private static final RaftSettings SINGLE = new RaftSettings(Duration.ofSeconds(2), 128);
 
-  private final LocalNode.Settings settings;
+  private final LocalNodeSettings settings;
   private final PeerVolume volume;
   private final MembershipStarter starter;
   private final MetadataFiles files;
@@ -49,7 +49,7 @@ final class MetadataBootstrap {
   /** What stops the parts that have been started, until the node has opened its shards. */
   private final Deque<Runnable> stops = new ConcurrentLinkedDeque<>();
 
-  private MetadataBootstrap(LocalNode.Settings settings, Disk disk) {
+  private MetadataBootstrap(LocalNodeSettings settings, Disk disk) {
     this.settings = settings;
     this.volume = new PeerVolume(disk, settings.storagePath(), settings.scheduler());
     var flags =
@@ -71,7 +71,7 @@ final class MetadataBootstrap {
    */
   static LocalNode start(
       ActorSystem<?> system,
-      LocalNode.Settings settings,
+      LocalNodeSettings settings,
       Disk disk,
       NodeExecutors executors,
       BiFunction<PeerId, MetadataServices, LocalNode> assemble) {

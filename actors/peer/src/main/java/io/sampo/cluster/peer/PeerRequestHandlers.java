@@ -1,6 +1,5 @@
 package io.sampo.cluster.peer;
 
-import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.data.feed.FeedPeer;
 import io.sampo.cluster.data.remote.client.PeerFileClient;
 import io.sampo.cluster.data.remote.client.PeerShardRequestClient;
@@ -9,8 +8,8 @@ import io.sampo.cluster.data.remote.server.ReplicationServer;
 import io.sampo.cluster.data.remote.server.ShardServer;
 import io.sampo.cluster.data.transfer.ReplicaFileSnapshotStore;
 import io.sampo.cluster.data.transfer.ReshardingPointMigrator;
+import io.sampo.cluster.data.upkeep.IssueRegistry;
 import io.sampo.cluster.data.write.InternalWriteService;
-import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.replication.DigestAntiEntropy;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -25,21 +24,22 @@ import io.sampo.transfer.points.ReplicaPointStreamer;
  * and anti-entropy.
  */
 record PeerRequestHandlers(
-    PeerNetwork network,
-    Catalog catalog,
+    MemberParts parts,
     PeerShardRequestClient others,
     ReplicaClient client,
-    TransferRateLimiter throttle,
-    DigestAntiEntropy.Listener differences,
-    LocalNode.Settings settings,
-    NodeExecutors executors) {
+    TransferRateLimiter throttle) {
   /**
    * A point stream reads, decodes, logs and applies at once. More processors leave room for reads.
    */
   private static final int THREADS_PER_STREAM = 4;
 
   /** Registers all request handlers and starts anti-entropy. */
-  void start(DataPlane data, InternalWriteService updates, FeedPeer localFeed) {
+  void start(
+      DataPlane data, InternalWriteService updates, FeedPeer localFeed, IssueRegistry issues) {
+    var network = parts.network();
+    var catalog = parts.metadata().catalog();
+    var settings = parts.settings();
+    var executors = parts.executors();
     var replicas = data.registry();
     var replication = data.replication();
     var files = data.files();
@@ -86,7 +86,8 @@ record PeerRequestHandlers(
                 client,
                 (peer, id, deadline) ->
                     others.view(peer, id).read(new ShardReadRequest.ComputeDigest(), deadline),
-                differences,
+                new ReplicaDivergenceReporter(
+                    parts.self(), issues, settings.metrics()::foundDifference),
                 settings.scheduler(),
                 gathers))
         .start();

@@ -4,10 +4,8 @@ import io.sampo.cluster.api.collections.ReshardingControlRequest;
 import io.sampo.cluster.api.settings.ClusterKeys;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.coordinator.CommandBatcher;
-import io.sampo.cluster.control.formation.PeerLivenessTracker;
-import io.sampo.cluster.control.membership.DiskSpaceReport;
-import io.sampo.cluster.control.membership.ReplicaLoadReport;
-import io.sampo.cluster.control.metadata.ClusterStateHolder;
+import io.sampo.cluster.control.coordinator.MetadataCommandClient;
+import io.sampo.cluster.control.membership.PeerStatusService;
 import io.sampo.cluster.data.collection.ReshardingAdmission;
 import io.sampo.cluster.data.upkeep.ShardCreationMemoryCheck;
 import io.sampo.cluster.placement.balance.Balancer;
@@ -16,84 +14,69 @@ import io.sampo.cluster.placement.balance.core.RaftVoterLiveness;
 import io.sampo.cluster.placement.recovery.RecoveryDemand;
 import io.sampo.cluster.placement.recovery.RecoveryScheduler;
 import io.sampo.cluster.raft.MemberId;
-import io.sampo.cluster.raft.RaftGroup;
+import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.model.PeerId;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Connects recovery and the balancer to the failure detector and coordinator. Thread-safe. */
 final class RecoveryAndBalancerWiring {
-  private final PeerId self;
-  private final LocalNode.Settings settings;
-  private final RaftGroup group;
-  private final ClusterStateHolder metadata;
-  private final PeerLivenessTracker liveness;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final MemberParts parts;
+  private final LocalNodeSettings settings;
   private final ClusterMembershipView peers;
-  private final Function<CatalogCommand, CompletionStage<Boolean>> propose;
+  private final MetadataCommandClient commands;
   private final RecoveryDemand demand;
   private final Balancer balancer;
 
-  /** {@code uses} fetches replica sizes and search load, and refreshes {@code disks}. */
   RecoveryAndBalancerWiring(
-      PeerId self,
-      LocalNode.Settings settings,
-      RaftGroup group,
-      ClusterStateHolder metadata,
-      PeerLivenessTracker liveness,
+      MemberParts parts,
       ClusterMembershipView peers,
-      RecoveryDemand demand,
-      BooleanSupplier reportStores,
-      Function<CatalogCommand, CompletionStage<Boolean>> propose,
-      Function<PeerId, CompletionStage<Boolean>> hasStarted,
-      Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
-      Supplier<Map<PeerId, DiskSpaceReport>> disks,
-      Executor executor) {
-    this.self = self;
-    this.settings = settings;
-    this.group = group;
-    this.metadata = metadata;
-    this.liveness = liveness;
+      MetadataCommandClient commands,
+      PeerStatusService status,
+      RecoveryDemand demand) {
+    this.parts = parts;
+    this.settings = parts.settings();
     this.peers = peers;
+    this.commands = commands;
     this.demand = demand;
-    this.propose = propose;
     this.balancer =
         new Balancer(
             new Balancer.Dependencies(
-                self,
+                parts.self(),
                 settings.config(),
-                metadata,
+                parts.metadata(),
                 this::isAvailable,
                 peer -> peers.allows(PeerUse.TAKE, peer),
-                hasStarted,
+                peer -> status.hasStarted(peer, TIMEOUT),
                 this::voters,
                 peers::isRemoved,
-                reportStores,
-                new CommandBatcher(propose)::submit,
-                uses,
-                disks,
+                () -> commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_7),
+                new CommandBatcher(this::propose)::submit,
+                () -> status.replicaLoads(TIMEOUT),
+                status::disks,
                 splitter(),
                 settings.scheduler(),
-                executor));
+                parts.executors().management()));
   }
 
   Balancer balancer() {
     return balancer;
   }
 
+  private CompletionStage<Boolean> propose(CatalogCommand command) {
+    return commands.execute(command, TIMEOUT);
+  }
+
   RaftVoterLiveness voters() {
     return new RaftVoterLiveness(
-        group.view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
+        parts.group().view().voters().stream().map(MemberId::peer).collect(Collectors.toSet()),
         Set.copyOf(peers.allowing(PeerUse.CALL)));
   }
 
@@ -101,7 +84,7 @@ final class RecoveryAndBalancerWiring {
     boolean isAllowed = settings.get(ClusterKeys.RESHARDING_ENABLED);
     var admission =
         new ReshardingAdmission(
-            metadata.catalog(),
+            parts.metadata().catalog(),
             peers,
             new ShardCreationMemoryCheck(settings.memory()),
             settings.uuids(),
@@ -109,7 +92,7 @@ final class RecoveryAndBalancerWiring {
     return new ShardSplitter(
         isAllowed ? settings.get(ClusterKeys.MAX_SHARD_BYTES) : 0,
         (entry, split) ->
-            propose.apply(
+            propose(
                 admission.command(
                     entry, ReshardingControlRequest.Start.to(split.shardNumber(), split.key()))));
   }
@@ -121,7 +104,7 @@ final class RecoveryAndBalancerWiring {
         this::silence,
         (shard, peer) -> peers.allows(PeerUse.TAKE, peer) && !balancer.awaitsRebuild(shard, peer),
         demand::of,
-        new CommandBatcher(propose)::submit,
+        new CommandBatcher(this::propose)::submit,
         settings.nanoTime(),
         balancer::isSmall);
   }
@@ -136,12 +119,13 @@ final class RecoveryAndBalancerWiring {
     if (!isAvailable(peer)) {
       return Optional.empty();
     }
-    return peer.equals(self)
+    return peer.equals(parts.self())
         ? Optional.of(Duration.ZERO)
-        : metadata
+        : parts
+            .metadata()
             .state()
             .peers()
             .of(peer)
-            .flatMap(at -> liveness.age(at.memberId(), settings.scheduler().nanoTime()));
+            .flatMap(at -> parts.liveness().age(at.memberId(), settings.scheduler().nanoTime()));
   }
 }

@@ -59,7 +59,7 @@ record StandaloneMetadataServices(
 
   static StandaloneMetadataServices start(
       ActorSystem<?> system,
-      LocalNode.Settings settings,
+      LocalNodeSettings settings,
       PeerId self,
       Lineage lineage,
       RaftGroup group,

@@ -94,8 +94,8 @@ final class TestSettings {
     return with(ClusterKeys.ENABLED, true);
   }
 
-  LocalNode.Settings build(long peerId) {
-    return new LocalNode.Settings(
+  LocalNodeSettings build(long peerId) {
+    return new LocalNodeSettings(
         config,
         new SnapshotSettings(config, bucket, HttpConnector.DEFAULT, archiveRoom),
         new InferenceSettings(Optional.empty(), List.of(), 0, HttpConnector.DEFAULT),
