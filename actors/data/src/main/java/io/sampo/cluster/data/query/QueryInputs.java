@@ -4,9 +4,9 @@ import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.Query.ContextPair;
 import io.sampo.cluster.api.points.Query.Feedback;
 import io.sampo.cluster.api.points.VectorInput;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Lists and replaces the vector inputs of one query stage. */
@@ -14,32 +14,14 @@ public final class QueryInputs {
   private QueryInputs() {}
 
   public static List<VectorInput> of(@Nullable Query query) {
-    return switch (query) {
-      case Query.Nearest nearest -> List.of(nearest.input());
-      case Query.Recommend recommend ->
-          Stream.concat(recommend.positive().stream(), recommend.negative().stream()).toList();
-      case Query.Discover(var target, var pairs) ->
-          Stream.concat(Stream.of(target), inputs(pairs)).toList();
-      case Query.Context(var pairs) -> inputs(pairs).toList();
-      case Query.RelevanceFeedback feedback ->
-          Stream.concat(
-                  Stream.of(feedback.target()), feedback.feedback().stream().map(Feedback::example))
-              .toList();
-      case Query.Ordered _,
-          Query.Fuse _,
-          Query.Rrf _,
-          Query.Dbsf _,
-          Query.Formula _,
-          Query.Text _,
-          Query.Rerank _,
-          Query.Sample _ ->
-          List.of();
-      case null -> List.of();
-    };
-  }
-
-  private static Stream<VectorInput> inputs(List<ContextPair> pairs) {
-    return pairs.stream().flatMap(pair -> Stream.of(pair.positive(), pair.negative()));
+    var inputs = new ArrayList<VectorInput>();
+    map(
+        query,
+        input -> {
+          inputs.add(input);
+          return input;
+        });
+    return inputs;
   }
 
   public static @Nullable Query map(@Nullable Query query, UnaryOperator<VectorInput> change) {

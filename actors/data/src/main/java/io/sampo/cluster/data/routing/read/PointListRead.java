@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.routing.read;
 
+import io.sampo.cluster.data.query.ShardQuery;
 import io.sampo.cluster.data.query.ShardResultMerger;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
@@ -9,8 +10,6 @@ import io.sampo.storage.model.ScoredPoint;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardReader;
-import io.sampo.storage.shard.ShardRecommendRequest;
-import io.sampo.storage.shard.ShardTextSearchRequest;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -100,9 +99,9 @@ record PointListRead(
                         vectors));
           }
           case ShardReadRequest.ByExamples(var search) ->
-              ofHits(request, search.limit(), (ids, limit) -> variant(search, ids, limit));
+              ofHits(request, search.limit(), variant(new ShardQuery.ByExamples(search)));
           case ShardReadRequest.SearchText(var search) ->
-              ofHits(request, search.limit(), (ids, limit) -> variant(search, ids, limit));
+              ofHits(request, search.limit(), variant(new ShardQuery.Ranked(search)));
           case ShardReadRequest.EvaluateFormula read ->
               ofHits(
                   request,
@@ -127,31 +126,9 @@ record PointListRead(
     return new PointListRead(request, false, limit, null, variant);
   }
 
-  private static ShardReadRequest<?> variant(
-      ShardRecommendRequest search, @Nullable Set<PointId> ids, int limit) {
-    return new ShardReadRequest.ByExamples(
-        new ShardRecommendRequest(
-            search.using(),
-            search.examples(),
-            among(ids, search.filter()),
-            search.params(),
-            search.scoreThreshold(),
-            limit));
-  }
-
-  /** The corpus stays the same, because scores depend on it. */
-  private static ShardReadRequest<?> variant(
-      ShardTextSearchRequest search, @Nullable Set<PointId> ids, int limit) {
-    return new ShardReadRequest.SearchText(
-        new ShardTextSearchRequest(
-            search.field(),
-            search.text(),
-            search.k(),
-            search.b(),
-            among(ids, search.filter()),
-            search.corpus(),
-            search.scoreThreshold(),
-            limit));
+  /** A text search keeps its corpus, because scores depend on it. */
+  private static Variant variant(ShardQuery.Scored query) {
+    return (ids, limit) -> query.read(among(ids, query.filter()), limit);
   }
 
   private static Filter among(@Nullable Set<PointId> ids, Filter filter) {
