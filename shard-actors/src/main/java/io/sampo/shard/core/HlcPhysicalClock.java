@@ -2,6 +2,7 @@ package io.sampo.shard.core;
 
 import io.sampo.storage.model.Stamp;
 import java.time.Duration;
+import java.time.Instant;
 
 /**
  * The physical-time source of a shard's hybrid logical clock (HLC): the wall clock plus an offset.
@@ -53,6 +54,11 @@ public final class HlcPhysicalClock {
     }
     long shift = Math.ceilDiv(aheadMillis, ERA_MILLIS) * ERA_MILLIS;
     return nowMillis + shift <= MAX_MILLIS ? shift : 0;
+  }
+
+  /** Returns the wall clock time at which a timestamp was made. */
+  public static Instant timeOf(long hlt, Instant now) {
+    return Instant.ofEpochMilli((hlt >> Stamp.COUNTER_BITS) - shiftMillis(hlt, now.toEpochMilli()));
   }
 
   /**

@@ -13,7 +13,6 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.storage.schema.VectorsConfig;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives a followed collection its source's definition. Methods block. */
 record DefinitionMirror(Site site, UUID collection, long term) {
-  private static final Duration CATALOG_TIMEOUT = Duration.ofSeconds(4);
 
   /** Fails if no change of the local collection can give it the source's definition. */
   static void checkCompatible(CollectionEntry entry, CollectionConfig source) {
@@ -54,10 +52,7 @@ record DefinitionMirror(Site site, UUID collection, long term) {
     if (!commands.isEmpty()) {
       // Wait for the other peers, because the next merge may use a new vector, which a peer rejects
       // until its catalog has it.
-      StandbyWaits.await(
-          site.membership()
-              .awaitCatalog(site.catalog().state().index(), CATALOG_TIMEOUT)
-              .exceptionally(_ -> null));
+      site.awaitPropagation();
     }
     createKeys(source);
   }

@@ -53,7 +53,7 @@ public final class PeerLivenessTracker {
 
   private final Duration failureTimeout;
   private final PeerClockSkewTracker clocks = new PeerClockSkewTracker();
-  private final Map<Long, LastHeartbeat> recordHeartbeat = new HashMap<>();
+  private final Map<Long, LastHeartbeat> lastHeartbeats = new HashMap<>();
   private final Map<Long, MemberId> systemOwners = new HashMap<>();
   private final List<Runnable> stallListeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> beatListeners = new CopyOnWriteArrayList<>();
@@ -132,7 +132,7 @@ public final class PeerLivenessTracker {
    * the first relay, on this peer's clocks.
    */
   synchronized void recordRelayed(Heartbeat heartbeat, long nanos, long clockMillis) {
-    var known = recordHeartbeat.get(heartbeat.from().value());
+    var known = lastHeartbeats.get(heartbeat.from().value());
     // A second copy seems later by its time on the network, so compare the sender's clock too.
     if (known == null
         || (nanos - known.nanos > 0 && heartbeat.clockMillis() != known.heartbeat.clockMillis())) {
@@ -143,7 +143,7 @@ public final class PeerLivenessTracker {
 
   /** Records that the member has stopped in order, which holds until its next heartbeat. */
   synchronized void recordFarewell(MemberId member) {
-    var known = recordHeartbeat.get(member.value());
+    var known = lastHeartbeats.get(member.value());
     if (known != null) {
       known.hasStopped = true;
     }
@@ -151,7 +151,7 @@ public final class PeerLivenessTracker {
 
   /** Returns true if the member has stopped in order, and has not been heard since. */
   public synchronized boolean hasStopped(MemberId member) {
-    var known = recordHeartbeat.get(member.value());
+    var known = lastHeartbeats.get(member.value());
     return known != null && known.hasStopped;
   }
 
@@ -174,7 +174,7 @@ public final class PeerLivenessTracker {
 
   private void store(Heartbeat heartbeat, boolean relayed, long nowNanos, long clockMillis) {
     var known =
-        recordHeartbeat.computeIfAbsent(
+        lastHeartbeats.computeIfAbsent(
             heartbeat.from().value(), _ -> new LastHeartbeat(heartbeat, nowNanos));
     if (!isRecent(known, nowNanos)) {
       known.heardSinceNanos = nowNanos;
@@ -247,7 +247,7 @@ public final class PeerLivenessTracker {
     long wokeMillis = clockMillis - Duration.ofNanos(nowNanos - wokeNanos).toMillis();
     return isAwake(nowNanos)
         && (stalls == 0
-            || recordHeartbeat.values().stream()
+            || lastHeartbeats.values().stream()
                 .filter(known -> isRecent(known, nowNanos))
                 .allMatch(known ->
                     known.heartbeat.clockMillis() - known.clock.baseMillis() >= wokeMillis));
@@ -261,7 +261,7 @@ public final class PeerLivenessTracker {
         stalls++;
         stalled = true;
         graceUntilNanos = nowNanos + GRACE.toNanos();
-        recordHeartbeat.values().forEach(known -> known.shift(gap, nowNanos));
+        lastHeartbeats.values().forEach(known -> known.shift(gap, nowNanos));
       }
     }
     if (stalled || !ticked) {
@@ -274,7 +274,7 @@ public final class PeerLivenessTracker {
 
   /** Returns the member's health. What a silent member last reported no longer counts. */
   public synchronized PeerHealth health(MemberId member, long nowNanos) {
-    var known = recordHeartbeat.get(member.value());
+    var known = lastHeartbeats.get(member.value());
     if (known == null) {
       return PeerHealth.UNKNOWN;
     }
@@ -295,7 +295,7 @@ public final class PeerLivenessTracker {
    * started fail too, but not while it is heard.
    */
   public synchronized boolean wasHeardDuring(MemberId member, long fromNanos, long toNanos) {
-    var known = recordHeartbeat.get(member.value());
+    var known = lastHeartbeats.get(member.value());
     if (known == null || known.nanos - known.heardSinceNanos < failureTimeout.toNanos()) {
       return false;
     }
@@ -306,7 +306,7 @@ public final class PeerLivenessTracker {
 
   /** Returns for how long the member has been heard or silent, or empty if it never was heard. */
   public synchronized Optional<Duration> contactAge(MemberId member, long nowNanos) {
-    return Optional.ofNullable(recordHeartbeat.get(member.value()))
+    return Optional.ofNullable(lastHeartbeats.get(member.value()))
         .map(known -> isRecent(known, nowNanos) ? known.heardSinceNanos : known.nanos)
         .map(since -> Duration.ofNanos(nowNanos - since));
   }
@@ -330,13 +330,13 @@ public final class PeerLivenessTracker {
    * the member's first heartbeat, nor just after a pause of this process.
    */
   public synchronized boolean canJudge(MemberId member, long nowNanos) {
-    return recordHeartbeat.containsKey(member.value())
+    return lastHeartbeats.containsKey(member.value())
         && (stalls == 0 || nowNanos - graceUntilNanos >= 0);
   }
 
   /** Returns the member's latest heartbeat if it is within the failure timeout. */
   public synchronized Optional<Heartbeat> heartbeat(MemberId member, long nowNanos) {
-    var known = recordHeartbeat.get(member.value());
+    var known = lastHeartbeats.get(member.value());
     return known != null && isRecent(known, nowNanos)
         ? Optional.of(known.heartbeat)
         : Optional.empty();
@@ -349,7 +349,7 @@ public final class PeerLivenessTracker {
 
   /** Returns the time since the member's last heartbeat, or empty if there was none. */
   public synchronized Optional<Duration> age(MemberId member, long nowNanos) {
-    return Optional.ofNullable(recordHeartbeat.get(member.value()))
+    return Optional.ofNullable(lastHeartbeats.get(member.value()))
         .map(known -> Duration.ofNanos(nowNanos - known.nanos));
   }
 
@@ -359,7 +359,7 @@ public final class PeerLivenessTracker {
    * returned unchanged.
    */
   public synchronized Instant onOwnClock(Instant moment, PeerId peer) {
-    return recordHeartbeat.entrySet().stream()
+    return lastHeartbeats.entrySet().stream()
         .filter(entry -> new MemberId(entry.getKey()).peer().equals(peer))
         .max((one, other) -> Long.signum(one.getValue().nanos - other.getValue().nanos))
         .map(entry -> moment.minusMillis(entry.getValue().clock.baseMillis()))
@@ -368,7 +368,7 @@ public final class PeerLivenessTracker {
 
   /** Returns true if this process has received a heartbeat of the peer, however long ago. */
   public synchronized boolean hasHeardFrom(PeerId peer) {
-    return recordHeartbeat.keySet().stream().anyMatch(id -> new MemberId(id).peer().equals(peer));
+    return lastHeartbeats.keySet().stream().anyMatch(id -> new MemberId(id).peer().equals(peer));
   }
 
   /** Returns the number of detected pauses of this process. */

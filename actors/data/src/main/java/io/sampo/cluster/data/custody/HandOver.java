@@ -13,9 +13,7 @@ import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Stamp;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -86,9 +84,7 @@ record HandOver(InSyncReplicaProbe probe, ReplicaId id, long since) {
 
   private boolean isTooOld(ReplicaPosition position) {
     var now = probe.peers().bounded(probe.peers().now());
-    long shiftMillis = HlcPhysicalClock.shiftMillis(position.latestHlt(), now.toEpochMilli());
-    var last = Instant.ofEpochMilli((position.latestHlt() >> Stamp.COUNTER_BITS) - shiftMillis);
-    return last.plus(MAX_IDLE_TIME).isBefore(now);
+    return HlcPhysicalClock.timeOf(position.latestHlt(), now).plus(MAX_IDLE_TIME).isBefore(now);
   }
 
   /** One that lacks writes counts only if all respond, since a silent one may have them. */

@@ -1,7 +1,6 @@
 package io.sampo.cluster.data.feed;
 
 import io.sampo.shard.core.HlcPhysicalClock;
-import io.sampo.shard.core.ReplicaStateMachine;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.storage.model.ReplicatedPoint;
@@ -24,18 +23,12 @@ public record FeedOperation(
   }
 
   static FeedOperation of(OperationLogged logged, Instant now) {
-    long hlt = logged.stamp().hlt();
-    long millis =
+    var time =
         logged.tag().millis() != 0
-            ? logged.tag().millis()
-            : ReplicaStateMachine.millis(hlt)
-                - HlcPhysicalClock.shiftMillis(hlt, now.toEpochMilli());
+            ? Instant.ofEpochMilli(logged.tag().millis())
+            : HlcPhysicalClock.timeOf(logged.stamp().hlt(), now);
     return new FeedOperation(
-        logged.stamp(),
-        logged.update(),
-        originOf(logged),
-        Instant.ofEpochMilli(millis),
-        logged.tag().vectorVersion());
+        logged.stamp(), logged.update(), originOf(logged), time, logged.tag().vectorVersion());
   }
 
   private static Origin originOf(OperationLogged logged) {

@@ -6,7 +6,6 @@ import io.sampo.shard.model.ReplicaPosition;
 import io.sampo.shard.model.SequenceNumberSet;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.PeerId;
-import io.sampo.storage.model.Stamp;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -55,12 +54,8 @@ public record ReplicaContent(
   }
 
   private static ReplicaContent of(long points, ReplicaPosition state, Instant now) {
-    var writers = Writer.of(state.versionVector());
-    long millis =
-        (state.latestHlt() >> Stamp.COUNTER_BITS)
-            - HlcPhysicalClock.shiftMillis(state.latestHlt(), now.toEpochMilli());
-    return new ReplicaContent(
-        null, points, state.latestHlt() == 0 ? null : Instant.ofEpochMilli(millis), writers);
+    var lastWrite = state.latestHlt() == 0 ? null : HlcPhysicalClock.timeOf(state.latestHlt(), now);
+    return new ReplicaContent(null, points, lastWrite, Writer.of(state.versionVector()));
   }
 
   public VersionVector versionVector() {

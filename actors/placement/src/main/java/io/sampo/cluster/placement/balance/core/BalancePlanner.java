@@ -91,9 +91,8 @@ public final class BalancePlanner {
   }
 
   private Optional<BalanceStep> backToListed(Shard shard) {
-    return shard.replicas.entrySet().stream()
-        .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE)
-        .map(Map.Entry::getKey)
+    return shard
+        .holders(ReplicaHealth.COMPLETE)
         .filter(from -> !shard.placed.allows(from))
         .<BalanceStep>flatMap(from ->
             simulated
@@ -137,9 +136,8 @@ public final class BalancePlanner {
   }
 
   private Optional<BalanceStep> offLowPeer(Shard shard) {
-    return shard.replicas.entrySet().stream()
-        .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE)
-        .map(Map.Entry::getKey)
+    return shard
+        .holders(ReplicaHealth.COMPLETE)
         .filter(simulated::isLowOnSpace)
         .<BalanceStep>flatMap(from ->
             simulated
@@ -209,10 +207,9 @@ public final class BalancePlanner {
 
   private Optional<BalanceStep> oneMore(Shard shard, PeerId to, int staying) {
     var leaving =
-        shard.replicas.entrySet().stream()
-            .filter(replica -> simulated.site(replica.getKey()).draining())
-            .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE && isGood(replica))
-            .map(Map.Entry::getKey)
+        shard
+            .holders(ReplicaHealth.COMPLETE)
+            .filter(peer -> simulated.site(peer).draining() && simulated.site(peer).reachable())
             .findFirst();
     if (leaving.isPresent()) {
       var from = leaving.get();
@@ -220,9 +217,9 @@ public final class BalancePlanner {
           new Move(shard.id(), from, to, "peer %s is being drained".formatted(from)));
     }
     var lost =
-        shard.replicas.entrySet().stream()
-            .filter(replica -> replica.getValue() == ReplicaHealth.LOST)
-            .map(replica -> "; the replica on peer %s is lost".formatted(replica.getKey()))
+        shard
+            .holders(ReplicaHealth.LOST)
+            .map(peer -> "; the replica on peer %s is lost".formatted(peer))
             .findFirst();
     var reason =
         "the shard needs %d replicas and has %d%s"
@@ -296,9 +293,9 @@ public final class BalancePlanner {
     }
     var into = simulated.site(target.get()).zone();
     long there = simulated.inZone(shard, into);
-    return shard.replicas.entrySet().stream()
-        .filter(replica -> replica.getValue() == ReplicaHealth.COMPLETE)
-        .map(replica -> simulated.site(replica.getKey()))
+    return shard
+        .holders(ReplicaHealth.COMPLETE)
+        .map(simulated::site)
         .filter(site -> simulated.inZone(shard, site.zone()) - there > 1)
         .max(Comparator.comparingDouble(site -> simulated.load(site.peer())))
         .map(site ->

@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
 
 /**
  * A mutable copy of the replica placement. The planner applies each planned step to this copy, as
@@ -79,6 +80,10 @@ final class SimulatedReplicaPlacement {
 
     ReplicaId id() {
       return placed.shard();
+    }
+
+    Stream<PeerId> holders(ReplicaHealth health) {
+      return replicas.keySet().stream().filter(peer -> replicas.get(peer) == health);
     }
 
     boolean isQuiet() {
@@ -245,10 +250,9 @@ final class SimulatedReplicaPlacement {
    * with the fewest planned outgoing transfers.
    */
   Optional<PeerId> source(Shard shard) {
-    return shard.replicas.entrySet().stream()
-        .filter(replica ->
-            replica.getValue() == ReplicaHealth.COMPLETE && site(replica.getKey()).reachable())
-        .map(Map.Entry::getKey)
+    return shard
+        .holders(ReplicaHealth.COMPLETE)
+        .filter(peer -> site(peer).reachable())
         .min(Comparator.comparingInt(peer -> sources.getOrDefault(peer, 0)));
   }
 
