@@ -1,6 +1,5 @@
 package io.sampo.http.metrics;
 
-import io.sampo.cluster.api.backup.SnapshotCounts;
 import io.sampo.cluster.api.cluster.ClusterStatus;
 import io.sampo.cluster.api.cluster.ClusterStatus.ConsensusThread;
 import io.sampo.cluster.api.monitoring.CollectionTelemetry;
@@ -11,6 +10,7 @@ import io.sampo.cluster.api.monitoring.TelemetryAnonymizationMode;
 import io.sampo.cluster.api.monitoring.TelemetryApi.View;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.storage.shard.ShardStats;
+import io.sampo.storage.shard.ShardStats.Usage;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -127,23 +127,13 @@ public final class NodeMetricsRenderer {
             "collection_dead_replicas",
             "Replicas in the cluster that are neither active nor listeners.")
         .sample(shards.stream().mapToLong(Shard::dead).sum());
-    var incoming =
-        out.gauge("collection_shard_transfer_incoming", "Running shard transfers to this peer.");
     long self = view.cluster().map(cluster -> cluster.self().value()).orElse(0L);
-    for (var collection : view.collections()) {
-      incoming.sample(
-          collection.transfers().stream().filter(transfer -> transfer.to() == self).count(),
-          "id",
-          anonymity.name(collection.name()));
-    }
-    var outgoing =
-        out.gauge("collection_shard_transfer_outgoing", "Running shard transfers from this peer.");
-    for (var collection : view.collections()) {
-      outgoing.sample(
-          collection.transfers().stream().filter(transfer -> transfer.from() == self).count(),
-          "id",
-          anonymity.name(collection.name()));
-    }
+    perCollection(
+        out.gauge("collection_shard_transfer_incoming", "Running shard transfers to this peer."),
+        one -> one.transfers().stream().filter(transfer -> transfer.to() == self).count());
+    perCollection(
+        out.gauge("collection_shard_transfer_outgoing", "Running shard transfers from this peer."),
+        one -> one.transfers().stream().filter(transfer -> transfer.from() == self).count());
   }
 
   private void updates() {
@@ -162,21 +152,21 @@ public final class NodeMetricsRenderer {
   }
 
   private void snapshots() {
-    ofSnapshots(
+    perCollection(
         out.gauge("snapshot_creation_running", "Snapshots being created."),
-        SnapshotCounts::creating);
-    ofSnapshots(
+        one -> one.snapshots().creating());
+    perCollection(
         out.gauge("snapshot_recovery_running", "Snapshots being restored."),
-        SnapshotCounts::restoring);
-    ofSnapshots(
-        out.counter("snapshot_created_total", "Snapshots created."), SnapshotCounts::created);
+        one -> one.snapshots().restoring());
+    perCollection(
+        out.counter("snapshot_created_total", "Snapshots created."),
+        one -> one.snapshots().created());
   }
 
-  private void ofSnapshots(
-      PrometheusTextBuilder.Family family, ToLongFunction<SnapshotCounts> count) {
+  private void perCollection(
+      PrometheusTextBuilder.Family family, ToLongFunction<CollectionTelemetry> figure) {
     for (var collection : view.collections()) {
-      family.sample(
-          count.applyAsLong(collection.snapshots()), "id", anonymity.name(collection.name()));
+      family.sample(figure.applyAsLong(collection), "id", anonymity.name(collection.name()));
     }
   }
 
@@ -186,12 +176,7 @@ public final class NodeMetricsRenderer {
   }
 
   private void sums(PrometheusTextBuilder.Family family, ToLongFunction<Local> figure) {
-    for (var collection : view.collections()) {
-      family.sample(
-          anonymity.count(collection.local().stream().mapToLong(figure).sum()),
-          "id",
-          anonymity.name(collection.name()));
-    }
+    perCollection(family, one -> anonymity.count(one.local().stream().mapToLong(figure).sum()));
   }
 
   private void cluster() {
@@ -243,38 +228,18 @@ public final class NodeMetricsRenderer {
   }
 
   private void usage() {
-    usage(
-        "cpu",
-        "Bytes of vectors scored against queries.",
-        local -> local.stats().usage().vectorBytesCompared());
-    usage(
-        "payload_io_read",
-        "Bytes of payloads read.",
-        local -> local.stats().usage().payloadBytesRead());
-    usage(
-        "payload_io_write",
-        "Bytes of payloads written.",
-        local -> local.stats().usage().payloadBytesWritten());
-    usage(
-        "payload_index_io_read",
-        "Bytes of payload indexes read.",
-        local -> local.stats().usage().indexBytesRead());
-    usage(
-        "payload_index_io_write",
-        "Bytes of payload indexes written.",
-        local -> local.stats().usage().indexBytesWritten());
-    usage(
-        "vector_io_read",
-        "Bytes of vectors read.",
-        local -> local.stats().usage().vectorBytesRead());
-    usage(
-        "vector_io_write",
-        "Bytes of vectors written.",
-        local -> local.stats().usage().vectorBytesWritten());
+    usage("cpu", "Bytes of vectors scored against queries.", Usage::vectorBytesCompared);
+    usage("payload_io_read", "Bytes of payloads read.", Usage::payloadBytesRead);
+    usage("payload_io_write", "Bytes of payloads written.", Usage::payloadBytesWritten);
+    usage("payload_index_io_read", "Bytes of payload indexes read.", Usage::indexBytesRead);
+    usage("payload_index_io_write", "Bytes of payload indexes written.", Usage::indexBytesWritten);
+    usage("vector_io_read", "Bytes of vectors read.", Usage::vectorBytesRead);
+    usage("vector_io_write", "Bytes of vectors written.", Usage::vectorBytesWritten);
   }
 
-  private void usage(String what, String help, ToLongFunction<Local> figure) {
-    sums(out.counter("collection_hardware_metric_" + what, help), figure);
+  private void usage(String what, String help, ToLongFunction<Usage> figure) {
+    var family = out.counter("collection_hardware_metric_" + what, help);
+    sums(family, local -> figure.applyAsLong(local.stats().usage()));
   }
 
   private void process() {

@@ -7,13 +7,12 @@ import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 import io.sampo.storage.schema.HnswConfig;
 import io.sampo.storage.schema.Memory;
-import io.sampo.storage.schema.OptimizersConfig;
 import io.sampo.storage.schema.OptimizersConfig.OptimizationThreads;
 import io.sampo.storage.schema.QuantizationConfig;
+import io.sampo.storage.schema.RecordFields;
 import io.sampo.storage.schema.RescoringStrategy;
 import io.sampo.storage.schema.StrictModeConfig;
 import io.sampo.storage.schema.VectorParams;
-import io.sampo.storage.schema.WalConfig;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
@@ -58,8 +57,8 @@ public final class CollectionConfigWriter {
     members
         .object("params", config.params(), CollectionConfigWriter::params)
         .object("hnsw_config", config.hnsw(), CollectionConfigWriter::hnsw)
-        .object("optimizer_config", config.optimizers(), CollectionConfigWriter::optimizers)
-        .object("wal_config", config.wal(), CollectionConfigWriter::wal)
+        .object("optimizer_config", config.optimizers(), CollectionConfigWriter::allFields)
+        .object("wal_config", config.wal(), CollectionConfigWriter::allFields)
         .field("quantization_config", quantization(config.quantization()))
         .optional("strict_mode_config", config.strictMode(), CollectionConfigWriter::strictMode);
     if (config.metadata() != null) {
@@ -103,43 +102,26 @@ public final class CollectionConfigWriter {
             "multivector_config", vector.multivector() ? Map.of("comparator", "max_sim") : null);
   }
 
+  /** Of the unset fields, it writes those that have a default. */
   private static void hnsw(HnswConfig hnsw, JsonObjectWriter members) throws IOException {
-    members
-        .field("m", hnsw.m())
-        .field("ef_construct", hnsw.efConstruct())
-        .field("full_scan_threshold", hnsw.fullScanThreshold())
-        .field("max_indexing_threads", hnsw.maxIndexingThreads())
-        .field("on_disk", hnsw.onDisk())
-        .optional("payload_m", hnsw.payloadM())
-        .optional("inline_storage", hnsw.inlineStorage())
-        .optional("memory", hnsw.memory())
-        .optional("indexing_algorithm", hnsw.indexingAlgorithm())
-        .optional("indexing_effort", hnsw.indexingEffort());
+    for (var field : RecordFields.of(HnswConfig.class)) {
+      if (field.valueIn(hnsw) != null || field.valueIn(HnswConfig.DEFAULTS) != null) {
+        members.field(field.name(), field.valueIn(hnsw));
+      }
+    }
   }
 
-  private static void optimizers(OptimizersConfig config, JsonObjectWriter members)
-      throws IOException {
-    members
-        .field("deleted_threshold", config.deletedThreshold())
-        .field("vacuum_min_vector_number", config.vacuumMinVectorNumber())
-        .field("default_segment_number", config.defaultSegmentNumber())
-        .field("max_segment_size", config.maxSegmentSize())
-        .field("memmap_threshold", config.memmapThreshold())
-        .field("indexing_threshold", config.indexingThreshold())
-        .field("flush_interval_sec", config.flushIntervalSec())
-        .field("max_optimization_threads", threads(config.maxOptimizationThreads()))
-        .field("prevent_unoptimized", config.preventUnoptimized());
-  }
-
-  private static @Nullable Long threads(@Nullable OptimizationThreads threads) {
-    return threads instanceof OptimizationThreads.Fixed(var number) ? number : null;
-  }
-
-  private static void wal(WalConfig wal, JsonObjectWriter members) throws IOException {
-    members
-        .field("wal_capacity_mb", wal.walCapacityMb())
-        .field("wal_segments_ahead", wal.walSegmentsAhead())
-        .field("wal_retain_closed", wal.walRetainClosed());
+  private static void allFields(Record settings, JsonObjectWriter members) throws IOException {
+    for (var field : RecordFields.of(settings.getClass())) {
+      members.field(
+          field.name(),
+          switch (field.valueIn(settings)) {
+            case OptimizationThreads.Fixed(var number) -> number;
+            case OptimizationThreads.Auto _ -> null;
+            case null -> null;
+            case Object plain -> plain;
+          });
+    }
   }
 
   private static @Nullable Map<String, Record> quantization(@Nullable QuantizationConfig config) {
@@ -155,30 +137,23 @@ public final class CollectionConfigWriter {
 
   private static void strictMode(StrictModeConfig config, JsonObjectWriter members)
       throws IOException {
-    members
-        .optional("enabled", config.enabled())
-        .optional("max_query_limit", config.maxQueryLimit())
-        .optional("max_timeout", config.maxTimeout())
-        .optional("unindexed_filtering_retrieve", config.unindexedFilteringRetrieve())
-        .optional("unindexed_filtering_update", config.unindexedFilteringUpdate())
-        .optional("search_max_hnsw_ef", config.searchMaxHnswEf())
-        .optional("search_allow_exact", config.searchAllowExact())
-        .optional("search_max_oversampling", config.searchMaxOversampling())
-        .optional("upsert_max_batchsize", config.upsertMaxBatchsize())
-        .optional("search_max_batchsize", config.searchMaxBatchsize())
-        .optional("max_collection_vector_size_bytes", config.maxCollectionVectorSizeBytes())
-        .optional("read_rate_limit", config.readRateLimit())
-        .optional("write_rate_limit", config.writeRateLimit())
-        .optional("max_collection_payload_size_bytes", config.maxCollectionPayloadSizeBytes())
-        .optional("max_points_count", config.maxPointsCount())
-        .optional("filter_max_conditions", config.filterMaxConditions())
-        .optional("condition_max_size", config.conditionMaxSize());
-    limits(members, "multivector_config", "max_vectors", config.multivectorMaxVectors());
-    limits(members, "sparse_config", "max_length", config.sparseMaxLength());
-    members
-        .optional("max_payload_index_count", config.maxPayloadIndexCount())
-        .optional("max_resident_memory_percent", config.maxResidentMemoryPercent())
-        .optional("require_tenant_filter", config.requireTenantFilter());
+    for (var field : RecordFields.of(StrictModeConfig.class)) {
+      switch (field.name()) {
+        // Qdrant lists these two after the rate limits.
+        case "max_collection_payload_size_bytes", "max_points_count" -> {}
+        case "write_rate_limit" ->
+            members
+                .optional(field.name(), config.writeRateLimit())
+                .optional(
+                    "max_collection_payload_size_bytes", config.maxCollectionPayloadSizeBytes())
+                .optional("max_points_count", config.maxPointsCount());
+        case "multivector_max_vectors" ->
+            limits(members, "multivector_config", "max_vectors", config.multivectorMaxVectors());
+        case "sparse_max_length" ->
+            limits(members, "sparse_config", "max_length", config.sparseMaxLength());
+        default -> members.optional(field.name(), field.valueIn(config));
+      }
+    }
   }
 
   private static void limits(

@@ -1,12 +1,13 @@
 package io.sampo.http.json.response;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.cluster.api.upkeep.Issue;
+import io.sampo.cluster.api.upkeep.IssueReport;
+import io.sampo.cluster.api.upkeep.IssueReport.Solution;
 import io.sampo.cluster.api.upkeep.PeerUsage;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
 import io.sampo.cluster.api.upkeep.QuotaStatus;
-import io.sampo.cluster.api.upkeep.RecallReport;
-import io.sampo.cluster.api.upkeep.ResourceUsage;
 import io.sampo.cluster.api.validation.RequestValidationLimits;
 import io.sampo.cluster.api.validation.ValidationRule;
 import io.sampo.http.json.FieldValidationContext;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the JSON of the {@code /quotas} and {@code /issues} endpoints. */
@@ -52,39 +54,28 @@ public final class QuotaAndIssueJsonCodec {
     JsonObjectWriter.object(
         out,
         all -> {
-          all.object("config", config -> config(status.config(), config))
-              .object("usage", usage -> usage(status.usage(), usage));
+          all.field("config", status.config())
+              .object(
+                  "usage",
+                  usage ->
+                      usage(orNull(status.usage().memory()), orNull(status.usage().disk()), usage));
           if (!peers.isEmpty()) {
-            all.object("peers", members -> peers(peers, members));
+            all.map(
+                "peers",
+                peers,
+                (peer, one) ->
+                    usage(
+                        peer.memoryPercent(),
+                        peer.diskPercent(),
+                        one.field("exceeded", peer.refusal() != null)));
           }
         });
   }
 
-  private static void peers(Map<PeerId, PeerUsage> peers, JsonObjectWriter members)
+  private static void usage(
+      @Nullable Integer memory, @Nullable Integer disk, JsonObjectWriter members)
       throws IOException {
-    for (var peer : peers.entrySet()) {
-      var standing = peer.getValue();
-      members.object(
-          peer.getKey().toString(),
-          one ->
-              one.field("exceeded", standing.refusal() != null)
-                  .optional("resident_memory_percent", standing.memoryPercent())
-                  .optional("disk_usage_percent", standing.diskPercent()));
-    }
-  }
-
-  static void config(QuotaConfig config, JsonObjectWriter members) throws IOException {
-    members
-        .field("enabled", config.enabled())
-        .optional("max_resident_memory_percent", config.maxResidentMemoryPercent())
-        .optional("max_disk_usage_percent", config.maxDiskUsagePercent())
-        .optional("release_margin_percent", config.releaseMarginPercent());
-  }
-
-  private static void usage(ResourceUsage usage, JsonObjectWriter members) throws IOException {
-    members
-        .optional("resident_memory_percent", orNull(usage.memory()))
-        .optional("disk_usage_percent", orNull(usage.disk()));
+    members.optional("resident_memory_percent", memory).optional("disk_usage_percent", disk);
   }
 
   private static @Nullable Integer orNull(OptionalInt percent) {
@@ -93,29 +84,17 @@ public final class QuotaAndIssueJsonCodec {
 
   /** Writes the issues, each with a suggested solution. */
   public static void issues(List<Issue> issues, JsonGenerator out) throws IOException {
-    out.writeStartObject();
-    out.writeArrayFieldStart("issues");
-    for (var issue : issues) {
-      JsonObjectWriter.object(out, one -> issue(issue, one));
-    }
-    out.writeEndArray();
-    out.writeEndObject();
+    ApiJson.write(
+        new IssueReport.Listing(issues.stream().map(QuotaAndIssueJsonCodec::report).toList()), out);
   }
 
-  private static void issue(Issue issue, JsonObjectWriter members) throws IOException {
-    switch (issue) {
-      case Issue.UnindexedField(var collection, var field, var type, _) ->
-          members
-              .field("id", "UNINDEXED_FIELD/" + collection + "/" + field)
-              .field(
-                  "description",
-                  "Collection `%s` was slow to answer: a filter uses `%s`, which has no index for it"
-                      .formatted(collection, field))
-              .object("solution", all -> all.object("immediate", it -> index(issue, it)));
-      case Issue.PeerFault fault -> peerFault(fault, members);
+  private static IssueReport report(Issue issue) {
+    return switch (issue) {
+      case Issue.UnindexedField field -> unindexedField(field);
+      case Issue.PeerFault fault -> peerFault(fault);
       case Issue.DivergedReplicas(var collection, var shard, var peer, var from, _) ->
           describe(
-              members,
+              issue,
               "DIFFERING_REPLICAS/%s.%d.%s".formatted(collection, shard, peer),
               "The replicas of shard %d of `%s` on peers %s and %s hold different points"
                   .formatted(shard, collection, from, peer),
@@ -123,7 +102,7 @@ public final class QuotaAndIssueJsonCodec {
                   + " damaged: drop that replica, and copy the other");
       case Issue.UnopenableShard(var collection, var shard, var reason, var isBlocked, _) ->
           describe(
-              members,
+              issue,
               (isBlocked ? "SHARD_BLOCKED/" : "SHARD_SET_ASIDE/") + collection + "/" + shard,
               "Shard %s of `%s` does not serve on this peer: %s"
                   .formatted(shard, collection, reason),
@@ -135,38 +114,38 @@ public final class QuotaAndIssueJsonCodec {
                           .formatted(collection, shard));
       case Issue.DamagedFile(var file, var reason, _) ->
           describe(
-              members,
+              issue,
               "DAMAGED_FILE/" + file,
               "This peer has found damage: " + reason,
               "Check the disk. The repair is automatic, unless a shard stays set aside");
       case Issue.KeptFiles(var folder, var reason, _) ->
           describe(
-              members,
+              issue,
               "KEPT_FILES/" + folder,
               "This peer keeps %s: %s".formatted(folder, reason),
               "Start all peers, and remove the cause of any error. If the folder stays, follow the advice of 'sampo status'");
       case Issue.MissingPoints(var collection, var shard, var cause, _) ->
           describe(
-              members,
+              issue,
               "MISSING_POINTS/" + collection + "/" + shard,
               "Shard %s of `%s` may lack points, because %s".formatted(shard, collection, cause),
               "Write them again, or import them from a backup or a folder that 'sampo status' names. Then acknowledge this with DELETE /issues");
       case Issue.FailedIndex(var collection, var field, var reason, _) ->
           describe(
-              members,
+              issue,
               "FAILED_INDEX/" + collection + "/" + field,
               "Collection `%s` reads payloads instead of using an index: %s"
                   .formatted(collection, reason),
               "Restart the node with a larger heap, or delete this or another index");
       case Issue.IneffectiveSetting(var collection, var setting, _) ->
           describe(
-              members,
+              issue,
               "IGNORED_SETTING/" + collection + "/" + setting.key(),
               setting.description(),
               setting.remedy());
       case Issue.MisplacedShardKey(var collection, var key, var peers, _) ->
           describe(
-              members,
+              issue,
               "MISPLACED_SHARD_KEY/" + collection + "/" + key.shown(),
               "Shard key %s of `%s` has replicas outside its placement, on peers %s"
                   .formatted(key.shown(), collection, peers),
@@ -174,7 +153,7 @@ public final class QuotaAndIssueJsonCodec {
                   + " drop those that are surplus, or use move_shard, which adds its target to the placement");
       case Issue.SmallShards(var collection, var shards, var points, var advised, _) ->
           describe(
-              members,
+              issue,
               "SMALL_SHARDS/" + collection,
               "Collection `%s` has about %d points in %d shards, and each search pays for every shard"
                   .formatted(collection, points, shards),
@@ -183,42 +162,88 @@ public final class QuotaAndIssueJsonCodec {
                   .formatted(advised));
       case Issue.LinkedBackup(var backup, var reason, _) ->
           describe(
-              members,
+              issue,
               "LINKED_BACKUP/" + backup,
               "Backup %s shares files with live data, so damage to one affects both: %s"
                   .formatted(backup, reason),
               "Free space in snapshots_path, and the files are copied within a minute."
                   + " If one is damaged, take a new backup and delete this one");
-      case Issue.DamagedVectors damaged -> damagedVectors(damaged, members);
-      case Issue.IncompleteListener listener -> incompleteListener(listener, members);
-      case Issue.LowRecall(var report, _) -> lowRecall(report, members);
+      case Issue.DamagedVectors damaged -> damagedVectors(damaged);
+      case Issue.IncompleteListener listener -> incompleteListener(listener);
+      case Issue.LowRecall low -> lowRecall(low);
       case Issue.TooManyCollections(var collections, _) ->
           describe(
-              members,
+              issue,
               "TOO_MANY_COLLECTIONS/",
               "There are " + collections + " collections; each has its own segments and files",
               "Keep points of one kind in one collection, and tell them apart by an"
                   + " indexed field with is_tenant");
-    }
-    members
-        .field("timestamp", issue.seen().toString())
-        .optional("related_collection", issue.relatedCollection());
+    };
   }
 
-  /** Writes an issue whose solution is advice, not a request. */
-  private static JsonObjectWriter describe(
-      JsonObjectWriter members, String id, String description, String advice) throws IOException {
-    return members
-        .field("id", id)
-        .field("description", description)
-        .object("solution", all -> all.field("refactor", advice));
+  /** Describes an issue whose solution is advice, not a request. */
+  private static IssueReport describe(Issue issue, String id, String description, String advice) {
+    return describe(issue, id, description, new Solution(advice, null));
   }
 
-  private static void incompleteListener(Issue.IncompleteListener issue, JsonObjectWriter members)
-      throws IOException {
+  private static IssueReport describe(
+      Issue issue, String id, String description, Solution solution) {
+    return new IssueReport(
+        id,
+        description,
+        solution,
+        null,
+        null,
+        null,
+        null,
+        null,
+        issue.seen().toString(),
+        issue.relatedCollection());
+  }
+
+  private static IssueReport peerFault(Issue.PeerFault issue) {
+    var finding = issue.finding();
+    var links =
+        finding.links().stream()
+            .map(link -> new IssueReport.Link(link.from().value(), link.to().value()));
+    return new IssueReport(
+        finding.id(),
+        finding.description(),
+        new Solution(finding.remedy(), null),
+        finding.cause().name(),
+        finding.cause().severity(),
+        finding.peer().value(),
+        issue.since().toString(),
+        links.toList(),
+        issue.seen().toString(),
+        null);
+  }
+
+  private static IssueReport unindexedField(Issue.UnindexedField issue) {
+    var field = issue.field();
+    var path = URLEncoder.encode(issue.collection(), StandardCharsets.UTF_8).replace("+", "%20");
+    var body =
+        new TreeMap<>(
+            Map.of("field_name", field.text(), "field_schema", JsonEnumNames.of(issue.type())));
+    var action =
+        new IssueReport.Action(
+            "PUT",
+            "/collections/" + path + "/index",
+            Map.of("content-type", "application/json"),
+            body);
+    return describe(
+        issue,
+        "UNINDEXED_FIELD/" + issue.collection() + "/" + field,
+        "Collection `%s` was slow to answer: a filter uses `%s`, which has no index for it"
+            .formatted(issue.collection(), field),
+        new Solution(
+            null, new IssueReport.Immediate("Create a payload index for `" + field + "`", action)));
+  }
+
+  private static IssueReport incompleteListener(Issue.IncompleteListener issue) {
     var shards = issue.shards();
-    describe(
-        members,
+    return describe(
+        issue,
         "INCOMPLETE_LISTENER/" + issue.collection() + "/" + issue.peer(),
         "Listener %s lacks %d of the shards of `%s`, starting with shard %s"
             .formatted(issue.peer(), shards.size(), issue.collection(), shards.getFirst()),
@@ -226,25 +251,7 @@ public final class QuotaAndIssueJsonCodec {
             + " shard of which it has no replica");
   }
 
-  private static void peerFault(Issue.PeerFault issue, JsonObjectWriter members)
-      throws IOException {
-    var finding = issue.finding();
-    describe(members, finding.id(), finding.description(), finding.remedy())
-        .field("cause", finding.cause().name())
-        .field("severity", finding.cause().severity())
-        .field("peer_id", finding.peer().value())
-        .field("since", issue.since().toString());
-    var out = members.out();
-    out.writeArrayFieldStart("links");
-    for (var link : finding.links()) {
-      JsonObjectWriter.object(
-          out, one -> one.field("from", link.from().value()).field("to", link.to().value()));
-    }
-    out.writeEndArray();
-  }
-
-  private static void damagedVectors(Issue.DamagedVectors issue, JsonObjectWriter members)
-      throws IOException {
+  private static IssueReport damagedVectors(Issue.DamagedVectors issue) {
     var repair = issue.repair();
     var remedy =
         switch (repair.outcome()) {
@@ -253,8 +260,8 @@ public final class QuotaAndIssueJsonCodec {
           case DOUBTFUL -> "Delete the vector again if you had deleted it";
           case NOT_FINITE -> "Write a finite vector, or delete these points";
         };
-    describe(
-        members,
+    return describe(
+        issue,
         "DAMAGED_VECTORS/%s/%s/%s".formatted(issue.collection(), repair.vector(), repair.outcome()),
         "In collection `%s`, the vector `%s` of these points %s: %s%s"
             .formatted(
@@ -266,39 +273,19 @@ public final class QuotaAndIssueJsonCodec {
         remedy);
   }
 
-  private static void lowRecall(RecallReport report, JsonObjectWriter members) throws IOException {
+  private static IssueReport lowRecall(Issue.LowRecall issue) {
+    var report = issue.report();
     var kind = report.filtered() ? "filtered" : "unfiltered";
     var vector = report.vector().isEmpty() ? "" : ", vector `" + report.vector() + "`,";
     var remedy =
         report.target() == 0
             ? "Set `sampo_recall` in the collection's metadata, or raise `hnsw_ef`"
             : "Send no `hnsw_ef`, so that `sampo_recall` applies. If no beam reaches it, rescore quantized vectors with more oversampling, or raise `m`";
-    describe(
-        members,
+    return describe(
+        issue,
         "LOW_RECALL/" + report.collection() + "/" + report.vector() + "/" + kind,
         "The %s searches of `%s`%s find %d %% of the nearest points"
             .formatted(kind, report.collection(), vector, Math.round(100 * report.recall())),
         remedy);
-  }
-
-  private static void index(Issue issue, JsonObjectWriter members) throws IOException {
-    if (issue instanceof Issue.UnindexedField(var collection, var field, var type, _)) {
-      var path = URLEncoder.encode(collection, StandardCharsets.UTF_8).replace("+", "%20");
-      members
-          .field("message", "Create a payload index for `" + field + "`")
-          .object(
-              "action",
-              action ->
-                  action
-                      .field("method", "PUT")
-                      .field("uri", "/collections/" + path + "/index")
-                      .object(
-                          "headers", headers -> headers.field("content-type", "application/json"))
-                      .object(
-                          "body",
-                          body ->
-                              body.field("field_name", field.text())
-                                  .field("field_schema", JsonEnumNames.of(type))));
-    }
   }
 }

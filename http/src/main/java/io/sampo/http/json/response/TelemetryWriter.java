@@ -291,7 +291,7 @@ public final class TelemetryWriter {
   private void quota(JsonObjectWriter members) throws IOException {
     var quotas = view.quotas();
     members
-        .object("config", quotas.config(), QuotaAndIssueJsonCodec::config)
+        .field("config", quotas.config())
         .object(
             "exceeded",
             exceeded ->

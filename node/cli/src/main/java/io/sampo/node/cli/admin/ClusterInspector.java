@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
+import io.sampo.cluster.api.upkeep.IssueReport;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.ClusterReport.CollectionReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
@@ -38,7 +39,7 @@ public final class ClusterInspector {
   private final Set<Long> draining;
   private final Set<Long> hosts;
   private final JsonNode plan;
-  private final JsonNode issues;
+  private final List<IssueReport> issues;
   private final PeerFaults faults;
   private final List<Problem> problems = new ArrayList<>();
 
@@ -63,7 +64,7 @@ public final class ClusterInspector {
     hosts = new HashSet<>(cluster.peers().keySet());
     hosts.removeAll(draining);
     hosts.removeAll(peersWith(ClusterOverview.Peer::listener));
-    issues = client.get("/issues").path("issues");
+    issues = client.get("/issues", IssueReport.Listing.class).issues();
     faults = new PeerFaults(cluster, peerTelemetry, overview, issues);
   }
 
@@ -156,10 +157,9 @@ public final class ClusterInspector {
     collectionOverviews.stream()
         .filter(collection -> isShown(collection.name(), named))
         .forEach(collection -> ClusterHealthRules.tombstones(collection).ifPresent(problems::add));
-    issues
-        .valueStream()
+    issues.stream()
         .filter(issue -> !PeerFaults.isFault(issue) && !isOfUnusedData(issue))
-        .filter(issue -> isShown(issue.path("related_collection").textValue(), named))
+        .filter(issue -> isShown(issue.relatedCollection(), named))
         .forEach(issue -> problems.add(problemOf(issue)));
     return new ClusterReport(
         Health.worst(problems), peers, collections, problems, standby.orElse(null), archives);
@@ -294,18 +294,23 @@ public final class ClusterInspector {
   }
 
   /** The overview has better advice for the folders that it lists. */
-  private boolean isOfUnusedData(JsonNode issue) {
+  private boolean isOfUnusedData(IssueReport issue) {
     return overview.stream()
         .flatMap(peer -> peer.unusedData().stream())
-        .anyMatch(data -> issue.path("id").asText().equals("KEPT_FILES/" + data.path()));
+        .anyMatch(data -> issue.id().equals("KEPT_FILES/" + data.path()));
   }
 
   /** An issue is only a recommendation, unless a listener lacks shards. */
-  private static Problem problemOf(JsonNode issue) {
-    boolean degrades = issue.path("id").asText().startsWith("INCOMPLETE_LISTENER/");
+  private static Problem problemOf(IssueReport issue) {
+    boolean degrades = issue.id().startsWith("INCOMPLETE_LISTENER/");
     return new Problem(
-        degrades ? Health.DEGRADED : Health.HEALTHY,
-        issue.path("description").asText(),
-        issue.at("/solution/refactor").asText(issue.at("/solution/immediate/message").asText()));
+        degrades ? Health.DEGRADED : Health.HEALTHY, issue.description(), advice(issue));
+  }
+
+  static String advice(IssueReport issue) {
+    var immediate = issue.solution().immediate();
+    return immediate == null
+        ? Objects.toString(issue.solution().refactor(), "")
+        : immediate.message();
   }
 }

@@ -3,6 +3,7 @@ package io.sampo.node.cli.admin;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.upkeep.Cause;
+import io.sampo.cluster.api.upkeep.IssueReport;
 import io.sampo.node.cli.admin.ClusterReport.Problem;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,10 +21,13 @@ import java.util.stream.Stream;
  * @param issues those of {@code GET /issues}
  */
 record PeerFaults(
-    Membership cluster, JsonNode telemetry, List<ClusterOverview.Peer> overview, JsonNode issues) {
+    Membership cluster,
+    JsonNode telemetry,
+    List<ClusterOverview.Peer> overview,
+    List<IssueReport> issues) {
 
-  static boolean isFault(JsonNode issue) {
-    return issue.has("cause");
+  static boolean isFault(IssueReport issue) {
+    return issue.cause() != null;
   }
 
   /** A peer with a sick disk still serves reads, so it is up if it gives any sign of life. */
@@ -42,19 +46,13 @@ record PeerFaults(
 
   /** Returns true if connections fail for a fault of the peer that was asked. */
   boolean isAskedPeerCutOff() {
-    return faults()
-        .anyMatch(fault ->
-            fault.path("peer_id").asLong() == cluster.self() && !fault.path("links").isEmpty());
+    return faultsOf(cluster.self()).flatMap(PeerFaults::links).findAny().isPresent();
   }
 
   /** Returns false if the peer's disk is known to be full, to hang or to fail. */
   boolean isWritable(long peer) {
-    var causes =
-        Stream.of(Cause.DISK_FULL, Cause.DISK_STALLED, Cause.DISK_FAILED).map(Cause::name).toList();
-    return faults()
-        .noneMatch(fault ->
-            fault.path("peer_id").asLong() == peer
-                && causes.contains(fault.path("cause").asText()));
+    return Stream.of(Cause.DISK_FULL, Cause.DISK_STALLED, Cause.DISK_FAILED)
+        .noneMatch(cause -> has(peer, cause));
   }
 
   /**
@@ -70,10 +68,11 @@ record PeerFaults(
   }
 
   boolean hangs(long peer) {
-    return faults()
-        .anyMatch(fault ->
-            fault.path("peer_id").asLong() == peer
-                && fault.path("cause").asText().equals(Cause.DISK_STALLED.name()));
+    return has(peer, Cause.DISK_STALLED);
+  }
+
+  private boolean has(long peer, Cause cause) {
+    return faultsOf(peer).anyMatch(fault -> cause.name().equals(fault.cause()));
   }
 
   /** Returns the codes of a peer's faults. */
@@ -98,30 +97,33 @@ record PeerFaults(
             problems.add(
                 new Problem(
                     isWarning(fault) ? Health.HEALTHY : Health.DEGRADED,
-                    fault.path("description").asText(),
-                    fault.at("/solution/refactor").asText(),
-                    fault.path("cause").asText(),
-                    fault.path("peer_id").asLong())));
+                    fault.description(),
+                    ClusterInspector.advice(fault),
+                    fault.cause(),
+                    fault.peerId())));
     return problems;
   }
 
-  private Stream<JsonNode> faults() {
-    return issues.valueStream().filter(PeerFaults::isFault);
+  private Stream<IssueReport> faults() {
+    return issues.stream().filter(PeerFaults::isFault);
   }
 
-  private static boolean isWarning(JsonNode fault) {
-    return fault.path("severity").asText().equals("warning");
+  private static boolean isWarning(IssueReport fault) {
+    return "warning".equals(fault.severity());
   }
 
-  private boolean explains(JsonNode fault, long peer) {
-    return (!isWarning(fault) && fault.path("peer_id").asLong() == peer)
-        || fault
-            .path("links")
-            .valueStream()
-            .anyMatch(link ->
-                link.path("to").asLong() == peer
-                    && link.path("from").asLong() == cluster.self()
-                    && !isUp(peer));
+  private Stream<IssueReport> faultsOf(long peer) {
+    return faults().filter(fault -> Objects.equals(fault.peerId(), peer));
+  }
+
+  private static Stream<IssueReport.Link> links(IssueReport fault) {
+    return fault.links() == null ? Stream.empty() : fault.links().stream();
+  }
+
+  private boolean explains(IssueReport fault, long peer) {
+    return (!isWarning(fault) && Objects.equals(fault.peerId(), peer))
+        || (links(fault).anyMatch(new IssueReport.Link(cluster.self(), peer)::equals)
+            && !isUp(peer));
   }
 
   private Optional<Problem> unexplained(long peer, String uri, boolean hasLeader) {
