@@ -3,7 +3,7 @@ package io.sampo.node.cli;
 import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.BackupClient;
+import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.options.DurationConverter;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
 import io.sampo.node.cli.session.CommandExitCode;
@@ -31,6 +31,10 @@ import picocli.CommandLine.Parameters;
     })
 final class BackupScheduleCommands {
   private BackupScheduleCommands() {}
+
+  private static String path(String name) {
+    return "/backups/schedules/" + RestClient.segment(name);
+  }
 
   @Command(name = "set", description = "Create or replace a schedule. A new one runs at once.")
   static final class Put extends AdminCommand {
@@ -72,20 +76,19 @@ final class BackupScheduleCommands {
 
     @Override
     CommandExitCode run(Session session) throws AdminException, InterruptedException {
-      new BackupClient(session.client())
-          .putSchedule(
-              name,
-              Map.of(
-                  "collections",
-                  collections,
-                  "interval_sec",
-                  interval.toSeconds(),
-                  "offset_sec",
-                  offset.toSeconds(),
-                  "keep_last",
-                  keep,
-                  "verify",
-                  verify));
+      var schedule =
+          Map.of(
+              "collections",
+              collections,
+              "interval_sec",
+              interval.toSeconds(),
+              "offset_sec",
+              offset.toSeconds(),
+              "keep_last",
+              keep,
+              "verify",
+              verify);
+      session.client().put(path(name), schedule, session.client().requestTimeout());
       return session.succeed(
           Map.of("schedule", name),
           "Schedule %s runs every %s and retains %s."
@@ -100,7 +103,7 @@ final class BackupScheduleCommands {
   static final class ListAll extends AdminCommand {
     @Override
     CommandExitCode run(Session session) throws AdminException, InterruptedException {
-      var json = new BackupClient(session.client()).schedules();
+      var json = session.client().get("/backups/schedules");
       var schedules = session.client().bind(json, ScheduleStatus[].class);
       var table =
           new Table("NAME", "EVERY", "KEEP", "STATE", "LAST BACKUP", "NEXT RUN", "COLLECTIONS")
@@ -145,7 +148,7 @@ final class BackupScheduleCommands {
 
     @Override
     CommandExitCode run(Session session) throws AdminException, InterruptedException {
-      new BackupClient(session.client()).deleteSchedule(name);
+      session.client().delete(path(name));
       return session.succeed(
           Map.of("deleted", name), "Deleted schedule " + name + ". Its backups remain.");
     }

@@ -110,7 +110,7 @@ final class ChangesCommand extends ClientCommand {
             .put("start", scan ? "scan" : "now")
             .put("with_vector", !withoutVectors);
     // Also shows at once, and without retries, that the server and the collection are there.
-    var listed = session.client().get("/collections/" + RestClient.segment(collection) + "/shards");
+    var listed = session.client().get(RestClient.collectionPath(collection) + "/shards");
     var present = listed.findValues("key");
     var chosen = new ArrayList<JsonNode>();
     for (var text : shardKeys) {

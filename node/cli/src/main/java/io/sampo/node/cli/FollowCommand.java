@@ -2,7 +2,7 @@ package io.sampo.node.cli;
 
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.StandbyClient;
+import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.StandbyReport;
 import io.sampo.node.cli.export.UnsentWrites;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
@@ -15,6 +15,7 @@ import io.sampo.node.cli.session.Session;
 import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,9 +68,10 @@ final class FollowCommand extends AdminCommand {
 
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
-    var client = new StandbyClient(session.client());
-    boolean wasPrimary = StandbyReport.read(session.client()).isEmpty();
-    client.follow(remote, collections);
+    var client = session.client();
+    boolean wasPrimary = StandbyReport.read(client).isEmpty();
+    client.put(
+        "/standby", Map.of("remote", remote, "collections", collections), client.requestTimeout());
     session
         .terminal()
         .note(
@@ -81,7 +83,8 @@ final class FollowCommand extends AdminCommand {
             "Contacting '" + remote + "'",
             IF_UNFINISHED,
             poller ->
-                client.await(
+                StandbyReport.await(
+                    client,
                     poller,
                     copy ->
                         (copy.is("missing") && copy.error() == null)
@@ -100,13 +103,13 @@ final class FollowCommand extends AdminCommand {
         session.warn("--export has no effect, because no points would be replaced");
       }
     }
-    replace(session, client, found);
+    replace(session, found);
     var report =
         operation.await(
             session,
             "Copying from '" + remote + "'",
             IF_UNFINISHED,
-            poller -> client.await(poller, copy -> copy.is("copying")));
+            poller -> StandbyReport.await(client, poller, copy -> copy.is("copying")));
     for (var copy : report.in("missing")) {
       if (copy.error() != null) {
         throw CommandFailure.failed(
@@ -169,14 +172,14 @@ final class FollowCommand extends AdminCommand {
   }
 
   /** Lets the diverged and conflicting collections follow, as far as the options allow. */
-  private void replace(Session session, StandbyClient client, StandbyReport found)
+  private void replace(Session session, StandbyReport found)
       throws CommandFailure, AdminException, InterruptedException {
     if (!found.in("diverged", "conflict").isEmpty()) {
       found.otherDifferences().forEach(session.terminal()::note);
     }
     if (export != null) {
       for (var copy : found.in("diverged")) {
-        client.overwrite(copy.name());
+        overwrite(session, copy.name());
       }
     }
     var copies = export == null ? found.in("diverged", "conflict") : found.in("conflict");
@@ -196,8 +199,13 @@ final class FollowCommand extends AdminCommand {
         session,
         List.of("This replaces the points of %s with those of '%s'.".formatted(names, remote)));
     for (var copy : copies) {
-      client.overwrite(copy.name());
+      overwrite(session, copy.name());
     }
+  }
+
+  private static void overwrite(Session session, String collection)
+      throws AdminException, InterruptedException {
+    session.client().post(RestClient.collectionPath(collection) + "/standby/overwrite", Map.of());
   }
 
   /** Names all, however many: none may lose its points unnamed. */

@@ -2,7 +2,6 @@ package io.sampo.node.cli;
 
 import io.sampo.cluster.api.standby.StandbyStatus;
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.StandbyClient;
 import io.sampo.node.cli.admin.StandbyReport;
 import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.CommandFailure;
@@ -10,6 +9,7 @@ import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.Session;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,7 +36,7 @@ final class PromoteCommand extends AdminCommand {
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var report = requireStandby(session);
     confirmation.require(session, consequences(report));
-    new StandbyClient(session.client()).promote();
+    session.client().post("/standby/promote", Map.of());
     return session.succeed(
         new Result(report.remote(), report.collections(), report.differences()),
         "This cluster is a primary now, and no longer follows '%s'.".formatted(report.remote()));

@@ -85,7 +85,7 @@ final class SearchCommand extends ClientCommand {
           "Run 'sampo search --help'.");
     }
     var condition = filter.parse(session, collection);
-    var path = "/collections/" + RestClient.segment(collection);
+    var path = RestClient.collectionPath(collection);
     var config = config(session, path);
     var search = settings(TextSearch.of(config));
     boolean isStrict = config.at("/strict_mode_config/enabled").asBoolean();

@@ -1,12 +1,13 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.StandbyClient;
 import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.Session;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -15,6 +16,9 @@ import picocli.CommandLine.Mixin;
     name = "switchover",
     description = "Swap the roles of this standby and its source, losing nothing.")
 final class SwitchoverCommand extends AdminCommand {
+  /** Longer than the server takes to finish or abort a switchover. */
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
+
   @Mixin private Confirmation confirmation = new Confirmation();
 
   private record Result(String standby) {}
@@ -28,7 +32,7 @@ final class SwitchoverCommand extends AdminCommand {
             "'%s' will reject writes from now on, and this cluster will accept them."
                 .formatted(remote)));
     try {
-      new StandbyClient(session.client()).switchOver();
+      session.client().post("/standby/switchover", Map.of(), TIMEOUT);
     } catch (AdminException e) {
       throw CommandFailure.of(
           e, "The clusters finish or abort it by themselves. 'sampo status' shows their roles.");

@@ -129,7 +129,7 @@ final class TokenCommand extends ClientCommand {
   /** A token may name what is created later, so an unknown name is not an error. */
   private void warnOfUnknownNames(Session session, String collection)
       throws AdminException, InterruptedException {
-    var path = "/collections/" + RestClient.segment(collection);
+    var path = RestClient.collectionPath(collection);
     if (!session.client().get(path + "/exists").path("exists").asBoolean()) {
       session.warn("There is no collection or alias '%s' yet".formatted(collection));
     } else if (!rights.shardKeys().isEmpty()) {

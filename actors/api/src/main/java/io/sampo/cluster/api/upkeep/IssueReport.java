@@ -20,6 +20,11 @@ public record IssueReport(
     String timestamp,
     @Nullable String relatedCollection) {
 
+  /** A command accepts an issue that has no solution. */
+  public IssueReport {
+    solution = solution == null ? new Solution(null, null) : solution;
+  }
+
   public record Listing(List<IssueReport> issues) {}
 
   /** Either advice, or a request that resolves the issue. */

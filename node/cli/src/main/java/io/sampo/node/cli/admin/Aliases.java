@@ -1,5 +1,8 @@
 package io.sampo.node.cli.admin;
 
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /** Looks up a server's aliases. */
 public final class Aliases {
   private Aliases() {}
@@ -7,13 +10,16 @@ public final class Aliases {
   /** Returns the target of an alias. Any other name is returned as it is. */
   public static String resolve(RestClient client, String name)
       throws AdminException, InterruptedException {
-    return client
-        .get("/aliases")
-        .path("aliases")
-        .valueStream()
-        .filter(alias -> alias.path("alias_name").asText().equals(name))
-        .map(alias -> alias.path("collection_name").asText())
-        .findFirst()
-        .orElse(name);
+    return all(client).getOrDefault(name, name);
+  }
+
+  /** Returns the collection of each alias. */
+  public static SortedMap<String, String> all(RestClient client)
+      throws AdminException, InterruptedException {
+    var aliases = new TreeMap<String, String>();
+    for (var alias : client.get("/aliases").path("aliases")) {
+      aliases.put(alias.path("alias_name").asText(), alias.path("collection_name").asText());
+    }
+    return aliases;
   }
 }

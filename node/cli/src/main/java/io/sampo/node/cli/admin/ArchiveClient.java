@@ -32,7 +32,7 @@ public record ArchiveClient(RestClient client) {
   }
 
   private static String path(String collection) {
-    return "/collections/" + RestClient.segment(collection);
+    return RestClient.collectionPath(collection);
   }
 
   /**

@@ -1,11 +1,9 @@
 package io.sampo.node.cli.admin;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.api.backup.BackupsApi.Verification;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,34 +59,14 @@ public record BackupClient(RestClient client) {
     return client.post(path(name) + "/verify", Map.of(), timeout, Verification.class);
   }
 
-  /** Returns the schedules with their state, as the REST API describes them. */
-  public JsonNode schedules() throws AdminException, InterruptedException {
-    return client.get("/backups/schedules");
-  }
-
-  public void putSchedule(String name, Map<String, ?> schedule)
-      throws AdminException, InterruptedException {
-    client.put(schedulePath(name), schedule, client.requestTimeout());
-  }
-
-  public void deleteSchedule(String name) throws AdminException, InterruptedException {
-    client.delete(schedulePath(name));
-  }
-
-  private static String schedulePath(String name) {
-    return "/backups/schedules/" + RestClient.segment(name);
-  }
-
   /**
    * Maps every collection name and alias on the server to its collection. Used to find out which
    * collections a restore would overwrite.
    */
   public Map<String, String> restoreTargets() throws AdminException, InterruptedException {
-    var targets = new HashMap<String, String>();
-    ClusterInspector.collectionNames(client).forEach(name -> targets.put(name, name));
-    for (var alias : client.get("/aliases").path("aliases")) {
-      targets.put(alias.path("alias_name").asText(), alias.path("collection_name").asText());
-    }
+    var names = ClusterInspector.collectionNames(client);
+    var targets = Aliases.all(client);
+    names.forEach(name -> targets.putIfAbsent(name, name));
     return targets;
   }
 

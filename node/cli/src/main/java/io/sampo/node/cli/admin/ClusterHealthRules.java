@@ -336,7 +336,7 @@ final class ClusterHealthRules {
     if (single == 0 || wanted.hosts().size() < 2) {
       return Optional.empty();
     }
-    var path = "/collections/" + RestClient.segment(name);
+    var path = RestClient.collectionPath(name);
     return Optional.of(
         new Problem(
             Health.HEALTHY,

@@ -266,7 +266,7 @@ public final class ClusterInspector {
   private JsonNode info(String name, List<Problem> found)
       throws AdminException, InterruptedException {
     try {
-      var path = "/collections/" + RestClient.segment(name);
+      var path = RestClient.collectionPath(name);
       var info = client.get(path);
       if (cluster.enabled() && cluster.leader() == 0) {
         // A peer that is cut off still describes a collection, but serves none of its points.

@@ -58,7 +58,7 @@ public record CollectionReplicaPlacement(
   }
 
   static String path(String collection) {
-    return "/collections/" + RestClient.segment(collection) + "/cluster";
+    return RestClient.collectionPath(collection) + "/cluster";
   }
 
   /** Fetches the replica placement of a collection or alias from the server. */

@@ -119,6 +119,10 @@ public final class RestClient implements AutoCloseable {
     return URLEncoder.encode(name, UTF_8).replace("+", "%20").replace(".", "%2E");
   }
 
+  public static String collectionPath(String name) {
+    return "/collections/" + segment(name);
+  }
+
   /** Returns the address of the server, without a trailing slash. */
   public String base() {
     return base;

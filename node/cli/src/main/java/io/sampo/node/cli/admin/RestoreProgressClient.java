@@ -28,14 +28,14 @@ public record RestoreProgressClient(RestClient client) {
   public void fork(String source, String name, Duration timeout)
       throws AdminException, InterruptedException {
     client.put(
-        "/collections/" + RestClient.segment(name),
+        RestClient.collectionPath(name),
         Map.of("metadata", Map.of("sampo_fork_of", source)),
         timeout);
   }
 
   /** Returns false if the collection has no running or failed restore. */
   public boolean abort(String collection) throws AdminException, InterruptedException {
-    return client.delete("/collections/" + RestClient.segment(collection) + "/restore").asBoolean();
+    return client.delete(RestClient.collectionPath(collection) + "/restore").asBoolean();
   }
 
   /** Sends the request once, and reports the progress of the restore that {@code isOwn} accepts. */

@@ -43,6 +43,34 @@ public record StandbyReport(
                 status.ownCollections()));
   }
 
+  /** Polls until the remote has responded, and no collection is {@code pending}. */
+  public static StandbyReport await(RestClient client, Poller poller, Predicate<Copy> pending)
+      throws AdminException, InterruptedException {
+    while (true) {
+      var report =
+          poller
+              .retry(() -> read(client))
+              .orElseThrow(() ->
+                  new AdminException(
+                      AdminException.Kind.ABORTED, "The cluster is no longer a standby"));
+      var waiting = report.collections().stream().filter(pending).toList();
+      if (report.error() == null && waiting.isEmpty()) {
+        return report;
+      }
+      int total = report.collections().size();
+      var error =
+          Optional.ofNullable(report.error())
+              .or(() -> waiting.stream().map(Copy::error).filter(Objects::nonNull).findFirst());
+      poller.report(
+          new Progress(
+              total - waiting.size(),
+              total,
+              error.orElseGet(
+                  () -> "Waiting for %d of %d collections".formatted(waiting.size(), total))));
+      poller.pause();
+    }
+  }
+
   /** Describes the differences that the collections' states do not show. */
   public List<String> otherDifferences() {
     return differences.stream()

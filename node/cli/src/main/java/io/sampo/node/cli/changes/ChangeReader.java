@@ -49,7 +49,7 @@ public final class ChangeReader {
   public ChangeReader(RestClient client, Poller poller, String collection, ObjectNode options) {
     this.client = client;
     this.poller = poller;
-    this.path = "/collections/" + RestClient.segment(collection) + "/changes";
+    this.path = RestClient.collectionPath(collection) + "/changes";
     this.options = options;
   }
 

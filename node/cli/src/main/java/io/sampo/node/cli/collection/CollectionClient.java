@@ -63,7 +63,7 @@ public record CollectionClient(
 
   /** Returns the collection's path in the REST API. */
   public String path() {
-    return "/collections/" + RestClient.segment(name);
+    return RestClient.collectionPath(name);
   }
 
   /**

@@ -67,7 +67,7 @@ public record CollectionDefinition(
 
   private static CollectionDefinition read(RestClient client, String collection, boolean partial)
       throws AdminException, InterruptedException {
-    var path = "/collections/" + RestClient.segment(collection);
+    var path = RestClient.collectionPath(collection);
     var info = client.get(path);
     var config = info.path("config");
     if (!config.path("params").isObject()) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.admin.Aliases;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.collection.CollectionClient;
@@ -12,7 +13,6 @@ import io.sampo.node.cli.importer.ImportException.Side;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /**
  * A client for the Qdrant or Sampo server that is the source or target of an import. It retries
@@ -60,11 +60,7 @@ public final class ImportRestClient extends ImportSource {
 
   @Override
   Optional<Map<String, String>> aliases() throws ImportException, InterruptedException {
-    var aliases = new TreeMap<String, String>();
-    for (var alias : get("/aliases").path("aliases")) {
-      aliases.put(alias.path("alias_name").asText(), alias.path("collection_name").asText());
-    }
-    return Optional.of(aliases);
+    return Optional.of(retry(() -> Aliases.all(client)));
   }
 
   @Override

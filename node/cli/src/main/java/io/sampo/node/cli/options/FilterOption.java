@@ -46,10 +46,7 @@ public final class FilterOption {
   private static JsonNode indexes(Session session, String collection)
       throws AdminException, InterruptedException {
     try {
-      return session
-          .client()
-          .get("/collections/" + RestClient.segment(collection))
-          .path("payload_schema");
+      return session.client().get(RestClient.collectionPath(collection)).path("payload_schema");
     } catch (AdminException e) {
       // A load creates its collection, and the other commands report its absence themselves.
       if (e.kind() != AdminException.Kind.NOT_FOUND) {
