@@ -4,6 +4,7 @@ import com.ibm.icu.lang.UScript;
 import io.sampo.storage.schema.FieldSchema.Stemmer;
 import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.lucene.analysis.miscellaneous.ASCIIFoldingFilter;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,12 @@ public final class TextAnalyzer {
    * with the word's length, so a word of 100,000 characters would take gigabytes.
    */
   static final int MAX_PREFIX_LENGTH = 256;
+
+  /** Each ASCII letter or digit in lower case, or else 0, and then -1 for all other characters. */
+  private static final int[] ASCII_PARTS =
+      IntStream.rangeClosed(0, 0x80)
+          .map(c -> c == 0x80 ? -1 : WordTokenizer.isPart(c) ? Character.toLowerCase(c) : 0)
+          .toArray();
 
   private final Tokenizer tokenizer;
   private final long minTokenLength;
@@ -67,6 +75,17 @@ public final class TextAnalyzer {
     void take(String token, boolean hasPosition);
   }
 
+  /** Receives the tokens of a document as the first bytes of an array, which may be reused. */
+  public interface Utf8Document extends Document {
+    void take(byte[] token, int length, boolean hasPosition);
+
+    @Override
+    default void take(String token, boolean hasPosition) {
+      var utf8 = token.getBytes(StandardCharsets.UTF_8);
+      take(utf8, utf8.length, hasPosition);
+    }
+  }
+
   private static @Nullable Supplier<SnowballStemmer> stemmer(@Nullable Stemmer stemmer) {
     return stemmer == null || stemmer.language() == null
         ? null
@@ -83,6 +102,28 @@ public final class TextAnalyzer {
       case CODE ->
           CodeTokenizer.document(
               text, (word, isPart) -> emitCodeToken(word, isPart, chain, tokens));
+    }
+  }
+
+  /** As {@link #document}, but ASCII words allocate nothing unless a filter needs their strings. */
+  public void utf8Document(String text, Utf8Document tokens) {
+    if (tokenizer != Tokenizer.WORD || !lowers || stemmer != null || !stopwords.isEmpty()) {
+      document(text, tokens);
+      return;
+    }
+    var word = new byte[text.length()];
+    for (int at = 0, end = text.length(); at < end; at++) {
+      int length = 0;
+      int signs = 0;
+      for (int part; at < end && (part = ASCII_PARTS[Math.min(text.charAt(at), 0x80)]) != 0; at++) {
+        word[length++] = (byte) part;
+        signs |= part;
+      }
+      if (signs < 0) {
+        document(text.substring(at - length, at), tokens);
+      } else if (length > 0 && length >= minTokenLength && length <= maxTokenLength) {
+        tokens.take(word, length, true);
+      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.storage.text;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.schema.FieldSchema.Stemmer;
@@ -8,6 +9,7 @@ import io.sampo.storage.schema.FieldSchema.TextParams;
 import io.sampo.storage.schema.FieldSchema.Tokenizer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +41,36 @@ class TextAnalyzerTest {
       })
   void tokenizesTexts(Tokenizer tokenizer, String text, String tokens) {
     assertThat(cut(tokenizer, null, null).query(text)).containsExactly(tokens.split(" "));
+  }
+
+  @Test
+  void aDocumentHasTheSameTokensInUtf8() {
+    var random = new Random(5);
+    var pieces = "a|Z|09|The|dogs| | |-|_|'|\0|\177|\200|é|İ|Σ|ΑΣ|—|\u00A0|京|𝐀|😀".split("\\|");
+    for (int round = 0; round < 2_000; round++) {
+      var analysis =
+          new TextAnalyzer(
+              new TextParams(
+                  round % 8 == 0 ? Tokenizer.PREFIX : Tokenizer.WORD,
+                  random.nextLong(3),
+                  random.nextLong(2, 12),
+                  random.nextInt(8) > 0,
+                  random.nextBoolean(),
+                  null,
+                  random.nextInt(8) > 0 ? null : new Stopwords(false, List.of(), List.of("the")),
+                  random.nextInt(8) > 0 ? null : new Stemmer("snowball", "english"),
+                  null));
+      var text = new StringBuilder();
+      random.ints(random.nextInt(30), 0, pieces.length).forEach(i -> text.append(pieces[i]));
+      var tokens = new ArrayList<String>();
+
+      analysis.utf8Document(
+          text.toString(),
+          (token, length, hasPosition) ->
+              tokens.add((hasPosition ? "" : "+") + new String(token, 0, length, UTF_8)));
+
+      assertThat(tokens).as("%s", text).isEqualTo(document(analysis, text.toString()));
+    }
   }
 
   @Test

@@ -26,7 +26,9 @@ final class PostingLists implements PostingListReader {
 
   private long estimatedBytes;
 
-  private int[] firsts = new int[16];
+  /** The last row of each term, so that a repeated word does not have to search its list. */
+  private int[] lasts = new int[16];
+
   private int[] @Nullable [] arrays = new int[16][];
   private @Nullable RoaringBitmap[] bitmaps = new RoaringBitmap[16];
   private int terms;
@@ -39,31 +41,28 @@ final class PostingLists implements PostingListReader {
   void add(int term, int row) {
     if (term == terms) {
       grow();
-      firsts[terms++] = row;
+      lasts[terms++] = row;
       return;
     }
+    int last = lasts[term];
+    if (last == row) {
+      return;
+    }
+    lasts[term] = row;
     var bitmap = bitmaps[term];
     if (bitmap != null) {
-      if (bitmap.checkedAdd(row)) {
-        growBitmaps(MAX_BYTES_PER_BITMAP_ROW);
-      }
+      bitmap.add(row);
+      growBitmaps(MAX_BYTES_PER_BITMAP_ROW);
       return;
     }
     int[] array = arrays[term];
     if (array == null) {
-      if (firsts[term] != row) {
-        array = memory.ints(4);
-        array[0] = 2;
-        array[1] = firsts[term];
-        array[2] = row;
-        arrays[term] = array;
-      }
-      return;
+      array = memory.ints(4);
+      array[0] = 1;
+      array[1] = last;
+      arrays[term] = array;
     }
     int count = array[0];
-    if (array[count] == row) {
-      return;
-    }
     if (count == MAX_ARRAY_ROWS) {
       bitmap = RoaringBitmap.bitmapOfRange(0, 0);
       bitmap.addN(array, 1, count);
@@ -126,7 +125,7 @@ final class PostingLists implements PostingListReader {
     }
     int[] array = arrays[term];
     if (array == null) {
-      return among.contains(firsts[term]) ? 1 : 0;
+      return among.contains(lasts[term]) ? 1 : 0;
     }
     int count = 0;
     for (int i = 1; i <= array[0]; i++) {
@@ -144,7 +143,7 @@ final class PostingLists implements PostingListReader {
     } else if (array != null) {
       set.add(array, 1, array[0] + 1);
     } else {
-      set.add(firsts[term]);
+      set.add(lasts[term]);
     }
   }
 
@@ -157,7 +156,7 @@ final class PostingLists implements PostingListReader {
     int[] array = arrays[term];
     var rows = new RoaringBitmap();
     if (array == null) {
-      rows.add(firsts[term]);
+      rows.add(lasts[term]);
     } else {
       rows.addN(array, 1, array[0]);
     }
@@ -165,9 +164,9 @@ final class PostingLists implements PostingListReader {
   }
 
   private void grow() {
-    if (terms == firsts.length) {
+    if (terms == lasts.length) {
       int capacity = terms + (terms >> 1);
-      firsts = memory.resize(firsts, capacity);
+      lasts = memory.resize(lasts, capacity);
       arrays = memory.resize(arrays, capacity);
       bitmaps = memory.resize(bitmaps, capacity);
     }
@@ -178,7 +177,7 @@ final class PostingLists implements PostingListReader {
     var lists = new PostingLists(memory);
     lists.terms = in.readInt();
     int capacity = Math.max(lists.terms, 16);
-    lists.firsts = memory.resize(lists.firsts, capacity);
+    lists.lasts = memory.resize(lists.lasts, capacity);
     lists.arrays = memory.resize(lists.arrays, capacity);
     lists.bitmaps = memory.resize(lists.bitmaps, capacity);
     for (int term = 0; term < lists.terms; term++) {
@@ -189,7 +188,7 @@ final class PostingLists implements PostingListReader {
         lists.bitmaps[term] = bitmap;
         lists.growBitmaps(size(bitmap));
       } else if (count == 1) {
-        lists.firsts[term] = in.readInt();
+        lists.lasts[term] = in.readInt();
       } else {
         int[] array = memory.ints(count + 1);
         array[0] = count;

@@ -34,10 +34,10 @@ final class TextIndexBuilder implements ValueToRowsIndex.Builder {
     }
     indexed.add(row);
     var text = Cbor.string(bytes, at);
-    analysis.document(
+    analysis.utf8Document(
         text,
-        (token, hasPosition) -> {
-          int term = add(row, token, hasPosition);
+        (token, length, hasPosition) -> {
+          int term = add(row, token, length, hasPosition);
           if (frequencies != null) {
             frequencies.add(term, row, 1);
           }
@@ -47,9 +47,8 @@ final class TextIndexBuilder implements ValueToRowsIndex.Builder {
     }
   }
 
-  private int add(int row, String token, boolean hasPosition) {
-    byte[] utf8 = token.getBytes(StandardCharsets.UTF_8);
-    int term = terms.add(utf8, 0, utf8.length);
+  private int add(int row, byte[] token, int length, boolean hasPosition) {
+    int term = terms.add(token, 0, length);
     rows.add(term, row);
     if (phrases != null && hasPosition) {
       phrases.add(row, term);
@@ -66,7 +65,8 @@ final class TextIndexBuilder implements ValueToRowsIndex.Builder {
         text,
         phrases != null,
         (gram, hasPosition) -> {
-          int term = add(row, gram, hasPosition);
+          var utf8 = gram.getBytes(StandardCharsets.UTF_8);
+          int term = add(row, utf8, utf8.length, hasPosition);
           if (frequencies != null && !hasPosition && analysis.ranksGrams()) {
             frequencies.addGram(term, row);
           }
