@@ -49,8 +49,8 @@ class FloatArrayWriterTest {
     var text = new byte[32];
     for (int bits = Float.floatToIntBits(1); bits > Float.floatToIntBits(9e-4f); bits -= step) {
       float value = Float.intBitsToFloat(bits);
-      var written =
-          new String(text, 0, FloatArrayWriter.append(value, text, 0), StandardCharsets.US_ASCII);
+      int length = FloatArrayWriter.print(new float[] {value}, 0, 1, new long[1], text);
+      var written = new String(text, 0, length - 1, StandardCharsets.US_ASCII);
       if (!written.equals(Float.toString(value))) {
         assertThat(written).isEqualTo(Float.toString(value));
       }
