@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.stream.javadsl.Source;
@@ -45,8 +46,13 @@ class ResponseCompressorTest {
   @EnumSource(names = {"GZIP", "DEFLATE"})
   void bodiesComeBackWhateverTheirLength(ContentEncoding encoding) {
     var bodies = new ArrayList<>(List.of(noise(0), numbers(1), numbers(30_000)));
-    for (int length = 8_170; length < 8_200; length++) {
-      bodies.add(noise(length)); // the flush ends around the end of a buffer
+    for (int length = 0; length < 300; length++) {
+      bodies.add(noise(length));
+      bodies.add(ByteString.fromString("a".repeat(length))); // a match of each length
+    }
+    for (int length = 131_065; length < 131_080; length++) { // around the end of a part
+      bodies.add(noise(length));
+      bodies.add(ByteString.fromString("Sampo ".repeat(22_000)).take(length));
     }
     for (var body : bodies) {
       var compressed = new ResponseCompressor(encoding).compress(body);
@@ -72,7 +78,7 @@ class ResponseCompressorTest {
         .isEqualTo(parts.stream().reduce(ByteString::concat).orElseThrow().toArray());
   }
 
-  /** The text repeats, so a match would reach across the numbers if zlib were allowed to. */
+  /** The text repeats, so matches reach across the numbers. */
   @Test
   void numbersMayLieAnywhereBetweenText() {
     var text = ByteString.fromString("{\"title\":\"Sampo\",\"vector\":[".repeat(100));
@@ -93,13 +99,44 @@ class ResponseCompressorTest {
   }
 
   @Test
-  void aNumberBlockHoldsAnyBytes() {
-    for (int length = 0; length < 300; length++) {
+  void matchesReachBackOnlyAsFarAsDecodersRemember() {
+    var repeated = noise(200);
+    for (int distance : new int[] {200, 257, 4_096, 4_097, 32_767, 32_768, 32_769, 70_000}) {
+      var gap = ByteString.fromArray(new byte[distance - repeated.length()]);
+      var body = noise(1).concat(repeated).concat(gap).concat(repeated);
+
+      var compressed = new ResponseCompressor(ContentEncoding.GZIP).compress(body);
+
+      assertThat(decoded(ContentEncoding.GZIP, compressed).equals(body))
+          .as("%d", distance)
+          .isTrue();
+    }
+  }
+
+  /** Counts that grow like Fibonacci's numbers give the deepest tree. */
+  @Test
+  void codesAreCompleteAndWithinTheirLimit() {
+    var counts = new int[30];
+    for (int symbol = 0; symbol < counts.length; symbol++) {
+      counts[symbol] = symbol < 2 ? 1 : counts[symbol - 1] + counts[symbol - 2];
+    }
+
+    var lengths = IntStream.of(HuffmanCode.of(counts, 14)).map(HuffmanCode::length).toArray();
+
+    assertThat(IntStream.of(lengths).max().orElseThrow()).isBetween(12, 14);
+    assertThat(IntStream.of(lengths).map(length -> 1 << (14 - length)).sum()).isEqualTo(1 << 14);
+  }
+
+  @Test
+  void theCodeOfNumbersHoldsAnyBytes() {
+    for (int length : new int[] {2_048, 2_049, 2_050, 2_051, 200_000}) {
       var text = new byte[length];
       for (int i = 0; i < length; i++) {
         text[i] = (byte) (':' + i);
       }
-      var stream = NumberBlock.of(text, 0, length).concat(ByteString.fromInts(3, 0));
+      var encoder = new DeflateEncoder(text);
+      encoder.addNumbers(0, length);
+      var stream = encoder.finish().concat(ByteString.fromInts(3, 0));
 
       assertThat(decoded(ContentEncoding.DEFLATE, stream).toArray()).isEqualTo(text);
     }
