@@ -143,6 +143,39 @@ class ResponseCompressorTest {
   }
 
   @Test
+  void randomMixesOfTextNumbersAndRepetitionsComeBack() {
+    for (int round = 0; round < 100; round++) {
+      var body = noise(1);
+      for (int pieces = random.nextInt(12); pieces > 0; pieces--) {
+        int length = random.nextInt(1 << random.nextInt(16));
+        body =
+            body.concat(
+                switch (random.nextInt(4)) {
+                  case 0 -> noise(length);
+                  case 1 -> numbers(length / 10);
+                  case 2 -> skewed(length);
+                  default -> body.drop(random.nextInt(body.length())).take(length);
+                });
+      }
+
+      var compressed = new ResponseCompressor(ContentEncoding.GZIP).compress(body);
+
+      assertThat(decoded(ContentEncoding.GZIP, compressed).equals(body))
+          .as("round %d", round)
+          .isTrue();
+    }
+  }
+
+  /** Each letter is half as frequent as the one before, which gives long codes. */
+  private ByteString skewed(int length) {
+    var bytes = new byte[length];
+    for (int i = 0; i < length; i++) {
+      bytes[i] = (byte) ('A' + Integer.numberOfTrailingZeros(random.nextInt()));
+    }
+    return ByteString.fromArray(bytes);
+  }
+
+  @Test
   void onlyTextIsSearchedForRepetitions() {
     assertThat(sizeRatio(numbers(5_000))).isLessThan(0.5);
     assertThat(sizeRatio(ByteString.fromString("0.125,".repeat(5_000)))).isBetween(0.3, 0.5);
