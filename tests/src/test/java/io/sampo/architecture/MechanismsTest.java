@@ -221,6 +221,23 @@ class MechanismsTest {
                 && isFunction(holder.getActualTypeArguments().getFirst().toErasure()));
   }
 
+  /** The stores are in modules below the engine, so each has its migration beside it. */
+  @Test
+  void oldDataAreMigratedOnlyWhereTheyAreOpened() {
+    var migrations =
+        ProductClasses.ALL.stream()
+            .filter(type ->
+                type.getPackageName().equals("io.sampo.storage.upgrade")
+                    || type.getSimpleName().startsWith("LocalizedName"))
+            .toList();
+
+    assertThat(migrations.stream().flatMap(type -> type.getDirectDependenciesToSelf().stream()))
+        .map(dependency -> topLevel(dependency.getOriginClass()))
+        .filteredOn(type -> !migrations.contains(type))
+        .map(JavaClass::getSimpleName)
+        .containsOnly("ShardOpener", "ClosedShard", "Journal", "LevelDbStore");
+  }
+
   @Test
   void theInterfacesOfAReplicaAreSmall() {
     assertThat(ProductClasses.ALL)

@@ -8,6 +8,7 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.shard.ShardSnapshotFiles;
+import io.sampo.storage.upgrade.ShardUpgrader;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
@@ -82,7 +83,7 @@ public record ClosedShard(Disk disk, Path folder) {
     if (manifest.isChecked()) {
       return manifest;
     }
-    if (needsRepair(manifest)) {
+    if (ShardUpgrader.needsRepair(folder, manifest)) {
       throw StorageException.corrupt(folder, 0, "its sparse vectors need a repair");
     }
     for (var segment : manifest.allSegments()) {
@@ -92,12 +93,6 @@ public record ClosedShard(Disk disk, Path folder) {
     return manifest;
   }
 
-  private boolean needsRepair(Manifest manifest) {
-    try (var upgrader = ShardUpgrader.inspect(folder, manifest)) {
-      return !upgrader.isIntact();
-    }
-  }
-
   /**
    * Verifies all files on the device, and their structure. Returns true if the shard must open to
    * repair its sparse vectors.
@@ -105,7 +100,7 @@ public record ClosedShard(Disk disk, Path folder) {
   boolean scrub(ScrubCursor cursor) {
     var manifest = new ManifestFile(disk, folder).readUncached();
     new ShardScrub(disk, folder, manifest, cursor).verifyClosed();
-    return !cursor.isStopped() && !manifest.isChecked() && needsRepair(manifest);
+    return !cursor.isStopped() && ShardUpgrader.needsRepair(folder, manifest);
   }
 
   public Manifest readManifest() {

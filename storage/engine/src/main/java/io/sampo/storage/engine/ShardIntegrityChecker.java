@@ -7,6 +7,7 @@ import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentValidator;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

@@ -14,10 +14,10 @@ import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.field.VectorSchema;
 import io.sampo.storage.shard.VectorRepair;
+import io.sampo.storage.upgrade.ShardUpgrader;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Opens the files of a shard, or creates those of an empty one. It drops damaged indexes, and
@@ -82,7 +82,7 @@ final class ShardOpener {
     while (writer == null) {
       try {
         new ShardIntegrityChecker(settings.disk(), folder).verifyMarked(intact);
-        intact = upgrade(folder, settings, intact, repairs);
+        intact = ShardUpgrader.upgrade(settings.disk(), folder, intact, repairs);
         writer = openWriter(folder, settings, intact, config);
       } catch (StorageException e) {
         intact = indexes.remove(intact, e);
@@ -105,17 +105,6 @@ final class ShardOpener {
   private static void reportRebuild(EngineSettings settings, StorageFailure damage) {
     SegmentIndexFiles.logRebuild(damage);
     settings.damage().accept(damage);
-  }
-
-  private static Manifest upgrade(
-      Path folder, EngineSettings settings, Manifest manifest, List<VectorRepair> repairs) {
-    if (manifest.isChecked()) {
-      return manifest;
-    }
-    try (var upgrader = ShardUpgrader.inspect(folder, manifest)) {
-      repairs.addAll(upgrader.repairs());
-      return upgrader.repair(settings.disk());
-    }
   }
 
   /**

@@ -118,7 +118,7 @@ final class ShardPayloadIndexManager {
     // Go from newest to oldest, so that the appendable segment reserves its heap first. Sealed
     // segments can use index files instead.
     for (var segment : segments.reversed()) {
-      segment.readIndexes(schemas, tally);
+      segment.readIndexes(schemas);
       schemas.forEach((field, schema) -> {
         var earlier = denied.get(field);
         if (earlier == null) {

@@ -8,12 +8,11 @@ import io.sampo.storage.model.ExpiryCutoff;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.payload.LatestDatetimeReader;
-import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
-import io.sampo.storage.segment.ShardIoUsageMeter;
+import io.sampo.storage.segment.SegmentValidator;
 import io.sampo.storage.segment.write.SegmentRedactor;
 import java.nio.file.Path;
 import java.util.List;
@@ -97,13 +96,8 @@ public record ShardRedactor(
     source.files().values().forEach(AppendFile::verify); // the copy gets new checksums
     LocalDisk.INSTANCE.createFolder(into);
     var place =
-        new SegmentFiles.SegmentIo(
-            LocalDisk.INSTANCE,
-            SegmentFiles.folder(into, entry.number()),
-            EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
-            new ShardIoUsageMeter(),
-            memory,
-            _ -> false);
+        SegmentFiles.SegmentIo.offline(
+            LocalDisk.INSTANCE, SegmentFiles.folder(into, entry.number()), memory);
     DiskBudget.meterBulk(place.folder()).accept(source.diskBytes());
     var fields =
         entry.vectors().stream().filter(field -> manifest.schema().hasAll(List.of(field))).toList();

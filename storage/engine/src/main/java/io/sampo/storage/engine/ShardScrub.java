@@ -10,6 +10,7 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentChecker;
 import io.sampo.storage.segment.SegmentFiles;
+import io.sampo.storage.segment.SegmentValidator;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -11,6 +11,7 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.segment.SegmentChecker;
+import io.sampo.storage.segment.SegmentValidator;
 import java.nio.file.Path;
 import java.util.Map;
 

@@ -1,27 +1,17 @@
 package io.sampo.storage.segment;
 
-import io.sampo.storage.index.field.LegacyIndexReader;
-import io.sampo.storage.io.AppendFile;
-import io.sampo.storage.io.AppendFileInputStream;
-import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Builds payload indexes on the heap, for segments without memory-mapped index files. */
 public final class PayloadIndexBuilder {
-  private static final Logger LOG = LoggerFactory.getLogger(PayloadIndexBuilder.class);
 
   private PayloadIndexBuilder() {}
 
@@ -69,25 +59,5 @@ public final class PayloadIndexBuilder {
                 segment.deleted().deletedBy(row) == 0 || schema.params().nested() != null
                     ? segment.payload(row, tally)
                     : Payload.EMPTY);
-  }
-
-  /**
-   * Loads payload indexes from a file written by an earlier release. The caller rebuilds any index
-   * that fails to load.
-   */
-  static void readLegacy(
-      Segment segment, AppendFile file, Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
-    PageCacheControl.reset(file.whole());
-    file.verify();
-    var bytes = new AppendFileInputStream(file, file.lengthBytes());
-    try (var in = new DataInputStream(new BufferedInputStream(bytes))) {
-      LegacyIndexReader.read(in, wanted, segment.rowCount(), segment.indexes());
-    } catch (IOException | RuntimeException e) {
-      LOG.warn(
-          "{}: cannot load the payload indexes, rebuilding them: {}",
-          file.path(),
-          e.getClass().getSimpleName());
-    }
-    tally.indexesRead(file.lengthBytes());
   }
 }

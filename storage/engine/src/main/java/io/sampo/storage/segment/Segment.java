@@ -189,7 +189,7 @@ public final class Segment {
         vectors(slot).added(count.rows(), count.firstMissing());
       }
     }
-    vectors.forEach(slot -> slot.openIndexWithoutReadAhead(place, files));
+    vectors.forEach(slot -> slot.openIndex(place, files));
   }
 
   /** Maps the id index, or builds it in memory if the segment has no file for it. */
@@ -277,13 +277,13 @@ public final class Segment {
   }
 
   /** Opens each payload index in {@code wanted} that has a file. The others stay unloaded. */
-  public void readIndexes(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
+  public void readIndexes(Map<JsonPath, FieldSchema> wanted) {
     indexes = SegmentPayloadIndexes.empty(memory);
     // Register all payload indexes before loading any. Their order determines which field the
     // per-tenant (payload_m) graph groups rows by.
     var pending = new SegmentPayloadIndexes.Failure(new IllegalStateException("not loaded yet"), 0);
     wanted.forEach((field, schema) -> indexes.unload(field, schema, pending));
-    indexFiles.load(wanted, tally);
+    indexFiles.load(wanted);
   }
 
   public int number() {

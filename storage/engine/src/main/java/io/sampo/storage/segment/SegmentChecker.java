@@ -60,10 +60,7 @@ public final class SegmentChecker {
     return new SegmentChecker(segment, true);
   }
 
-  /**
-   * Like {@link #of}, but accepts the damage that {@link
-   * io.sampo.storage.segment.repair.SparseDamageFinder} deals with.
-   */
+  /** Like {@link #of}, but accepts the damage to sparse vectors that an upgrade repairs. */
   public static SegmentChecker beforeRepair(Segment segment) {
     return new SegmentChecker(segment, false);
   }

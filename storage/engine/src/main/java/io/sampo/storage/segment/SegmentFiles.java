@@ -34,9 +34,6 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
   public static final String UPDATED_PAYLOADS = "updated-payloads";
   static final String UPDATED_KEYS = "updated-keys";
 
-  /** The file in which earlier releases stored all payload indexes. */
-  public static final String INDEXES = "indexes";
-
   private static final String FOLDER = "segment-";
 
   /** Matches the name of a vector index file, and captures the number of its vector field. */
@@ -215,20 +212,14 @@ public record SegmentFiles(Map<String, FileLengthAndChecksums> extents) {
       Unmapper unmapper) {
 
     /** Creates the resources of a segment that serves no requests. */
-    public SegmentIo(
-        Disk disk,
-        Path folder,
-        long vectorChunkBytes,
-        ShardIoUsageMeter usage,
-        Reservation memory,
-        LongPredicate mayCache) {
-      this(
+    public static SegmentIo offline(Disk disk, Path folder, Reservation memory) {
+      return new SegmentIo(
           disk,
           folder,
-          vectorChunkBytes,
-          usage,
+          EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
+          new ShardIoUsageMeter(),
           memory,
-          mayCache,
+          _ -> false,
           _ -> {},
           new Unmapper(disk, folder.resolveSibling("")));
     }

@@ -73,13 +73,19 @@ public final class SegmentIndexFiles {
     }
   }
 
-  /** Maps the listed index files, and returns the id index if it is among them. */
+  /**
+   * Maps the listed index files, and returns the id index if it is among them. A payload index in
+   * another format is left to the next flush to delete.
+   */
   @Nullable PointIdFile open(SegmentFiles listed) {
     listed
         .extents()
         .forEach((name, extent) -> {
           if (isIndexFile(name)) {
             files.open(segment.place(), name, extent);
+          }
+          if (SegmentFiles.isPayloadIndex(name) && !name.startsWith(PREFIX)) {
+            files.remove(name);
           }
         });
     var ids = files.get(SegmentFiles.IDS);
@@ -103,7 +109,7 @@ public final class SegmentIndexFiles {
    * Loads the payload indexes in {@code wanted} from their files. Discards the files of all other
    * payload indexes.
    */
-  void load(Map<JsonPath, FieldSchema> wanted, UsageCounter tally) {
+  void load(Map<JsonPath, FieldSchema> wanted) {
     var missing = new LinkedHashMap<>(wanted);
     files
         .all()
@@ -118,10 +124,6 @@ public final class SegmentIndexFiles {
             missing.keySet().removeAll(names.keySet());
           }
         });
-    var legacy = files.get(SegmentFiles.INDEXES);
-    if (legacy != null && !missing.isEmpty()) {
-      PayloadIndexBuilder.readLegacy(segment, legacy, missing, tally);
-    }
   }
 
   private static boolean matches(AppendFile file, JsonPath field, FieldSchema schema) {
@@ -215,10 +217,9 @@ public final class SegmentIndexFiles {
     }
   }
 
-  /** Returns true if the segment has all its index files, in the current format. */
+  /** Returns true if the segment has all its index files. */
   public boolean isComplete() {
     return files.get(SegmentFiles.IDS) != null
-        && files.get(SegmentFiles.INDEXES) == null
         && names.keySet().containsAll(segment.indexes().schemas().keySet());
   }
 
@@ -265,7 +266,6 @@ public final class SegmentIndexFiles {
           .filter(field -> !schemas.containsKey(field))
           .forEach(this::drop);
       build(schemas, budget, writer, tally);
-      files.remove(SegmentFiles.INDEXES);
     });
   }
 

@@ -68,7 +68,7 @@ public final class ShardIoUsageMeter {
     private long vectorsWritten;
     private long payloadsRead;
     private long payloadsWritten;
-    private long indexesRead;
+
     private long indexesWritten;
     private long vectorsCompared;
 
@@ -92,10 +92,6 @@ public final class ShardIoUsageMeter {
       payloadsWritten += bytes;
     }
 
-    void indexesRead(long bytes) {
-      indexesRead += bytes;
-    }
-
     void indexesWritten(long bytes) {
       indexesWritten += bytes;
     }
@@ -110,7 +106,7 @@ public final class ShardIoUsageMeter {
       vectorsWritten = add(vectorsWritten, Counter.VECTOR_IO_WRITE);
       payloadsRead = add(payloadsRead, Counter.PAYLOAD_IO_READ);
       payloadsWritten = add(payloadsWritten, Counter.PAYLOAD_IO_WRITE);
-      indexesRead = add(indexesRead, Counter.PAYLOAD_INDEX_IO_READ);
+
       indexesWritten = add(indexesWritten, Counter.PAYLOAD_INDEX_IO_WRITE);
       vectorsCompared = add(vectorsCompared, Counter.CPU);
     }

@@ -5,7 +5,6 @@ import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.index.graph.SegmentMergeInputGraph;
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.WriteBuffer;
-import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.quantization.QuantizedRows;
@@ -171,19 +170,6 @@ public abstract sealed class VectorFieldStorage
   /** Returns the files that a search of the index reads, apart from the vectors. */
   Collection<AppendFile> searchedFiles() {
     return indexFiles().values();
-  }
-
-  /**
-   * Opens the index with read-ahead disabled on the vector files. A graph written by an earlier
-   * release is checked by sampling vectors, and read-ahead around each sample would load most of
-   * the vector data.
-   */
-  final void openIndexWithoutReadAhead(SegmentIo place, SegmentFiles files) {
-    var vectors = rowFiles().values().stream().map(AppendFile::whole).toList();
-    vectors.forEach(PageCacheControl::cool);
-    openIndex(place, files);
-    graphs().forEach(GraphIndex::isReliable); // caches the result
-    vectors.forEach(PageCacheControl::reset);
   }
 
   /** Stops using the index files. Searches then work as they do before the index is built. */

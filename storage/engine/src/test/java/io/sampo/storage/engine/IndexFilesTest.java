@@ -17,7 +17,6 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentIndexFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +93,7 @@ class IndexFilesTest {
 
   /** The archive holds a shard that the classes of that release wrote, with one merged segment. */
   @Test
-  void indexesOfEfaf6caServeAtOnceAndAreConvertedInTheBackground() throws IOException {
+  void indexesOfEfaf6caAreRebuiltAndGetFilesInTheBackground() throws IOException {
     var archive = Objects.requireNonNull(getClass().getResourceAsStream("efaf6ca-indexes.zip"));
     try (var zip = new ZipInputStream(archive)) {
       for (var entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -104,15 +103,17 @@ class IndexFilesTest {
       }
     }
     try (var rig = open(SEAL_BYTES)) {
-      assertThat(filesOnDisk(rig)).containsExactly(SegmentFiles.INDEXES);
+      assertThat(filesOnDisk(rig)).containsExactly("indexes");
       IndexSample.schemas()
           .forEach((field, schema) ->
-              assertThat(sealed(rig).indexes().fileContent(field, schema)).as("rebuilt").isNull());
+              assertThat(sealed(rig).indexes().fileContent(field, schema))
+                  .as("rebuilt")
+                  .isNotNull());
       assertResults(rig);
 
       rig.runBackground();
 
-      assertThat(filesOnDisk(rig)).doesNotContain(SegmentFiles.INDEXES);
+      assertThat(filesOnDisk(rig)).doesNotContain("indexes");
       rig.reopen();
       assertMapped(rig);
     }

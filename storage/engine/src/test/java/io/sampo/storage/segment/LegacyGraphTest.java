@@ -2,6 +2,7 @@ package io.sampo.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.engine.ValidatedShardSnapshot;
 import io.sampo.storage.index.graph.GraphIndex;
 import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.schema.Distance;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.zip.ZipInputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,28 +32,16 @@ class LegacyGraphTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @CsvSource({"SHIFTED, EUCLID", "ZEROS, EUCLID", "UNEQUAL_LENGTHS, DOT"})
-  void anUnreliableGraphIsBypassedAndThenRebuilt(VectorDistribution data, Distance metric)
-      throws IOException {
+  @CsvSource({"SHIFTED, EUCLID", "ZEROS, EUCLID", "UNEQUAL_LENGTHS, DOT", "ORDINARY, COSINE"})
+  void aGraphIsBypassedAndThenRebuilt(VectorDistribution data, Distance metric) throws IOException {
     try (var rig = open(data, metric)) {
+      ValidatedShardSnapshot.of(folder.resolve(data.name()));
       assertThat(graph(rig).isReliable()).isFalse();
       assertThat(rig.recall(NARROW, 1)).isEqualTo(1);
 
       rig.index(null);
 
       assertThat(graph(rig).isReliable()).isTrue();
-      assertThat(rig.graphRecall(32, 1)).isGreaterThan(0.95);
-    }
-  }
-
-  @Test
-  void aGraphOfOrdinaryVectorsStaysInUse() throws IOException {
-    try (var rig = open(VectorDistribution.ORDINARY, Distance.COSINE)) {
-      var graph = graph(rig);
-
-      rig.index(null);
-
-      assertThat(graph(rig)).isSameAs(graph);
       assertThat(rig.graphRecall(32, 1)).isGreaterThan(0.95);
     }
   }

@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.Unmapper;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.quantization.BinaryQuantizedVectorTable;
 import io.sampo.storage.quantization.PackedCodes;
@@ -34,7 +35,9 @@ class PackedCodesCacheTest {
               1,
               new ShardIoUsageMeter(),
               budget.open(MemoryBudget.Use.INDEX),
-              budget::hasRoomForCache));
+              budget::hasRoomForCache,
+              _ -> {},
+              new Unmapper(LocalDisk.INSTANCE, Path.of("unused"))));
 
   @Test
   void packsTheCodesOfRecurringRowsOverSeveralSearches() {

@@ -3,6 +3,7 @@ package io.sampo.storage.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.storage.io.LocalDisk;
+import io.sampo.storage.io.Unmapper;
 import io.sampo.storage.io.WriteBuffer;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
@@ -63,7 +64,9 @@ class PointIdToRowTableTest {
             1,
             new ShardIoUsageMeter(),
             Reservation.UNLIMITED,
-            _ -> false);
+            _ -> false,
+            _ -> {},
+            new Unmapper(LocalDisk.INSTANCE, folder));
     var order = new RowsSortedByPointId(rows, false).upTo(rows.rows());
     var file =
         new IndexFileWriter(place, () -> false)

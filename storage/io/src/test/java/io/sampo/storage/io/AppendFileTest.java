@@ -143,14 +143,13 @@ class AppendFileTest {
   }
 
   @Test
-  void streamsComeBackAsTheyWent() throws IOException {
+  void aReadSpansSeveralChunks() {
     var bytes = random(5, 200_000);
     try (var file = AppendFile.create(LocalDisk.INSTANCE, path, CHUNK)) {
       file.append(ByteBuffer.wrap(bytes));
-      try (var in = new AppendFileInputStream(file, file.lengthBytes())) {
-        assertThat(in.readAllBytes()).isEqualTo(bytes);
-        assertThat(in.read()).isEqualTo(-1);
-      }
+      var read = new byte[(int) file.lengthBytes()];
+      file.read(0, read);
+      assertThat(read).isEqualTo(bytes);
     }
   }
 

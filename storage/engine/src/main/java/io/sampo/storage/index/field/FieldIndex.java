@@ -15,14 +15,14 @@ import org.roaringbitmap.RoaringBitmap;
  * @param elements the elements of the enclosing array, if the index is nested
  * @param present the rows with something other than null and {@code []} at the path
  * @param nulls the rows with a null, or an array that contains a null, at the path
- * @param counts the value counts, which the oldest file formats lack
+ * @param counts how many values each row has
  */
 record FieldIndex(
     @Nullable NestedElementRowMap elements,
     ValueToRowsIndex values,
     RowBitmap present,
     RowBitmap nulls,
-    @Nullable ValuesCountIndex counts) {
+    ValuesCountIndex counts) {
 
   /** Factor by which mapping array elements to rows slows a lookup down. */
   private static final int NESTED_COST_FACTOR = 8;
@@ -37,10 +37,7 @@ record FieldIndex(
     return found == null ? null : rowsOf(found);
   }
 
-  private @Nullable RoaringBitmap counted(ValuesCount asked, int bound) {
-    if (counts == null) {
-      return null;
-    }
+  private RoaringBitmap counted(ValuesCount asked, int bound) {
     int numbers = numbersBelow(bound);
     var rows = rowsOf(counts.rows(asked, numbers));
     if (ValuesCountIndex.isZero(asked)) {
@@ -123,7 +120,7 @@ record FieldIndex(
     long nanos =
         count == null
             ? values.lookupNanos(condition, numbers)
-            : (counts == null ? numbers : counts.cost(count, numbers)) * ValueToRowsIndex.ROW_NANOS;
+            : counts.cost(count, numbers) * ValueToRowsIndex.ROW_NANOS;
     return elements == null ? nanos : NESTED_COST_FACTOR * nanos;
   }
 
@@ -147,8 +144,6 @@ record FieldIndex(
     values.validate(bound);
     present.validate(bound);
     nulls.validate(bound);
-    if (counts != null) {
-      counts.validate(bound);
-    }
+    counts.validate(bound);
   }
 }

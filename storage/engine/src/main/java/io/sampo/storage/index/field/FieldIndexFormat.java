@@ -97,7 +97,7 @@ public final class FieldIndexFormat {
     }
     RowBitmap.write(Part.map(parts, FieldIndex::present), out);
     RowBitmap.write(Part.map(parts, index -> index.nulls()), out);
-    ValuesCountIndex.write(Part.map(parts, index -> Objects.requireNonNull(index.counts())), out);
+    ValuesCountIndex.write(Part.map(parts, FieldIndex::counts), out);
     // A release that does not know a section in this place ignores it.
     if (schema.type() == FieldType.GEO) {
       GeoIndex.writeCells(values(parts, GeoIndex.class), out);

@@ -14,10 +14,6 @@ sealed interface PayloadIndexState {
   /** A payload index on the heap, built from the segment's payloads. */
   record Growing(FieldSchema schema, AppendableFieldIndex index) implements PayloadIndexState {}
 
-  /** A payload index on the heap, loaded from the file of an earlier release. */
-  record Legacy(FieldSchema schema, FieldIndex index, IndexHeapAccounting memory)
-      implements PayloadIndexState {}
-
   /**
    * A payload index in a mapped file.
    *
@@ -40,7 +36,7 @@ sealed interface PayloadIndexState {
   default <T> @Nullable T query(Function<FieldIndex, @Nullable T> query) {
     return switch (this) {
       case Growing(_, var index) -> query.apply(index.view());
-      case Legacy(_, var index, _) -> query.apply(index);
+
       case Mapped(_, var index, _, _, var damaged) -> {
         try {
           yield query.apply(index);
@@ -57,7 +53,7 @@ sealed interface PayloadIndexState {
   default long neededHeapBytes() {
     return switch (this) {
       case Growing(_, var index) -> index.memory().usedBytes();
-      case Legacy(_, _, var memory) -> memory.usedBytes();
+
       case Mapped _ -> 0;
       case Unloaded(_, var failure) -> failure.neededBytes();
     };
@@ -65,10 +61,8 @@ sealed interface PayloadIndexState {
 
   /** Returns the index's heap to the budget. Idempotent. */
   default void release() {
-    switch (this) {
-      case Growing(_, var index) -> index.memory().release();
-      case Legacy(_, _, var memory) -> memory.release();
-      case Mapped _, Unloaded _ -> {}
+    if (this instanceof Growing(_, var index)) {
+      index.memory().release();
     }
   }
 }

@@ -1,7 +1,5 @@
 package io.sampo.storage.index.field;
 
-import java.io.DataInput;
-import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
 
@@ -170,34 +168,5 @@ final class PostingLists implements PostingListReader {
       arrays = memory.resize(arrays, capacity);
       bitmaps = memory.resize(bitmaps, capacity);
     }
-  }
-
-  /** Reads posting lists in the format of earlier releases; see {@link LegacyIndexReader}. */
-  static PostingLists readLegacy(DataInput in, IndexHeapAccounting memory) throws IOException {
-    var lists = new PostingLists(memory);
-    lists.terms = in.readInt();
-    int capacity = Math.max(lists.terms, 16);
-    lists.lasts = memory.resize(lists.lasts, capacity);
-    lists.arrays = memory.resize(lists.arrays, capacity);
-    lists.bitmaps = memory.resize(lists.bitmaps, capacity);
-    for (int term = 0; term < lists.terms; term++) {
-      int count = in.readUnsignedByte();
-      if (count == 0) {
-        var bitmap = new RoaringBitmap();
-        bitmap.deserialize(in);
-        lists.bitmaps[term] = bitmap;
-        lists.growBitmaps(size(bitmap));
-      } else if (count == 1) {
-        lists.lasts[term] = in.readInt();
-      } else {
-        int[] array = memory.ints(count + 1);
-        array[0] = count;
-        for (int i = 1; i <= count; i++) {
-          array[i] = in.readInt();
-        }
-        lists.arrays[term] = array;
-      }
-    }
-    return lists;
   }
 }

@@ -120,7 +120,7 @@ public final class SegmentPayloadIndexes {
 
   private void replace(
       JsonPath field, FieldSchema schema, int rows, IntFunction<Payload> payloads) {
-    var memory = newAccounting();
+    var memory = new IndexHeapAccounting(reservation, maxIndexBytes);
     PayloadIndexState built = null;
     try {
       built = build(field, schema, memory, rows, payloads);
@@ -168,10 +168,6 @@ public final class SegmentPayloadIndexes {
     return slot != null
         && !(slot instanceof PayloadIndexState.Unloaded)
         && slot.schema().equals(schema);
-  }
-
-  IndexHeapAccounting newAccounting() {
-    return new IndexHeapAccounting(reservation, maxIndexBytes);
   }
 
   /**
@@ -301,7 +297,7 @@ public final class SegmentPayloadIndexes {
     return put(field, null);
   }
 
-  synchronized boolean put(JsonPath field, @Nullable PayloadIndexState slot) {
+  private synchronized boolean put(JsonPath field, @Nullable PayloadIndexState slot) {
     var changed = new LinkedHashMap<>(slots);
     var old = slot == null ? changed.remove(field) : changed.put(field, slot);
     slots = changed;

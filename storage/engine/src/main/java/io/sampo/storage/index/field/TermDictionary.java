@@ -1,10 +1,6 @@
 package io.sampo.storage.index.field;
 
-import static io.sampo.storage.index.column.IndexFileSectionReader.require;
-
 import io.sampo.storage.payload.SequenceSearch;
-import java.io.DataInput;
-import java.io.IOException;
 import java.lang.ref.SoftReference;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
@@ -161,20 +157,5 @@ final class TermDictionary implements Terms {
     }
     hash *= 0x9E3779B9;
     return hash ^ (hash >>> 15);
-  }
-
-  /** Reads a term dictionary in the format of earlier releases; see {@link LegacyIndexReader}. */
-  static TermDictionary readLegacy(DataInput in, IndexHeapAccounting memory) throws IOException {
-    var terms = new TermDictionary(memory);
-    terms.size = in.readInt();
-    terms.starts = memory.resize(terms.starts, terms.size + 2);
-    for (int term = 0; term < terms.size; term++) {
-      terms.starts[term + 1] = terms.starts[term] + in.readInt();
-      require(terms.starts[term + 1] >= terms.starts[term], "a term has a negative length");
-    }
-    terms.arena = memory.resize(terms.arena, Math.max(terms.starts[terms.size], 16));
-    in.readFully(terms.arena, 0, terms.starts[terms.size]);
-    terms.rehash(Math.max(Integer.highestOneBit(Math.max(terms.size, 1)) * 4, 32));
-    return terms;
   }
 }

@@ -104,7 +104,7 @@ final class GraphFile {
    * @param linked number of rows in the graph
    * @param table the binary-quantized vectors
    * @param compact the vectors quantized as configured, or {@code null}
-   * @param isLegacy true if an older release built it
+   * @param isFitted false if the header lacks what searches need to know of the vectors
    */
   record Content(
       AppendFile file,
@@ -113,7 +113,7 @@ final class GraphFile {
       Graph graph,
       BinaryQuantizedVectorTable table,
       @Nullable QuantizedRows compact,
-      boolean isLegacy) {}
+      boolean isFitted) {}
 
   private static long aligned(long bytes) {
     return aligned(bytes, ALIGNMENT);
@@ -268,7 +268,7 @@ final class GraphFile {
     long outlinesBytes =
         outlineBits == 0 ? 0 : rows.count() * QuantizedRows.bytesWithErrorBounds(size, outlineBits);
     long copiesBytes = (long) memory.get(INT, COPIES_AT) * Long.BYTES;
-    boolean isLegacy = (memory.get(INT, FLAGS_AT) & FITTED) == 0;
+
     var entries =
         new AdjacencyLists(
             memory.asSlice(entriesAt, entriesBytes), BinaryQuantizedBlockEncoder.BLOCK, size, 0);
@@ -277,9 +277,7 @@ final class GraphFile {
             rows.distance(),
             memory.asSlice(middleAt, middleBytes).toArray(FLOAT),
             memory.get(INT, CENTRED_AT) != 0,
-            isLegacy
-                ? LegacyGraphRecallCheck.maxLength(rows, entries)
-                : memory.get(FLOAT, MAX_LENGTH_AT));
+            memory.get(FLOAT, MAX_LENGTH_AT));
     var graph =
         new Graph(
             rows,
@@ -302,6 +300,6 @@ final class GraphFile {
         settings.bits() == 0
             ? null
             : new QuantizedRows(memory.asSlice(compactAt, compactBytes), space, settings.bits()),
-        isLegacy);
+        (memory.get(INT, FLAGS_AT) & FITTED) != 0);
   }
 }

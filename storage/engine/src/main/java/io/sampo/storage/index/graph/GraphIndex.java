@@ -44,11 +44,7 @@ public final class GraphIndex {
    */
   private final PooledGraphSearcher withoutCodes;
 
-  /**
-   * Caches whether the graph's recall is good enough to search it; {@code null} until checked. Only
-   * graphs of older releases can fail the check, which samples their vectors.
-   */
-  private volatile @Nullable Boolean isReliable;
+  private volatile boolean isReliable;
 
   private final ColdGraph cold;
   private final InlineCopy inlineCopy;
@@ -59,6 +55,7 @@ public final class GraphIndex {
     cold = new ColdGraph(content, inlineCopy);
     var graph = content.graph();
     var compact = content.compact();
+    isReliable = content.isFitted() && VectorLimits.isIndexable(graph.space().centroid());
 
     withoutCodes = PooledGraphSearcher.asFound(graph, graph::newExactWalk);
     exact =
@@ -144,14 +141,7 @@ public final class GraphIndex {
 
   /** Returns false for a faulty graph of an earlier release, which searches must not traverse. */
   public boolean isReliable() {
-    var known = isReliable;
-    if (known == null) {
-      known =
-          VectorLimits.isIndexable(graph().space().centroid())
-              && (!content.isLegacy() || LegacyGraphRecallCheck.isReliable(graph()));
-      isReliable = known;
-    }
-    return known;
+    return isReliable;
   }
 
   /** Keeps searches from using this graph and its codes. */

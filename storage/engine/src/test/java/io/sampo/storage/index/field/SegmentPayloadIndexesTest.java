@@ -1,27 +1,18 @@
 package io.sampo.storage.index.field;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.Match;
-import io.sampo.storage.model.Condition.ValuesCount;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.OrderBy.Direction;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.Payload;
-import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
-import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +23,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.roaringbitmap.RoaringBitmap;
 
 final class SegmentPayloadIndexesTest {
   private static final JsonPath K = JsonPath.of("k");
@@ -148,45 +138,6 @@ final class SegmentPayloadIndexesTest {
     assertThat(FieldIndexFormat.matches(file, N, FLOAT)).isFalse();
   }
 
-  /**
-   * The bytes common to index formats 1 and 2, for the payload {@code {"n": "2024-01-05", "k":
-   * ["a", "b"]}}.
-   */
-  private static final String OLDER =
-      "AgAAAAIAAAABbgAIREFURVRJTUUAAAABAAYOJ4d+oAAAAAAAOjAAAAEAAAAAAAAAEAAAAAAAOjAAAAEA"
-          + "AAAAAAAAEAAAAAAAOjAAAAAAAAAAAAABawAHS0VZV09SRAAAAAIAAAABAAAAAWFiAAAAAgEAAAAAAQAA"
-          + "AAA6MAAAAQAAAAAAAAAQAAAAAAA6MAAAAQAAAAAAAAAQAAAAAAA6MAAAAQAAAAAAAAAQAAAAAAA6MAAA"
-          + "AAAAAA==";
-
-  @Test
-  void indexesOfEarlierFormatsServeAsFarAsTheyKnow() throws IOException {
-    var wanted = Map.of(K, KEYWORD, N, FieldSchema.of(FieldType.DATETIME));
-    for (int format = 1; format <= 2; format++) {
-      byte[] file = Base64.getDecoder().decode(OLDER);
-      file[0] = (byte) format;
-      var indexes = readLegacy(file, wanted, 1);
-      assertThat(indexes.schemas().containsKey(N))
-          .as("moments of 1 lack some")
-          .isEqualTo(format == 2);
-      assertThat(indexes.rows(Condition.Field.match("k", new Match.Keyword("b")), 1))
-          .isEqualTo(RoaringBitmap.bitmapOf(0));
-      var several = new ValuesCount(null, 1L, null, null);
-      var counting =
-          new Condition.Field(K, null, null, null, null, null, null, several, null, null);
-      assertThat(indexes.rows(counting, 1)).as("values were not counted").isNull();
-    }
-  }
-
-  @Test
-  void filesOfEarlierFormatsAreNotTrusted() {
-    byte[] file = Base64.getDecoder().decode(OLDER);
-    assertThatThrownBy(() -> readLegacy(file, Map.of(K, KEYWORD), 0))
-        .hasMessageContaining("out of range");
-    file[5] = Byte.MAX_VALUE; // a field name of 2 GB
-    assertThatThrownBy(() -> readLegacy(file, Map.of(K, KEYWORD), 1))
-        .isInstanceOf(RejectedException.class);
-  }
-
   @Test
   void postingsOfAllSizesComeBackFromAFile() {
     var indexes = empty(KEYWORD);
@@ -255,16 +206,6 @@ final class SegmentPayloadIndexesTest {
 
   private static Payload payload(Object value) {
     return Payloads.encode(Map.of("n", value));
-  }
-
-  private static SegmentPayloadIndexes readLegacy(
-      byte[] file, Map<JsonPath, FieldSchema> wanted, int rows) throws IOException {
-    var indexes =
-        SegmentPayloadIndexes.empty(
-            new MemoryBudget(1 << 20, Duration.ZERO).open(MemoryBudget.Use.INDEX));
-    LegacyIndexReader.read(
-        new DataInputStream(new ByteArrayInputStream(file)), wanted, rows, indexes);
-    return indexes;
   }
 
   private static int count(SegmentPayloadIndexes indexes, String keyword, int bound) {

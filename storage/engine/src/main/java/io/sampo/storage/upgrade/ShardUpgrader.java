@@ -1,23 +1,20 @@
-package io.sampo.storage.engine;
+package io.sampo.storage.upgrade;
 
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.ReadOnlyDisk;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.VectorShape;
-import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
 import io.sampo.storage.segment.SegmentFiles;
-import io.sampo.storage.segment.ShardIoUsageMeter;
+import io.sampo.storage.segment.SegmentValidator;
 import io.sampo.storage.segment.field.VectorField;
-import io.sampo.storage.segment.repair.SparseDamageFinder;
-import io.sampo.storage.segment.repair.SparseDamageFinder.Finding;
-import io.sampo.storage.segment.repair.SparseDamageFinder.Source;
-import io.sampo.storage.segment.repair.SparseRewriter;
 import io.sampo.storage.segment.write.WritableSegmentSet.Location;
 import io.sampo.storage.shard.VectorRepair;
 import io.sampo.storage.shard.VectorRepair.Outcome;
+import io.sampo.storage.upgrade.SparseDamageFinder.Finding;
+import io.sampo.storage.upgrade.SparseDamageFinder.Source;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -26,12 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Checks the segments of a shard that a release before 0.4.0 wrote, and repairs their sparse
- * vectors. It changes no existing file. Not thread-safe; methods block.
+ * vectors. It changes no existing file. Methods block, and throw {@code Corrupt} for any other
+ * damage.
  */
-final class ShardUpgrader implements AutoCloseable {
+public final class ShardUpgrader {
   private final Path folder;
   private final Manifest manifest;
   private final ReadOnlyDisk files = new ReadOnlyDisk();
@@ -44,22 +43,39 @@ final class ShardUpgrader implements AutoCloseable {
   }
 
   /**
-   * Validates the shard and finds its damaged vectors.
+   * Returns the manifest of the repaired shard, which lists copies of the damaged segments.
    *
-   * @throws io.sampo.storage.io.StorageException {@code Corrupt} for any other violation
+   * @param repairs gets what was done to the points that still exist
    */
-  static ShardUpgrader inspect(Path folder, Manifest manifest) {
-    var upgrader = new ShardUpgrader(folder, manifest);
-    try {
-      upgrader.inspect();
-    } catch (RuntimeException e) {
-      upgrader.close();
-      throw e;
-    }
-    return upgrader;
+  public static Manifest upgrade(
+      Disk disk, Path folder, Manifest manifest, List<VectorRepair> repairs) {
+    return manifest.isChecked()
+        ? manifest
+        : new ShardUpgrader(folder, manifest)
+            .inspect(upgrader -> {
+              repairs.addAll(upgrader.repairs());
+              return upgrader.repair(disk);
+            });
   }
 
-  private void inspect() {
+  /** Returns true if {@link #upgrade} has anything to repair or to report. */
+  public static boolean needsRepair(Path folder, Manifest manifest) {
+    return !manifest.isChecked()
+        && !new ShardUpgrader(folder, manifest).inspect(ShardUpgrader::isIntact);
+  }
+
+  private <T> T inspect(Function<ShardUpgrader, T> result) {
+    try (files) {
+      try {
+        findDamage();
+        return result.apply(this);
+      } finally {
+        sources.forEach(source -> source.segment().close());
+      }
+    }
+  }
+
+  private void findDamage() {
     for (var entry : manifest.allSegments()) {
       var validator = new SegmentValidator(files, folder, manifest, entry);
       if (!entry.isChecked()) {
@@ -83,8 +99,7 @@ final class ShardUpgrader implements AutoCloseable {
     return field.shape() instanceof VectorShape.Sparse;
   }
 
-  /** Returns true if there is nothing to repair or to report. */
-  boolean isIntact() {
+  private boolean isIntact() {
     return findings.values().stream().allMatch(Map::isEmpty)
         && sources.stream().allMatch(ShardUpgrader::isCountedRight);
   }
@@ -94,8 +109,7 @@ final class ShardUpgrader implements AutoCloseable {
     return stored.isEmpty() || stored.equals(source.segment().vectorCounts());
   }
 
-  /** Writes repaired copies of the damaged segments, and returns a manifest that lists them. */
-  Manifest repair(Disk disk) {
+  private Manifest repair(Disk disk) {
     var repaired = manifest;
     for (var source : sources) {
       var entry = source.entry();
@@ -104,13 +118,8 @@ final class ShardUpgrader implements AutoCloseable {
       if (!damaged.isEmpty()) {
         int number = repaired.nextSegment();
         var target =
-            new SegmentFiles.SegmentIo(
-                disk,
-                SegmentFiles.folder(folder, number),
-                EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
-                new ShardIoUsageMeter(),
-                Reservation.UNLIMITED,
-                _ -> false);
+            SegmentFiles.SegmentIo.offline(
+                disk, SegmentFiles.folder(folder, number), Reservation.UNLIMITED);
         var copy = new SparseRewriter(source.segment(), damaged, target).run(entry);
         repaired = repaired.replacing(entry.number(), uncounted(number, entry, copy));
       } else if (!isCountedRight(source)) {
@@ -132,8 +141,7 @@ final class ShardUpgrader implements AutoCloseable {
     return new SegmentEntry(number, entry.sealed(), entry.sorted(), entry.vectors(), files);
   }
 
-  /** Returns what {@link #repair} does to the points that still exist. */
-  List<VectorRepair> repairs() {
+  private List<VectorRepair> repairs() {
     var repairs = new ArrayList<VectorRepair>();
     for (var field : manifest.schema().fields()) {
       var points = new EnumMap<Outcome, SortedSet<PointId>>(Outcome.class);
@@ -148,11 +156,5 @@ final class ShardUpgrader implements AutoCloseable {
           (outcome, ids) -> repairs.add(new VectorRepair(field.name(), outcome, List.copyOf(ids))));
     }
     return repairs;
-  }
-
-  @Override
-  public void close() {
-    sources.forEach(source -> source.segment().close());
-    files.close();
   }
 }

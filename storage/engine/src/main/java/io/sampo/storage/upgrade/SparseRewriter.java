@@ -1,4 +1,4 @@
-package io.sampo.storage.segment.repair;
+package io.sampo.storage.upgrade;
 
 import io.sampo.storage.io.AppendFile;
 import io.sampo.storage.io.ImmutableFileOperations;
@@ -8,9 +8,9 @@ import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.SegmentIo;
 import io.sampo.storage.segment.field.VectorField;
-import io.sampo.storage.segment.repair.SparseDamageFinder.Finding;
 import io.sampo.storage.segment.row.RowMetadataFile;
 import io.sampo.storage.segment.write.WritableSegmentSet.Location;
+import io.sampo.storage.upgrade.SparseDamageFinder.Finding;
 import io.sampo.storage.vector.VariableLengthRows;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,12 +21,12 @@ import java.util.Map;
  *
  * @param findings the damaged rows of each vector that the segment has
  */
-public record SparseRewriter(
+record SparseRewriter(
     Segment source, Map<VectorField, Map<Location, Finding>> findings, SegmentIo target) {
   private static final long BATCH_BYTES = 4L << 20;
 
   /** Writes the copy durably, and returns its files. */
-  public SegmentFiles run(SegmentEntry entry) {
+  SegmentFiles run(SegmentEntry entry) {
     var disk = target.disk();
     disk.delete(target.folder());
     disk.createFolder(target.folder());

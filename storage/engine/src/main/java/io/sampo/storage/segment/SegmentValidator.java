@@ -1,4 +1,4 @@
-package io.sampo.storage.engine;
+package io.sampo.storage.segment;
 
 import static io.sampo.storage.segment.ManifestValidator.require;
 
@@ -8,16 +8,9 @@ import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.Reservation;
 import io.sampo.storage.schema.VectorShape;
-import io.sampo.storage.segment.EngineSettings;
-import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.Manifest.SegmentEntry;
 import io.sampo.storage.segment.Manifest.VectorCount;
-import io.sampo.storage.segment.PayloadIndexBuilder;
-import io.sampo.storage.segment.Segment;
-import io.sampo.storage.segment.SegmentChecker;
-import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentFiles.Layout;
-import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.segment.row.RowMetadataFile;
 import java.lang.foreign.ValueLayout;
 import java.nio.ByteOrder;
@@ -33,7 +26,8 @@ import java.util.function.Predicate;
  *
  * @param shard the directory of the shard
  */
-record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, SegmentEntry entry) {
+public record SegmentValidator(
+    ReadOnlyDisk disk, Path shard, Manifest manifest, SegmentEntry entry) {
   private static final ValueLayout.OfLong LONG =
       ValueLayout.JAVA_LONG_UNALIGNED.withOrder(ByteOrder.LITTLE_ENDIAN);
 
@@ -41,7 +35,7 @@ record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, Segmen
   private static final int DELETION_BYTES = 2 * Long.BYTES;
 
   /** Validates the structure of one segment of a shard. */
-  static void validate(Path shard, Manifest manifest, SegmentEntry entry) {
+  public static void validate(Path shard, Manifest manifest, SegmentEntry entry) {
     try (var disk = new ReadOnlyDisk()) {
       new SegmentValidator(disk, shard, manifest, entry).validate();
     }
@@ -51,17 +45,17 @@ record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, Segmen
    * Validates the structure. A segment that is not {@linkplain SegmentEntry#isChecked checked} may
    * have the damage that opening its shard repairs.
    */
-  void validate() {
+  public void validate() {
     SegmentChecker.attempt(folder(), this::checkFiles);
     SegmentChecker.attempt(folder(), this::checkContent);
   }
 
-  void verifyChecksums() {
+  public void verifyChecksums() {
     verifyChecksums(_ -> true);
   }
 
   /** Skips the dense vectors, which are most of the bytes and have no structure to check. */
-  void verifyChecksumsExceptVectors() {
+  public void verifyChecksumsExceptVectors() {
     var dense =
         entry.vectors().stream()
             .filter(field -> field.shape() instanceof VectorShape.Dense)
@@ -83,15 +77,8 @@ record SegmentValidator(ReadOnlyDisk disk, Path shard, Manifest manifest, Segmen
   }
 
   /** Opens the segment as sealed, without payload indexes. It counts its vectors itself. */
-  Segment open() {
-    var place =
-        new SegmentFiles.SegmentIo(
-            disk,
-            folder(),
-            EngineSettings.DEFAULT_VECTOR_CHUNK_BYTES,
-            new ShardIoUsageMeter(),
-            Reservation.UNLIMITED,
-            _ -> false);
+  public Segment open() {
+    var place = SegmentFiles.SegmentIo.offline(disk, folder(), Reservation.UNLIMITED);
     var sealed =
         new SegmentEntry(entry.number(), true, entry.sorted(), entry.vectors(), entry.files());
     var layout =

@@ -1,4 +1,4 @@
-package io.sampo.storage.segment.repair;
+package io.sampo.storage.upgrade;
 
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.VectorValue.Sparse;
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A merge drops superseded rows and corrects the counts. After it, and in copies on other
 /// replicas, only the content is left for {@link SparseDamage} to judge.
-public final class SparseDamageFinder {
+final class SparseDamageFinder {
   private static final int ABSENT = -1;
 
   private final VectorField field;
@@ -42,14 +42,14 @@ public final class SparseDamageFinder {
   private final Map<Location, Finding> findings = new HashMap<>();
 
   /** An open segment that has counted its vectors itself, and what the manifest says of it. */
-  public record Source(Segment segment, SegmentEntry entry) {}
+  record Source(Segment segment, SegmentEntry entry) {}
 
   /**
    * The verdict on one row.
    *
    * @param entries the size of the true value at the end of the row, or -1 if there is none
    */
-  public record Finding(Outcome outcome, int entries) {
+  record Finding(Outcome outcome, int entries) {
     @Nullable Sparse apply(Sparse stored) {
       return entries == ABSENT ? null : SparseDamage.lastPart(stored, entries);
     }
@@ -62,8 +62,7 @@ public final class SparseDamageFinder {
   }
 
   /** Returns the damaged rows, including superseded ones, of the segments that are not checked. */
-  public static Map<Location, Finding> find(
-      VectorField field, VectorSchema schema, List<Source> sources) {
+  static Map<Location, Finding> find(VectorField field, VectorSchema schema, List<Source> sources) {
     var finder =
         new SparseDamageFinder(
             field,
