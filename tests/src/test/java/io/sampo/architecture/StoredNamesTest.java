@@ -34,8 +34,7 @@ class StoredNamesTest {
   private static final List<String> ROOTS =
       List.of(
           // Manifests, index files, summaries and the records of copies
-          "Distance",
-          "Datatype",
+          "ManifestJson",
           "Modifier",
           "FieldSchema.FieldType",
           "CollectionInfo.Status",
