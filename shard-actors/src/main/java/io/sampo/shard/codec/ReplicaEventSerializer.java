@@ -10,10 +10,8 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteTag;
 import io.sampo.storage.journal.ReplayedEvent;
 import io.sampo.storage.operation.OperationCodec;
-import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import org.apache.pekko.serialization.ByteBufferSerializer;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
 
@@ -51,16 +49,7 @@ public final class ReplicaEventSerializer extends SerializerWithStringManifest
 
   @Override
   public byte[] toBinary(Object event) {
-    int size = FIRST_BUFFER_BYTES;
-    while (true) {
-      var buffer = ByteBuffer.allocate(size);
-      try {
-        toBinary(event, buffer);
-        return Arrays.copyOf(buffer.array(), buffer.position());
-      } catch (BufferOverflowException _) {
-        size = Math.multiplyExact(size, 4);
-      }
-    }
+    return OperationCodec.bytes(FIRST_BUFFER_BYTES, buffer -> toBinary(event, buffer));
   }
 
   @Override

@@ -5,7 +5,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /** Counts this peer's snapshot creations and restores per collection. Thread-safe. */
 public final class SnapshotOperationCounters implements SnapshotCounts.Source {
@@ -21,18 +20,14 @@ public final class SnapshotOperationCounters implements SnapshotCounts.Source {
    * and created snapshots.
    */
   public <T> T creating(String collection, Supplier<T> work) {
-    change(
-        collection, old -> new SnapshotCounts(old.creating() + 1, old.restoring(), old.created()));
+    add(collection, 1, 0, 0);
     long created = 0;
     try {
       var made = work.get();
       created = 1;
       return made;
     } finally {
-      long more = created;
-      change(
-          collection,
-          old -> new SnapshotCounts(old.creating() - 1, old.restoring(), old.created() + more));
+      add(collection, -1, 0, created);
     }
   }
 
@@ -41,19 +36,21 @@ public final class SnapshotOperationCounters implements SnapshotCounts.Source {
    * restores.
    */
   public void restoring(String collection, Runnable work) {
-    change(
-        collection, old -> new SnapshotCounts(old.creating(), old.restoring() + 1, old.created()));
+    add(collection, 0, 1, 0);
     try {
       work.run();
     } finally {
-      change(
-          collection,
-          old -> new SnapshotCounts(old.creating(), old.restoring() - 1, old.created()));
+      add(collection, 0, -1, 0);
     }
   }
 
-  private void change(String collection, UnaryOperator<SnapshotCounts> change) {
-    all.compute(collection, (_, old) -> change.apply(old == null ? SnapshotCounts.NONE : old));
+  private void add(String collection, int creating, int restoring, long created) {
+    all.merge(
+        collection,
+        new SnapshotCounts(creating, restoring, created),
+        (old, _) ->
+            new SnapshotCounts(
+                old.creating() + creating, old.restoring() + restoring, old.created() + created));
   }
 
   @Override

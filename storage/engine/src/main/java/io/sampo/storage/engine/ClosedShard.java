@@ -5,7 +5,6 @@ import io.sampo.storage.io.ScrubCursor;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.segment.Manifest;
-import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.PayloadIndexBuilder;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.upgrade.ShardUpgrader;
@@ -104,7 +103,6 @@ public record ClosedShard(Disk disk, Path folder) {
   }
 
   public Manifest readManifest() {
-    var file = folder.resolve(Manifest.NAME);
-    return ManifestCodec.decode(file, disk.read(file));
+    return new ManifestFile(disk, folder).read();
   }
 }

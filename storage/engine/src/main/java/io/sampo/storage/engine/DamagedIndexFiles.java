@@ -30,13 +30,9 @@ record DamagedIndexFiles(Disk disk, Path folder) {
 
   /** Returns the verifiers of the index files that a manifest lists, smallest file first. */
   List<SealedFileVerifier> listedIn(Manifest manifest) {
-    return manifest.allSegments().stream()
-        .flatMap(segment ->
-            segment.files().extents().entrySet().stream()
-                .filter(file -> SegmentFiles.isDerived(file.getKey()))
-                .map(file ->
-                    new SealedFileVerifier(
-                        disk, folderOf(segment).resolve(file.getKey()), file.getValue())))
+    return manifest
+        .verifiers(disk, folder)
+        .filter(file -> SegmentFiles.isDerived(name(file.path())))
         .sorted(Comparator.comparingLong(file -> file.extent().lengthBytes()))
         .toList();
   }

@@ -20,6 +20,10 @@ record ManifestFile(Disk disk, Path folder) {
     return disk.read(path());
   }
 
+  Manifest read() {
+    return decode(readBytes());
+  }
+
   /** Reads the manifest as it is on the device. */
   Manifest readUncached() {
     synchronized (lock()) {

@@ -79,17 +79,10 @@ record ShardIntegrityChecker(Disk disk, Path folder) {
 
   /** Verifies the selected files of a manifest on the device. */
   void verifyListed(Manifest manifest, Predicate<Path> selected) {
-    for (var segment : manifest.allSegments()) {
-      for (var listed : segment.files().extents().entrySet()) {
-        var path = SegmentFiles.folder(folder, segment.number()).resolve(listed.getKey());
-        if (selected.test(path)) {
-          var file = new SealedFileVerifier(disk, path, listed.getValue());
-          for (int block = 0; block < file.blocks(); block++) {
-            file.verifyUncached(block);
-          }
-        }
-      }
-    }
+    manifest
+        .verifiers(disk, folder)
+        .filter(file -> selected.test(file.path()))
+        .forEach(SealedFileVerifier::verifyAllUncached);
   }
 
   private String relative(Path file) {

@@ -13,11 +13,11 @@ import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentValidator;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -106,14 +106,10 @@ record ShardScrub(Disk disk, Path folder, Manifest manifest, ScrubCursor cursor)
   }
 
   private Map<Path, SealedFileVerifier> listedFiles() {
-    var files = new HashMap<Path, SealedFileVerifier>();
-    for (var segment : manifest.allSegments()) {
-      for (var listed : segment.files().extents().entrySet()) {
-        var path = SegmentFiles.folder(folder, segment.number()).resolve(listed.getKey());
-        files.put(path, new SealedFileVerifier(disk, path, listed.getValue().withId(null)));
-      }
-    }
-    return files;
+    return manifest
+        .verifiers(disk, folder)
+        .map(file -> new SealedFileVerifier(disk, file.path(), file.extent().withId(null)))
+        .collect(Collectors.toMap(SealedFileVerifier::path, file -> file));
   }
 
   private void verifyBlocks(

@@ -9,7 +9,6 @@ import io.sampo.storage.segment.Manifest;
 import io.sampo.storage.segment.ManifestCodec;
 import io.sampo.storage.segment.SegmentFiles;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Objects;
@@ -34,8 +33,7 @@ public final class ShardSnapshotInstaller {
    * @throws StorageException on an I/O error, which leaves the shard unchanged
    */
   public static void adopt(Path folder, Path frozen, BinaryOperator<byte[]> replicaState) {
-    var file = folder.resolve(Manifest.NAME);
-    var own = ManifestCodec.decode(file, DISK.read(file));
+    var own = new ManifestFile(DISK, folder).read();
     install(
         folder,
         frozen,
@@ -112,26 +110,14 @@ public final class ShardSnapshotInstaller {
    * needed to install it. Snapshots of the first release lack it.
    */
   public static boolean isComplete(Path frozen) {
-    var file = frozen.resolve(Manifest.NAME);
-    return ManifestCodec.decode(file, DISK.read(file)).replicaState().length > 0;
+    return new ManifestFile(DISK, frozen).read().replicaState().length > 0;
   }
 
   private static List<Manifest.SegmentEntry> renumbered(
       List<Manifest.SegmentEntry> segments, IntUnaryOperator renumber) {
-    var renumbered = new ArrayList<Manifest.SegmentEntry>();
-    for (var segment : segments) {
-      renumbered.add(
-          new Manifest.SegmentEntry(
-              renumber.applyAsInt(segment.number()),
-              segment.sealed(),
-              segment.sorted(),
-              segment.vectors(),
-              segment.files(),
-              segment.counts(),
-              segment.modifierChanged(),
-              segment.check()));
-    }
-    return renumbered;
+    return segments.stream()
+        .map(segment -> segment.with(renumber.applyAsInt(segment.number()), segment.files()))
+        .toList();
   }
 
   private static void link(Path from, Path to, SegmentFiles files) {

@@ -1,7 +1,6 @@
 package io.sampo.storage.salvage;
 
 import io.sampo.storage.io.Disk;
-import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.io.StorageFailure;
 import io.sampo.storage.model.ShardSchema;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -61,14 +59,12 @@ public final class Remains implements AutoCloseable {
   public static Optional<StorageFailure.Corrupt> findDamage(Disk disk, Path folder) {
     var path = folder.resolve(Manifest.NAME);
     try {
-      for (var segment : ManifestCodec.decode(path, disk.read(path)).allSegments()) {
-        for (var file : segment.files().extents().entrySet()) {
-          if (!SegmentFiles.isDerived(file.getKey())) {
-            path = SegmentFiles.folder(folder, segment.number()).resolve(file.getKey());
-            disk.open(path).close(); // an empty file has no block
-            var verifier = new SealedFileVerifier(disk, path, file.getValue());
-            IntStream.range(0, verifier.blocks()).forEach(verifier::verifyUncached);
-          }
+      for (var file :
+          ManifestCodec.decode(path, disk.read(path)).verifiers(disk, folder).toList()) {
+        path = file.path();
+        if (!SegmentFiles.isDerived(String.valueOf(path.getFileName()))) {
+          disk.open(path).close(); // an empty file has no block
+          file.verifyAllUncached();
         }
       }
       return Optional.empty();

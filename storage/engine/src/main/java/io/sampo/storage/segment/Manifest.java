@@ -1,13 +1,17 @@
 package io.sampo.storage.segment;
 
+import io.sampo.storage.io.Disk;
+import io.sampo.storage.io.SealedFileVerifier;
 import io.sampo.storage.model.IndexCheck;
 import io.sampo.storage.operation.LoggedOperation;
 import io.sampo.storage.schema.VectorVersions;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.field.VectorSchema;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,18 +80,7 @@ public record Manifest(
 
   /** Returns a copy in which one segment lists other files. */
   public Manifest withFiles(int segment, SegmentFiles files) {
-    return map(entry ->
-        entry.number == segment
-            ? new SegmentEntry(
-                segment,
-                entry.sealed,
-                entry.sorted,
-                entry.vectors,
-                files,
-                entry.counts,
-                entry.modifierChanged,
-                entry.check)
-            : entry);
+    return map(entry -> entry.number == segment ? entry.with(segment, files) : entry);
   }
 
   /** Returns a copy with another entry in place of a point segment. It may have a new number. */
@@ -148,6 +141,20 @@ public record Manifest(
     return all;
   }
 
+  /** Returns a verifier for each listed file of the shard in this directory. */
+  public Stream<SealedFileVerifier> verifiers(Disk disk, Path shard) {
+    var verifiers = Stream.<SealedFileVerifier>builder();
+    for (var segment : allSegments()) {
+      var folder = SegmentFiles.folder(shard, segment.number);
+      segment
+          .files
+          .extents()
+          .forEach((name, extent) ->
+              verifiers.add(new SealedFileVerifier(disk, folder.resolve(name), extent)));
+    }
+    return verifiers.build();
+  }
+
   /**
    * The manifest entry of one segment.
    *
@@ -186,6 +193,11 @@ public record Manifest(
         SegmentFiles files,
         List<VectorCount> counts) {
       this(number, sealed, sorted, vectors, files, counts, false, null);
+    }
+
+    public SegmentEntry with(int newNumber, SegmentFiles newFiles) {
+      return new SegmentEntry(
+          newNumber, sealed, sorted, vectors, newFiles, counts, modifierChanged, check);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.sampo.storage.io;
 
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,11 @@ public final class SealedFileVerifier {
     for (int block = 0; block < blocks(); block++) {
       verify(block);
     }
+  }
+
+  /** Verifies every block as it is on the device. */
+  public void verifyAllUncached() {
+    IntStream.range(0, blocks()).forEach(this::verifyUncached);
   }
 
   /** Verifies a block through the page cache, which is what readers see. */

@@ -23,7 +23,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,18 +116,9 @@ final class OperationReader {
             stamp(),
             flag(),
             nullable(this::stamp),
-            stampsBy(this::text),
-            stampsBy(this::vectorName));
+            map(this::text, this::stamp),
+            map(this::vectorName, this::stamp));
     return new ReplicatedPoint(id, stamps, payload(), vectors());
-  }
-
-  private Map<String, Stamp> stampsBy(Supplier<String> name) {
-    int size = count("stamps");
-    var stamps = new HashMap<String, Stamp>();
-    for (int i = 0; i < size; i++) {
-      stamps.put(name.get(), stamp());
-    }
-    return stamps;
   }
 
   private List<PointId> ids() {

@@ -119,25 +119,10 @@ final class OperationWriter {
 
   private void shardSchema(ShardSchema schema) {
     var versions = schema.versions();
-    list(
-        List.copyOf(schema.vectors().entrySet()),
-        vector -> {
-          text(vector.getKey());
-          newVector(NewVector.of(vector.getValue()));
-        });
+    map(schema.vectors(), this::text, shape -> newVector(NewVector.of(shape)));
     out.putLong(versions.version()).putLong(versions.lastDrop());
-    list(
-        List.copyOf(versions.created().entrySet()),
-        vector -> {
-          text(vector.getKey());
-          out.putLong(vector.getValue());
-        });
-    list(
-        List.copyOf(schema.indexes().entrySet()),
-        index -> {
-          path(index.getKey());
-          schema(index.getValue());
-        });
+    map(versions.created(), this::text, out::putLong);
+    map(schema.indexes(), this::path, this::schema);
   }
 
   private void payloadKeys(PayloadKeyEdit keys) {
@@ -152,20 +137,8 @@ final class OperationWriter {
     stamp(stamps.existence());
     flag(stamps.alive());
     nullable(stamps.payload(), this::stamp);
-    count(stamps.keys().size());
-    stamps
-        .keys()
-        .forEach((name, stamp) -> {
-          text(name);
-          stamp(stamp);
-        });
-    count(stamps.vectors().size());
-    stamps
-        .vectors()
-        .forEach((name, stamp) -> {
-          vectorName(name);
-          stamp(stamp);
-        });
+    map(stamps.keys(), this::text, this::stamp);
+    map(stamps.vectors(), this::vectorName, this::stamp);
     payload(state.payload());
     vectors(state.vectors());
   }
@@ -367,6 +340,14 @@ final class OperationWriter {
     count(items.size());
     for (T item : items) {
       write.accept(item);
+    }
+  }
+
+  private <K, V> void map(Map<K, V> map, Consumer<K> key, Consumer<V> value) {
+    count(map.size());
+    for (var entry : map.entrySet()) {
+      key.accept(entry.getKey());
+      value.accept(entry.getValue());
     }
   }
 

@@ -23,7 +23,6 @@ import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,8 +102,7 @@ record PoolVerifier(BackupRepository repository, BaseIndex index) {
   private void verify(String name, FileLengthAndChecksums extent) {
     var path = repository.store().localPath(name);
     if (path.isPresent()) {
-      var verifier = new SealedFileVerifier(LocalDisk.INSTANCE, path.get(), extent);
-      IntStream.range(0, verifier.blocks()).forEach(verifier::verifyUncached);
+      new SealedFileVerifier(LocalDisk.INSTANCE, path.get(), extent).verifyAllUncached();
     } else {
       try (var in =
           VerifyingInputStream.ofDownload(repository.store().read(name), Path.of(name), extent)) {

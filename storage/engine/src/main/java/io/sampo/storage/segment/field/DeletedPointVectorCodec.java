@@ -1,7 +1,9 @@
 package io.sampo.storage.segment.field;
 
+import io.sampo.runtime.ByteWriter;
 import io.sampo.storage.model.VectorValue;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes the vectors that {@link FieldWriteTimestamps} retain for deleted points. Little-endian.
@@ -19,37 +21,25 @@ final class DeletedPointVectorCodec {
 
   private DeletedPointVectorCodec() {}
 
-  /** Returns the number of bytes that {@link #put} writes. */
-  static int bytes(@Nullable VectorValue vector) {
-    return Integer.BYTES
-        + switch (vector) {
-          case null -> 0;
-          case VectorValue.Dense(var values) -> values.length * Float.BYTES;
-          case VectorValue.Sparse(var indices, var _) ->
-              Integer.BYTES + indices.length * (Integer.BYTES + Float.BYTES);
-          case VectorValue.Pending pending -> throw pending.unresolved();
-          case VectorValue.Multi(var flat, var _) -> 2 * Integer.BYTES + flat.length * Float.BYTES;
-        };
-  }
-
-  static void put(@Nullable VectorValue vector, ByteBuffer out) {
+  static void put(@Nullable VectorValue vector, ByteWriter out) {
     switch (vector) {
-      case null -> out.putInt(NONE);
-      case VectorValue.Dense(var values) -> put(values, out.putInt(values.length));
+      case null -> out.int32(NONE);
+      case VectorValue.Dense(var values) -> put(values, out.int32(values.length));
       case VectorValue.Sparse(var indices, var values) -> {
-        out.putInt(SPARSE).putInt(indices.length);
-        out.asIntBuffer().put(indices);
-        put(values, out.position(out.position() + indices.length * Integer.BYTES));
+        out.int32(SPARSE).int32(indices.length);
+        Arrays.stream(indices).forEach(out::int32);
+        put(values, out);
       }
       case VectorValue.Pending pending -> throw pending.unresolved();
       case VectorValue.Multi(var flat, var dimension) ->
-          put(flat, out.putInt(MULTI).putInt(dimension).putInt(flat.length));
+          put(flat, out.int32(MULTI).int32(dimension).int32(flat.length));
     }
   }
 
-  private static void put(float[] values, ByteBuffer out) {
-    out.asFloatBuffer().put(values);
-    out.position(out.position() + values.length * Float.BYTES);
+  private static void put(float[] values, ByteWriter out) {
+    for (float value : values) {
+      out.int32(Float.floatToRawIntBits(value));
+    }
   }
 
   static @Nullable VectorValue get(ByteBuffer in) {

@@ -1,5 +1,6 @@
 package io.sampo.storage.segment.field;
 
+import io.sampo.runtime.ByteWriter;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.Stamp;
@@ -7,10 +8,7 @@ import io.sampo.storage.model.VectorValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /// The per-field write stamps of a row that differ from the row's own stamp, and the retained
@@ -28,7 +26,6 @@ import java.util.Map;
 ///
 /// @param vectors the retained vectors of a deleted point, by name
 public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, VectorValue> vectors) {
-  private static final int STAMP_BYTES = 28;
   private static final byte[] NONE = {};
 
   /**
@@ -41,57 +38,27 @@ public record FieldWriteTimestamps(PointWriteTimestamps stamps, Map<String, Vect
     if (stamps.isPlain()) {
       return NONE;
     }
-    var names = new ArrayList<byte[]>();
-    int size = 1 + STAMP_BYTES + 2 * Integer.BYTES;
-    for (var name : stamps.keys().keySet()) {
-      var bytes = name.getBytes(StandardCharsets.UTF_8);
-      names.add(bytes);
-      size += Integer.BYTES + bytes.length + STAMP_BYTES;
-    }
-    var fields = new ArrayList<VectorField>();
-    for (var field : schema.fields()) {
-      if (stamps.vectors().containsKey(field.name())) {
-        fields.add(field);
-        size +=
-            Integer.BYTES + STAMP_BYTES + DeletedPointVectorCodec.bytes(hidden.get(field.name()));
-      }
-    }
-    var out = ByteBuffer.allocate(size).order(ByteOrder.LITTLE_ENDIAN);
-    write(stamps, names, fields, hidden, out);
-    return Arrays.copyOf(out.array(), out.position());
-  }
-
-  private static void write(
-      PointWriteTimestamps stamps,
-      List<byte[]> names,
-      List<VectorField> fields,
-      Map<String, VectorValue> hidden,
-      ByteBuffer out) {
+    var out = ByteWriter.littleEndian();
     var whole = stamps.payload();
-    out.put((byte) (whole == null ? 0 : 1));
+    out.flag(whole != null);
     if (whole != null) {
       put(whole, out);
     }
-    out.putInt(names.size());
-    var name = names.iterator();
-    for (var stamp : stamps.keys().values()) {
-      var bytes = name.next();
-      out.putInt(bytes.length).put(bytes);
-      put(stamp, out);
-    }
-    out.putInt(fields.size());
+    out.list(stamps.keys().entrySet(), key -> put(key.getValue(), out.text(key.getKey())));
+    var fields =
+        schema.fields().stream()
+            .filter(field -> stamps.vectors().containsKey(field.name()))
+            .toList();
+    out.int32(fields.size());
     for (var field : fields) {
-      out.putInt(field.number());
-      put(stamps.ofVector(field.name()), out);
+      put(stamps.ofVector(field.name()), out.int32(field.number()));
       DeletedPointVectorCodec.put(hidden.get(field.name()), out);
     }
+    return out.toBytes();
   }
 
-  private static void put(Stamp stamp, ByteBuffer out) {
-    out.putLong(stamp.peer().value())
-        .putInt(stamp.clock())
-        .putLong(stamp.tick())
-        .putLong(stamp.hlt());
+  private static void put(Stamp stamp, ByteWriter out) {
+    out.int64(stamp.peer().value()).int32(stamp.clock()).int64(stamp.tick()).int64(stamp.hlt());
   }
 
   private static Stamp stamp(ByteBuffer in) {
