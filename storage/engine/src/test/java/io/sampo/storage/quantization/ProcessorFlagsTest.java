@@ -88,7 +88,7 @@ class ProcessorFlagsTest {
     // The script also reads the list of the distribution's jars, which does not exist yet.
     var script =
         "jdk=$1 lib=none; . $0 2>/dev/null; shift; exec \"$jdk/bin/java\" \"${jvm_options[@]}\" \"$@\"";
-    var command = new ArrayList<>(List.of("bash", "-c", script, "../bin/jvm", JDK));
+    var command = new ArrayList<>(List.of("bash", "-c", script, "../../bin/jvm", JDK));
     command.addAll(arguments);
     var process = new ProcessBuilder(command).redirectErrorStream(true).start();
     var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
