@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 /// - During an *upload*, of at least 1 MiB a second, it waits until the backlog fills a segment.
 /// - During a *trickle*, which is slower but steady, it waits until one scan of the backlog costs
 ///   about as much as a search of a graph, or all its scans have cost as much as the build.
+///
+/// A shard's first graph waits only for an upload, and only until a search arrives, because a node
+/// warms up its searches on a graph.
 public final class IndexingDelay {
   /** The write rate is measured over windows of at least this length. */
   public static final Duration WINDOW = Duration.ofSeconds(1);
@@ -113,8 +116,9 @@ public final class IndexingDelay {
 
   private boolean isWorthWaiting(
       List<MergeCandidateStats> segments, MergeThresholds thresholds, long scans) {
-    // The first graph never waits. Until it exists, searches are exact scans without 1-bit codes.
-    if (segments.stream().allMatch(each -> each.appendable() || each.unindexedBytes() > 0)) {
+    boolean isFirst =
+        segments.stream().allMatch(each -> each.appendable() || each.unindexedBytes() > 0);
+    if (isFirst && (scans > 0 || !isUploading)) {
       return false;
     }
     var backlog = segments.stream().filter(segment -> segment.unindexedBytes() > 0).toList();

@@ -58,9 +58,21 @@ class IndexingDelayTest {
   }
 
   @Test
-  void theFirstGraphAndVacuumsDoNotWait() {
+  void theFirstGraphWaitsForAnUploadUntilASearchArrives() {
     write(3, 10 * MIB);
+    assertThat(delay.delays(INDEX, List.of(segment(bytes, false)), THRESHOLDS, 0)).isTrue();
+    assertThat(delay.delays(INDEX, List.of(segment(bytes, false)), THRESHOLDS, 1)).isFalse();
+  }
+
+  @Test
+  void theFirstGraphDoesNotWaitForATrickle() {
+    write(20, MIB / 2);
     assertThat(delay.delays(INDEX, List.of(segment(bytes, false)), THRESHOLDS, 0)).isFalse();
+  }
+
+  @Test
+  void aVacuumDoesNotWait() {
+    write(3, 10 * MIB);
     assertThat(delays(new MergeTask(MergeTask.Reason.VACUUM, List.of(0)))).isFalse();
   }
 
