@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.vector.ByteVectors;
+import io.sampo.storage.quantization.FourBitPairScorer;
 import io.sampo.storage.vector.VectorRows;
 
 /** Scores a candidate against the neighbors selected so far. Not thread-safe. */
@@ -9,7 +9,7 @@ interface CandidateToNeighborScorer {
 
   /**
    * Stores the current candidate at index {@code number} of the selected neighbors, replacing any
-   * neighbor at that index. There is then no current candidate.
+   * neighbor at that index.
    */
   void keep(int number);
 
@@ -53,49 +53,33 @@ interface CandidateToNeighborScorer {
     }
   }
 
-  /** Scores pairs by their one-byte codes. */
+  /** Scores pairs by their 4-bit vectors, which the search has just loaded into the CPU cache. */
   final class Quantized implements CandidateToNeighborScorer {
-    private final ByteVectors codes;
-    private int[] code;
-    private float scale;
-    private float term;
-    private final int[][] keptCodes;
-    private final float[] keptScales;
-    private final float[] keptTerms;
+    private final FourBitPairScorer pairs;
+    private int row;
 
-    Quantized(ByteVectors codes, int most) {
-      this.codes = codes;
-      code = new int[codes.pairs()];
-      keptCodes = new int[most][codes.pairs()];
-      keptScales = new float[most];
-      keptTerms = new float[most];
+    Quantized(FourBitPairScorer pairs) {
+      this.pairs = pairs;
     }
 
     @Override
     public void set(int row) {
-      codes.read(row, code);
-      scale = codes.scale(row);
-      term = codes.term(row);
+      this.row = row;
     }
 
     @Override
     public void keep(int number) {
-      var replaced = keptCodes[number];
-      keptCodes[number] = code;
-      code = replaced;
-      keptScales[number] = codes.weight() * scale;
-      keptTerms[number] = term;
+      pairs.load(number, row);
     }
 
     @Override
     public float similarity(int number) {
-      return keptScales[number] * scale * ByteVectors.dot(code, keptCodes[number])
-          + (keptTerms[number] + term);
+      return pairs.similarity(number, row);
     }
 
     @Override
     public float standardError(int row) {
-      return codes.standardError(row);
+      return pairs.standardError(row);
     }
   }
 }
