@@ -1,5 +1,5 @@
 # Builds the image from source. `./dev package image` does the same without a container engine.
-ARG BUILD_IMAGE=docker.io/library/maven:3.9-eclipse-temurin-25
+ARG BUILD_IMAGE=docker.io/library/maven:3.10-eclipse-temurin-25
 ARG BASE_IMAGE=docker.io/library/debian:12-slim
 
 FROM ${BASE_IMAGE} AS base

@@ -34,16 +34,16 @@
     <pekko-http.version>1.4.2</pekko-http.version>
     <pekko-grpc.version>1.1.1</pekko-grpc.version>
     <jackson.version>2.23.1</jackson.version>
-    <qdrant-client.version>1.19.0</qdrant-client.version>
+    <qdrant-client.version>1.20.0</qdrant-client.version>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>3.25.9</protobuf.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <microraft.version>0.9</microraft.version>
-    <aws-sdk.version>2.61.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <s3proxy.version>2.9.0</s3proxy.version>
     <netty.version>4.2.22.Final</netty.version>
-    <kamon.version>2.7.7</kamon.version>
+    <kamon.version>2.8.1</kamon.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
     <jspecify.version>1.0.1</jspecify.version>
     <error-prone.version>2.54.0</error-prone.version>
@@ -155,7 +155,7 @@
       <dependency><groupId>org.apache.commons</groupId><artifactId>commons-csv</artifactId><version>1.14.1</version></dependency>
       <!-- Pinned, as gRPC would select the variant for Android. -->
       <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
-      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>1.8.0</version></dependency>
+      <dependency><groupId>org.roaringbitmap</groupId><artifactId>RoaringBitmap</artifactId><version>2.0.0</version></dependency>
       <!-- Stemmers and ASCII folding for text indexes. -->
       <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>10.6.1</version></dependency>
       <!-- Dictionary-based word segmentation for scripts without spaces. -->
@@ -208,7 +208,7 @@
         </exclusions>
       </dependency>
       <dependency>
-        <groupId>com.azure</groupId><artifactId>azure-identity</artifactId><version>1.19.0</version>
+        <groupId>com.azure</groupId><artifactId>azure-identity</artifactId><version>1.19.1</version>
         <exclusions>
           <exclusion><groupId>com.azure</groupId><artifactId>azure-core-http-netty</artifactId></exclusion>
           <exclusion><groupId>com.microsoft.azure</groupId><artifactId>msal4j-persistence-extension</artifactId></exclusion>
@@ -327,12 +327,6 @@
           <configuration><skip>${fixtures.private}</skip></configuration>
         </execution></executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>
-        <!-- For the tests only: .ci/javac finds the JDK itself. -->
-        <executions><execution><phase>process-test-classes</phase><goals><goal>select-jdk-toolchain</goal></goals>
-          <configuration><version>[25,)</version></configuration></execution></executions>
-      </plugin>
       <!-- The formatter runs once for all modules, in a JVM of its own. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
@@ -376,6 +370,20 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- If Maven runs on an older JDK, the tests need a newer one. .ci/javac finds it by itself. -->
+      <id>older-jdk</id>
+      <activation><jdk>(,25)</jdk></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>
+            <executions><execution><phase>process-test-classes</phase><goals><goal>select-jdk-toolchain</goal></goals>
+              <configuration><version>[25,)</version></configuration></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Long tests, selected by tag or by name, need the optimizing compiler. -->
       <id>tests-by-tag</id>

@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 300
     # The scripts install Debian's packages as root, and tests of a full disk mount a small one.
     container:
-      image: buildpack-deps:bookworm
+      image: python:3.15-trixie
       options: --init --privileged --shm-size 2g
     strategy:
       fail-fast: false

@@ -25,11 +25,14 @@ jobs:
         with:
           distribution: temurin
           java-version: "25"
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
+        with:
+          python-version-file: .python-version
       - name: Install the tools
         # runc comes with the runner's Docker.
         run: |
           sudo apt-get update -qq
-          sudo apt-get install -qq debian-archive-keyring jq mmdebstrap python3-venv umoci
+          sudo apt-get install -qq debian-archive-keyring jq mmdebstrap umoci
           python3 -m venv "$RUNNER_TEMP/python"
           "$RUNNER_TEMP/python/bin/pip" install --quiet -r tests/packages/requirements.txt
       - run: sudo env JAVA_HOME="$JAVA_HOME" PATH="$PATH" ./dev package

@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 60
     # The scripts install Debian's packages as root, and tests of a full disk mount a small one.
     container:
-      image: buildpack-deps:bookworm
+      image: python:3.15-trixie
       options: --init --privileged --shm-size 2g
     steps:
       - uses: actions/checkout@d23441a48e516b6c34aea4fa41551a30e30af803 # v6.1.0
@@ -39,7 +39,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     container:
-      image: buildpack-deps:bookworm
+      image: python:3.15-trixie
       options: --init --shm-size 2g
     strategy:
       fail-fast: false

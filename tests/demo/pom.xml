@@ -9,7 +9,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <langchain4j.version>1.18.1-beta28</langchain4j.version>
+    <langchain4j.version>1.24.0-beta34</langchain4j.version>
     <grpc.version>1.86.0</grpc.version>
   </properties>
   <!-- LangChain4j would select versions of Jackson and gRPC that have advisories. -->

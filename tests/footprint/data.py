@@ -44,7 +44,7 @@ class Dataset:
     sources: Matrix | None = None  # The number of the document that each row is from.
 
     @classmethod
-    def read(cls, folder: Path) -> "Dataset":
+    def read(cls, folder: Path) -> Dataset:
         payloads = texts = sources = None
         if (file := folder / "payloads.jsonl.gz").exists():
             with gzip.open(file, "rt") as lines:
@@ -62,12 +62,12 @@ class Dataset:
         )
 
     @classmethod
-    def random(cls, points: int, dimensions: int) -> "Dataset":
+    def random(cls, points: int, dimensions: int) -> Dataset:
         random = np.random.default_rng(1)
         vectors = random.standard_normal((points, dimensions), np.float32)
         return cls(vectors, normalized(random.standard_normal((QUERIES, dimensions))))
 
-    def head(self, points: int) -> "Dataset":
+    def head(self, points: int) -> Dataset:
         return Dataset(self.vectors[:points], self.queries)
 
     def wordnet_payloads(self) -> list[Payload]:
@@ -75,7 +75,7 @@ class Dataset:
             raise ValueError("this scenario needs the WordNet data")
         return self.payloads
 
-    def multiplied(self, factor: int) -> "Dataset":
+    def multiplied(self, factor: int) -> Dataset:
         """Appends copies of the vectors, each with noise of its own."""
         if factor == 1:
             return self
@@ -87,7 +87,7 @@ class Dataset:
             copy[:] = originals + COPY_NOISE * random.standard_normal(copy.shape, np.float32)
         return Dataset(vectors.reshape(-1, originals.shape[1]), self.queries)
 
-    def widened(self, dimensions: int) -> "Dataset":
+    def widened(self, dimensions: int) -> Dataset:
         """Rotates the vectors into more dimensions, and adds a little noise."""
         random = np.random.default_rng(1)
         basis = np.linalg.qr(random.normal(size=(dimensions, self.vectors.shape[1])))[0].T
@@ -123,5 +123,7 @@ class Dataset:
 
     def recall(self, results: list[list[int]], limit: int = HITS) -> float:
         """The recall of results for the first queries."""
-        found = sum(map(self.count_found, results, self.queries, self.thresholds[:, -limit]))
+        found = sum(
+            map(self.count_found, results, self.queries, self.thresholds[:, -limit], strict=False)
+        )
         return found / (limit * len(results))

@@ -67,7 +67,7 @@ class Series(NamedTuple):
     warm_up: Iterator[Search]
 
     @classmethod
-    def repeating(cls, conditions: list[Condition | None]) -> "Series":
+    def repeating(cls, conditions: list[Condition | None]) -> Series:
         searches = [Search(*each) for each in enumerate(conditions)]
         return cls(searches, cycle(searches))
 

@@ -72,7 +72,7 @@ def overwrites(server: Server, data: Dataset, options: Options) -> Steps:
     data, random = shuffled(data), np.random.default_rng(7)
     points_per_second, batch = 100, 10
     ids = random.permutation(len(data.vectors))[: points_per_second * whole_seconds(options)]
-    writes = list(map(Write, split(ids, batch), split(random.permutation(ids), batch)))
+    writes = list(map(Write, split(ids, batch), split(random.permutation(ids), batch), strict=True))
     return beside(server, data, options, len(data.vectors), writes, batch / points_per_second)
 
 

@@ -20,7 +20,7 @@ class Request(NamedTuple):
     body: bytes = b""
 
     @classmethod
-    def of(cls, method: str, path: str, body: object = None) -> "Request":
+    def of(cls, method: str, path: str, body: object = None) -> Request:
         return cls(method, path, b"" if body is None else json.dumps(body).encode())
 
 

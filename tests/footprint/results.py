@@ -4,11 +4,9 @@ import json
 from collections.abc import Callable
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from .rest import Json
-
-T = TypeVar("T")
 
 
 @dataclass
@@ -70,7 +68,7 @@ def parse_run(run: Json) -> Run:
     return Run(**run | {"servers": {name: Outcome(**o) for name, o in run["servers"].items()}})
 
 
-def load(file: Path, parse: Callable[[Any], T]) -> T:
+def load[T](file: Path, parse: Callable[[Any], T]) -> T:
     try:
         return parse(json.loads(file.read_text()))
     except (OSError, ValueError, TypeError, KeyError) as error:

@@ -67,5 +67,5 @@ class Problem:
     message: str
 
 
-Steps = Generator[tuple[str, float] | Turn | Problem, None, None]
+Steps = Generator[tuple[str, float] | Turn | Problem]
 Scenario = Callable[[Server, Dataset, Options], Steps]

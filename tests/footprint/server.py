@@ -57,7 +57,7 @@ class Server:
         self._process: subprocess.Popen[bytes] | None = None
         self._peers: list[Server] = []
 
-    def add_peer(self) -> "Server":
+    def add_peer(self) -> Server:
         """Returns another server of the same executable, which is aborted with this one."""
         peer = Server(self.name, self.executable, self.folder / f"peer{len(self._peers) + 1}")
         self._peers.append(peer)

@@ -8,7 +8,6 @@ from importlib.metadata import version
 from itertools import pairwise
 from pathlib import Path
 from statistics import fmean, median
-from typing import TypeVar
 
 import numpy as np
 from qdrant_client import grpc as api
@@ -32,7 +31,6 @@ QUERY_TERMS = {"short": 3, "long": 25}
 WARM_UP_ROUNDS = 3
 ROUNDS = 5
 
-T = TypeVar("T")
 Vector = tuple[list[int], list[float]]
 # Takes a limit and queries. Returns a function that sends them, and returns their CPU time in
 # seconds and the scores of all hits.
@@ -174,7 +172,7 @@ def edge_sparse(column: Server, data: Dataset, options: Options) -> Steps:
         shard.close()
 
 
-def in_batches(searches: list[T]) -> list[list[T]]:
+def in_batches[T](searches: list[T]) -> list[list[T]]:
     firsts = range(0, len(searches), SEARCHES_PER_BATCH)
     return [searches[first : first + SEARCHES_PER_BATCH] for first in firsts]
 

@@ -23,7 +23,7 @@ def eventually(check: Callable[[], object]) -> None:
     while True:
         try:
             check()
-        except (AssertionError, RequestError):
+        except AssertionError, RequestError:
             if time.monotonic() > deadline:
                 raise
             time.sleep(POLL_SECONDS)

@@ -153,7 +153,7 @@ func checkPlainly(history []operation) porcupine.CheckResult {
 
 func TestAgreesWithPlainSearch(t *testing.T) {
 	verdicts := map[porcupine.CheckResult]int{}
-	for seed := int64(0); seed < 10000; seed++ {
+	for seed := range int64(10000) {
 		random := rand.New(rand.NewSource(seed))
 		history := simulate(random, 14, func(int) bool { return random.Intn(2) == 0 })
 		for i := range history {
@@ -179,7 +179,7 @@ func TestAgreesWithPlainSearch(t *testing.T) {
 }
 
 func TestDecidesHistoriesWithAnOutage(t *testing.T) {
-	for seed := int64(0); seed < 5; seed++ {
+	for seed := range int64(5) {
 		history := simulate(rand.New(rand.NewSource(seed)), 130, func(i int) bool { return i > 40 && i < 85 })
 		if got := newProblem(history).check(hangLimit); got != porcupine.Ok {
 			t.Errorf("seed %d: got %v for a correct store", seed, got)

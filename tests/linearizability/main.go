@@ -13,7 +13,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"sort"
+	"slices"
 	"time"
 
 	"github.com/anishathalye/porcupine"
@@ -54,7 +54,7 @@ func checkFile(path string, timeout time.Duration, out io.Writer) (bool, error) 
 	for id := range byPoint {
 		ids = append(ids, id)
 	}
-	sort.Slice(ids, func(i, j int) bool { return ids[i] < ids[j] })
+	slices.Sort(ids)
 
 	illegal, undecided := 0, 0
 	for _, id := range ids {

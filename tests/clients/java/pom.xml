@@ -6,7 +6,7 @@
   <artifactId>sampo-clients</artifactId>
   <version>0.1.0</version>
   <dependencies>
-    <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>1.19.0</version></dependency>
+    <dependency><groupId>io.qdrant</groupId><artifactId>client</artifactId><version>1.20.0</version></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.20</version></dependency>
   </dependencies>

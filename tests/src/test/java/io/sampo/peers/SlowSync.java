@@ -10,12 +10,13 @@ import java.time.Duration;
 public record SlowSync(Path library) {
   private static final String SOURCE =
       """
+      #define _GNU_SOURCE
       #include <errno.h>
       #include <sys/syscall.h>
       #include <time.h>
       #include <unistd.h>
 
-      static void delay(void) {
+      static void delay() {
         struct timespec left = {MILLIS / 1000, MILLIS % 1000 * 1000000L};
         while (nanosleep(&left, &left) != 0 && errno == EINTR) {}
       }
@@ -34,7 +35,7 @@ public record SlowSync(Path library) {
     }
     Programs.run(
         folder,
-        "cc -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c".formatted(delay.toMillis()));
+        "cc -std=c23 -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c".formatted(delay.toMillis()));
     return new SlowSync(folder.resolve("slow-sync.so").toAbsolutePath());
   }
 

@@ -17,9 +17,9 @@
 #include <unistd.h>
 
 #define PAGE getpagesize()
-#define MAX_PAGES 1024
-#define MAX_OUTAGES 64
-#define CURRENT_OFFSET (-1)
+constexpr int MAX_PAGES = 1024;
+constexpr int MAX_OUTAGES = 64;
+constexpr off_t CURRENT_OFFSET = -1;
 
 // An unreadable page. Its file stays open, so that no other file gets the inode.
 struct page { int file; dev_t device; ino_t inode; off_t offset; _Atomic int bad; };
@@ -40,14 +40,14 @@ static pthread_mutex_t lock = PTHREAD_RECURSIVE_MUTEX_INITIALIZER_NP;
 
 static struct page *bad_page(int file, off_t offset, size_t length) {
   struct stat status;
-  if (!pages_held || !length || fstat(file, &status)) return NULL;
+  if (!pages_held || !length || fstat(file, &status)) return nullptr;
   for (struct page *page = pages; page < pages + slots_used; page++) {
     if (!page->bad || page->inode != status.st_ino || page->device != status.st_dev) continue;
     off_t from = offset == CURRENT_OFFSET ? lseek(file, 0, SEEK_CUR) : offset;
     if (from < status.st_size && page->offset < status.st_size &&
         from < page->offset + PAGE && page->offset < from + (off_t) length) return page;
   }
-  return NULL;
+  return nullptr;
 }
 
 // Returns 1, and sets errno, if a call on a path must fail.
@@ -209,7 +209,7 @@ int munmap(void *start, size_t length) {
 
 static ssize_t written(int file, off_t offset, ssize_t length) {
   struct stat status;
-  struct page *page = length > 0 && offset >= 0 ? bad_page(file, offset, length) : NULL;
+  struct page *page = length > 0 && offset >= 0 ? bad_page(file, offset, length) : nullptr;
   if (page && offset <= page->offset && !fstat(file, &status) &&
       (offset + length >= page->offset + PAGE || offset + length >= status.st_size)) page->bad = 0;
   return length;
@@ -264,14 +264,14 @@ int open(const char *path, int flags, ...) {
 }
 
 FILE *fopen(const char *path, const char *mode) {
-  return fails(OPEN, path) ? NULL : NEXT(fopen)(path, mode);
+  return fails(OPEN, path) ? nullptr : NEXT(fopen)(path, mode);
 }
 
-DIR *opendir(const char *path) { return fails(OPEN, path) ? NULL : NEXT(opendir)(path); }
+DIR *opendir(const char *path) { return fails(OPEN, path) ? nullptr : NEXT(opendir)(path); }
 
 struct dirent *readdir(DIR *folder) {
   int before = errno; // which callers clear to tell the end from an error
-  if (file_fails(LIST, dirfd(folder))) return NULL;
+  if (file_fails(LIST, dirfd(folder))) return nullptr;
   typeof(&readdir) next = NEXT(readdir);
   errno = before;
   return next(folder);
