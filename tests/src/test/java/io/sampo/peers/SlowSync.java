@@ -35,7 +35,8 @@ public record SlowSync(Path library) {
     }
     Programs.run(
         folder,
-        "cc -std=c23 -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c".formatted(delay.toMillis()));
+        "cc -std=c23 -shared -fPIC -DMILLIS=%d -o slow-sync.so slow-sync.c"
+            .formatted(delay.toMillis()));
     return new SlowSync(folder.resolve("slow-sync.so").toAbsolutePath());
   }
 

@@ -40,7 +40,15 @@ final class FailingDisk {
     var library = folder.resolve("failing-disk.so");
     try (var source = Objects.requireNonNull(FailingDisk.class.getResourceAsStream(SOURCE))) {
       var copy = Files.write(folder.resolve(SOURCE), source.readAllBytes());
-      Folders.run("cc", "-std=c23", "-shared", "-fPIC", "-pthread", "-o", library.toString(), copy.toString());
+      Folders.run(
+          "cc",
+          "-std=c23",
+          "-shared",
+          "-fPIC",
+          "-pthread",
+          "-o",
+          library.toString(),
+          copy.toString());
     }
     return library;
   }

@@ -73,7 +73,7 @@ enum FileKind {
   ARCHIVE_RANGE(Part.STORE, Size.SECTOR, "snapshots/backups/archives/.*\\.json"),
   ARCHIVE_CHUNK(Part.STORE, Size.LARGE, "snapshots/backups/archives/.*\\.chunk");
 
-  /** Temporary files, and what a node keeps of earlier damage. No data depends on them. */
+  /** Temporary files, and the copies that a node has set aside. No live data depends on them. */
   private static final Pattern LEFTOVER =
       Pattern.compile(
           String.join(
@@ -83,7 +83,7 @@ enum FileKind {
               "snapshots/.*\\.chunk.damaged",
               "shard/(damaged|installing-\\d+|incoming/.*)",
               "shard/(collection|incarnation)-.*|storage/arrivals/.*", // the markers of 0.6.0
-              "storage/(disk_reserve|(frozen|replaced|resharded|salvaged)/.*)",
+              "storage/(disk_reserve|(deleted|frozen|replaced|resharded|salvaged)/.*)",
               "storage/raft[./](damaged|unfinished|discarded)/.*"));
 
   private static final Pattern IN_SHARD =
