@@ -134,8 +134,8 @@ class DashboardNodeTest {
     var page = signIn(KEY).click("Backups").click("New snapshot");
     browser.confirm("Create");
     page.click("Download");
-    var file =
-        folder.resolve((String) browser.evaluate("document.querySelector('tbody td').innerText"));
+    var name = browser.evaluate("document.body.innerText.match(/\\S+\\.snapshot/)[0]");
+    var file = folder.resolve((String) name);
     browser.await(() -> assertThat(file).isNotEmptyFile());
 
     page.click("Upload");
