@@ -1,13 +1,17 @@
 package io.sampo.shard.codec;
 
+import io.sampo.runtime.ByteWriter;
 import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.RingSlice;
 import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.model.WriteId;
 import io.sampo.shard.model.WriteTag;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.PointId;
+import io.sampo.storage.model.Stamp;
 import io.sampo.storage.operation.OperationCodec;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -45,6 +49,25 @@ public final class ReceiptCodec {
   public static List<Receipt> read(byte[] bytes) {
     var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     return readEach(in, in.getInt());
+  }
+
+  /** Appends the stamps of any conditions, where {@link #read} and release 0.6.0 ignore them. */
+  public static byte[] writeAll(Receipts receipts) {
+    var out = ByteWriter.littleEndian().raw(write(receipts.toList()));
+    for (var stamp : receipts.conditions()) {
+      out.int64(stamp.peer().value()).int32(stamp.clock()).int64(stamp.tick()).int64(stamp.hlt());
+    }
+    return out.toBytes();
+  }
+
+  public static Receipts readAll(byte[] bytes) {
+    var in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    var receipts = readEach(in, in.getInt());
+    var conditions = new ArrayList<Stamp>();
+    while (in.hasRemaining()) {
+      conditions.add(new Stamp(new PeerId(in.getLong()), in.getInt(), in.getLong(), in.getLong()));
+    }
+    return Receipts.NONE.with(receipts).withConditions(conditions);
   }
 
   public static void putTag(ByteBuffer out, WriteTag tag) {

@@ -36,8 +36,9 @@ public final class ReplicaStateCodec {
     out.list(
         coverage.marks(),
         mark -> VersionVectorCodec.put(out.int64(mark.operation()), mark.versionVector()));
-    var receipts = replica.receipts().toList();
-    return (receipts.isEmpty() ? out : out.raw(ReceiptCodec.write(receipts))).toBytes();
+    var receipts = replica.receipts();
+    return (receipts.equals(Receipts.NONE) ? out : out.raw(ReceiptCodec.writeAll(receipts)))
+        .toBytes();
   }
 
   /** Returns true if the FSM state stored in a shard snapshot is usable for a restore. */
@@ -105,7 +106,7 @@ public final class ReplicaStateCodec {
         latestHlt,
         lastOperation,
         new VersionToWalOffsetIndex(marks, merged),
-        in.hasRemaining() ? Receipts.NONE.with(ReceiptCodec.read(in.rest())) : Receipts.NONE);
+        in.hasRemaining() ? ReceiptCodec.readAll(in.rest()) : Receipts.NONE);
   }
 
   private static VersionVector withoutGaps(ByteReader in) {

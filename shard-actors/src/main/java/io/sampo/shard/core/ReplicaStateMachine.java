@@ -126,14 +126,16 @@ public final class ReplicaStateMachine {
               .after(
                   operation, VersionVector.NONE, stamp.hlt(), replica.coverage().emptied(operation))
               .with(Receipts.NONE);
-      case OperationLogged(var operation, var stamp, var update, var tag) -> {
+      case OperationLogged logged -> {
+        var stamp = logged.stamp();
         long hlt =
-            update instanceof UpdateOperation.MergePoints(var points)
+            logged.update() instanceof UpdateOperation.MergePoints(var points)
                 ? latestHlt(stamp, points)
                 : stamp.hlt();
+        var receipts = replica.receipts().with(logged.tag().receipts());
         yield replica
-            .after(operation, replica.versionVector().with(stamp), hlt, replica.coverage())
-            .with(replica.receipts().with(tag.receipts()));
+            .after(logged.operation(), replica.versionVector().with(stamp), hlt, replica.coverage())
+            .with(logged.isCondition() ? receipts.withConditions(List.of(stamp)) : receipts);
       }
       case StateChanged(var operation, var from, var to) -> {
         if (from != replica.state()) {

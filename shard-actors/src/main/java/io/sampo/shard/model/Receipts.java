@@ -1,5 +1,6 @@
 package io.sampo.shard.model;
 
+import io.sampo.storage.model.Stamp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The receipt of a numbered request is dropped once its origin reports the request as finished,
  * as in RIFL (Lee et al. 2015), so only requests in flight take space. The receipt of a request
  * with an idempotency key is kept for {@link #WINDOW}, and the newest ones regardless of any clock.
+ *
+ * @param conditions the stamps of the latest conditional updates that a leader has ordered, oldest
+ *     first. They identify what such an update has written after the WAL has dropped it.
  */
-public record Receipts(Chain numbered, Chain keyed) {
+public record Receipts(Chain numbered, Chain keyed, List<Stamp> conditions) {
 
   /** The age at which a receipt may be dropped. */
   public static final Duration WINDOW = Duration.ofMinutes(10);
@@ -31,9 +35,12 @@ public record Receipts(Chain numbered, Chain keyed) {
   /** How many receipts of each kind are kept at most. A lookup scans them, in about 0.1 ms. */
   public static final int MAX_RECEIPTS = 20_000;
 
+  /** Far more than a leader has unanswered when it is deposed, since each one blocks a client. */
+  static final int MAX_CONDITIONS = 1_000;
+
   private static final int MIN_COMPACTION_INTERVAL = 16;
 
-  public static final Receipts NONE = new Receipts(Chain.EMPTY, Chain.EMPTY);
+  public static final Receipts NONE = new Receipts(Chain.EMPTY, Chain.EMPTY, List.of());
 
   /** A link of a list, newest first. It repeats the request's number to speed up the scan. */
   private record Link(long number, Receipt receipt, @Nullable Link older) {
@@ -96,14 +103,22 @@ public record Receipts(Chain numbered, Chain keyed) {
     var all = this;
     for (var receipt : added) {
       if (!receipt.id().request().hasKey()) {
-        all = new Receipts(all.numbered.with(receipt), all.keyed);
+        all = new Receipts(all.numbered.with(receipt), all.keyed, conditions);
       } else if (receipt.equals(Receipt.FORGET_KEYS)) {
-        all = new Receipts(all.numbered, Chain.EMPTY);
+        all = new Receipts(all.numbered, Chain.EMPTY, conditions);
       } else {
-        all = new Receipts(all.numbered, all.keyed.with(receipt));
+        all = new Receipts(all.numbered, all.keyed.with(receipt), conditions);
       }
     }
     return all;
+  }
+
+  /** Returns these receipts with the stamps of further conditional updates. */
+  public Receipts withConditions(List<Stamp> added) {
+    var all = new ArrayList<>(conditions);
+    all.addAll(added);
+    int dropped = Math.max(0, all.size() - MAX_CONDITIONS);
+    return new Receipts(numbered, keyed, List.copyOf(all.subList(dropped, all.size())));
   }
 
   /** Returns the receipt of an earlier run of the write. */
@@ -134,7 +149,9 @@ public record Receipts(Chain numbered, Chain keyed) {
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof Receipts receipts && toList().equals(receipts.toList());
+    return other instanceof Receipts receipts
+        && toList().equals(receipts.toList())
+        && conditions.equals(receipts.conditions);
   }
 
   @Override

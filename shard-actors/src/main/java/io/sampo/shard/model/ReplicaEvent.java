@@ -17,6 +17,17 @@ public sealed interface ReplicaEvent {
     public OperationLogged(long operation, Stamp stamp, UpdateOperation update) {
       this(operation, stamp, update, WriteTag.NONE);
     }
+
+    /**
+     * Returns true for a conditional update that an elected leader has ordered. The leading chunks
+     * of a large one have no receipt.
+     */
+    public boolean isCondition() {
+      return tag.epoch() > 0
+          && !(update instanceof UpdateOperation.MergePoints)
+          && !update.equals(ReplicaWriteRequest.NO_OP)
+          && tag.receipts().stream().allMatch(receipt -> receipt.effect().changed() != null);
+    }
   }
 
   /** The replica's state changed, following a decision that Raft committed. */

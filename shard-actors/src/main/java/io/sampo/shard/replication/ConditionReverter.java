@@ -48,6 +48,9 @@ import java.util.stream.Gatherers;
 /// - That write loses against every write whose timestamp is after the orphans'.
 ///
 /// So replicas converge by their operations alone, and the source needs no full copy.
+///
+/// If the source's WAL no longer has the orphans, {@link ReplicaPointCopier} merges its points
+/// instead, and has steps 2 and 3 run for those that carry an orphan's timestamp.
 public final class ConditionReverter {
   private static final int PAGE = 500;
   private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(20);
@@ -56,13 +59,19 @@ public final class ConditionReverter {
   private final ReplicaSetTracker sets;
   private final WalCatchUp catchUp;
   private final WriteLeader leader;
+  private final ClusterMembershipView peers;
 
   ConditionReverter(
-      ReplicaRegistry replicas, ReplicaSetTracker sets, WalCatchUp catchUp, WriteLeader leader) {
+      ReplicaRegistry replicas,
+      ReplicaSetTracker sets,
+      WalCatchUp catchUp,
+      WriteLeader leader,
+      ClusterMembershipView peers) {
     this.replicas = replicas;
     this.sets = sets;
     this.catchUp = catchUp;
     this.leader = leader;
+    this.peers = peers;
   }
 
   /** Like {@link WalCatchUp#from}, but never ends at an orphan. Fails if it cannot revert one. */
@@ -73,6 +82,34 @@ public final class ConditionReverter {
             result instanceof WalCatchUp.Result.Orphans(var orphans, _)
                 ? revert(id, orphans).thenCompose(_ -> catchUp(source, id))
                 : CompletableFuture.completedFuture(result));
+  }
+
+  /**
+   * Keeps orphans from changing the local replica when it merges these points of an out-of-sync
+   * one. With an even number of voters it does nothing: a half may have acknowledged a write that
+   * an orphan has overwritten, and only the WAL could tell.
+   *
+   * @param conditions the stamps of that replica's conditional updates
+   */
+  CompletionStage<?> revertIn(
+      ReplicaId id, ReplicaHandle local, List<Stamp> conditions, List<ReplicatedPoint> points) {
+    CompletionStage<?> done = CompletableFuture.completedFuture(null);
+    if (peers.voters().size() % 2 == 0 || !sets.fences()) {
+      return done;
+    }
+    var known = local.log().versionVector();
+    for (var orphan : conditions.stream().filter(stamp -> !known.has(stamp)).toList()) {
+      var written =
+          points.stream()
+              .filter(point -> point.stamps().has(orphan))
+              .map(ReplicatedPoint::id)
+              .filter(sets.foreign(id).negate())
+              .toList();
+      if (!written.isEmpty()) {
+        done = done.thenCompose(_ -> rewrite(id, local, orphan, written));
+      }
+    }
+    return done;
   }
 
   private CompletionStage<?> revert(ReplicaId id, List<OperationLogged> orphans) {

@@ -1,6 +1,6 @@
 package io.sampo.shard.replication;
 
-import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
@@ -66,7 +66,7 @@ public interface ReplicaClient {
   CompletionStage<Void> withdraw(PeerId peer, ReplicaId replica, Duration limit);
 
   /** Requests the replica's receipts. */
-  CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit);
+  CompletionStage<Receipts> receipts(PeerId peer, ReplicaId replica, Duration limit);
 
   /**
    * Makes that peer's replica catch up from this peer's WAL.

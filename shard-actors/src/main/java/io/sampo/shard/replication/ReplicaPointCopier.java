@@ -2,6 +2,7 @@ package io.sampo.shard.replication;
 
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.hosting.ReplicaRegistry;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTag;
@@ -14,6 +15,7 @@ import io.sampo.storage.model.PointWriteTimestamps;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ReplicatedPoint;
+import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardReadRequest;
@@ -43,6 +45,7 @@ public final class ReplicaPointCopier {
   private final ReplicaRegistry replicas;
   private final ReplicaSetTracker sets;
   private final ReplicaClient client;
+  private final ConditionReverter reverter;
   private final LongSupplier nanoTime;
   private final Executor executor;
   private final Map<SourceAndReplica, Progress> progress = new ConcurrentHashMap<>();
@@ -58,21 +61,31 @@ public final class ReplicaPointCopier {
 
   private record SourceAndReplica(PeerId source, ReplicaId replica) {}
 
-  /** The position of a copy; {@code after} is the last id copied. */
+  /**
+   * The position of a copy.
+   *
+   * @param conditions the stamps of the source's conditional updates, if its points are merged
+   * @param after the last id copied
+   */
   private record Progress(
-      long transfer, ReplicaClient.ReplicaVersion holding, @Nullable PointId after) {}
+      long transfer,
+      ReplicaClient.ReplicaVersion holding,
+      List<Stamp> conditions,
+      @Nullable PointId after) {}
 
   /** Creates the copier; {@code executor} reads local points. */
   public ReplicaPointCopier(
       ReplicaRegistry replicas,
       ReplicaSetTracker sets,
       ReplicaClient client,
+      ConditionReverter reverter,
       LongSupplier nanoTime,
       Executor executor) {
     this.executor = executor;
     this.replicas = replicas;
     this.sets = sets;
     this.client = client;
+    this.reverter = reverter;
     this.nanoTime = nanoTime;
   }
 
@@ -91,7 +104,8 @@ public final class ReplicaPointCopier {
   /**
    * Merges the next pages of the source's points into the in-sync local replica, and returns true
    * when none remain. This preserves writes that only the source has, before its recovery erases
-   * them. Points that belong to other shards are skipped.
+   * them. Points that belong to other shards are skipped, and {@linkplain ConditionReverter
+   * orphans} change nothing.
    *
    * @param transfer the index of a metadata change at which the source is out of sync; with older
    *     metadata, this peer might skip points that now belong to this shard
@@ -155,8 +169,11 @@ public final class ReplicaPointCopier {
       return client
           .version(source, id, PAGE_TIMEOUT)
           .thenCompose(holding ->
-              (complete ? CompletableFuture.completedFuture(null) : empty())
-                  .thenApply(_ -> remember(new Progress(transfer, holding, null))));
+              (complete
+                      ? client.receipts(source, id, PAGE_TIMEOUT)
+                      : empty().thenApply(_ -> Receipts.NONE))
+                  .thenApply(receipts ->
+                      remember(new Progress(transfer, holding, receipts.conditions(), null))));
     }
 
     /** Deletes all points. */
@@ -211,8 +228,9 @@ public final class ReplicaPointCopier {
       if (points.isEmpty()) {
         return end(before);
       }
-      var now = new Progress(transfer, before.holding(), points.getLast().id());
-      var merged = merge(points).thenApply(_ -> remember(now));
+      var now =
+          new Progress(transfer, before.holding(), before.conditions(), points.getLast().id());
+      var merged = merge(now.conditions(), points).thenApply(_ -> remember(now));
       if (nanoTime.getAsLong() - untilNanos > 0) {
         return merged.thenApply(_ -> false);
       }
@@ -220,13 +238,15 @@ public final class ReplicaPointCopier {
       return merged.thenCompose(_ -> next).thenCompose(more -> take(now, more));
     }
 
-    private CompletionStage<?> merge(List<ReplicatedPoint> points) {
+    private CompletionStage<?> merge(List<Stamp> conditions, List<ReplicatedPoint> points) {
       return complete
           ? CompletableFuture.supplyAsync(() -> withMissingWrites(points), executor)
               .thenCompose(news ->
                   news.isEmpty()
                       ? CompletableFuture.completedFuture(null)
-                      : apply(new UpdateOperation.MergePoints(news)))
+                      : reverter
+                          .revertIn(id, local, conditions, news)
+                          .thenCompose(_ -> apply(new UpdateOperation.MergePoints(news))))
           : apply(new UpdateOperation.MergePoints(points));
     }
 
@@ -259,6 +279,7 @@ public final class ReplicaPointCopier {
     private CompletionStage<?> copyReceipts(Progress now) {
       return client
           .receipts(source, id, PAGE_TIMEOUT)
+          .thenApply(Receipts::toList)
           .thenCompose(receipts ->
               ReceiptRevoker.revokeUnknown(local.writes(), complete ? receipts : List.of())
                   .thenApply(_ -> receipts))

@@ -72,7 +72,8 @@ public record ReplicationComponents(
     var coordinator =
         new WriteCoordinator(sets, deactivation, dependencies.peers(), dependencies.scheduler());
     var leader = new WriteLeader(sets, leadership, exchange, coordinator, dependencies.peers());
-    var reverter = new ConditionReverter(dependencies.replicas(), sets, catchUp, leader);
+    var reverter =
+        new ConditionReverter(dependencies.replicas(), sets, catchUp, leader, dependencies.peers());
     return new ReplicationComponents(
         sets,
         deactivation,
@@ -82,6 +83,7 @@ public record ReplicationComponents(
             dependencies.replicas(),
             sets,
             dependencies.client(),
+            reverter,
             dependencies.scheduler()::nanoTime,
             dependencies.executor()),
         caughtUp,

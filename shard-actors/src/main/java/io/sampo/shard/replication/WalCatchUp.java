@@ -251,16 +251,11 @@ public final class WalCatchUp {
     };
   }
 
-  /** The leading chunks of a large conditional update have no receipt. */
   private boolean isOrphan(PeerId source, ReplicaId id, OperationLogged operation, long lastEpoch) {
     var set = sets.of(id);
-    var tag = operation.tag();
-    return tag.epoch() > 0
-        && tag.epoch() < Math.min(lastEpoch, set.leader().epoch())
+    return operation.isCondition()
+        && operation.tag().epoch() < Math.min(lastEpoch, set.leader().epoch())
         && !set.isInSync(source)
-        && !(operation.update() instanceof UpdateOperation.MergePoints)
-        && !operation.update().equals(ReplicaWriteRequest.NO_OP)
-        && tag.receipts().stream().allMatch(receipt -> receipt.effect().changed() != null)
         && sets.fences();
   }
 

@@ -72,6 +72,16 @@ class ReplicaFormatsTest {
         .isEqualTo(receipts);
   }
 
+  @Test
+  void theStampsOfConditionsSurviveAFlushAndAreIgnoredByReadersOfReceipts() {
+    var receipts = Receipts.NONE.withConditions(List.of(STAMP, new Stamp(new PeerId(7), 1, 2, 3)));
+    var replica = ReplicaFsmState.NEW.with(receipts);
+
+    assertThat(ReplicaStateCodec.read(ReplicaStateCodec.write(replica)).receipts().conditions())
+        .isEqualTo(receipts.conditions());
+    assertThat(ReceiptCodec.read(ReceiptCodec.writeAll(receipts))).isEmpty();
+  }
+
   /** Uses the format of builds whose version vectors could not have gaps. */
   @Test
   void olderBytesAreAReplicaWithoutHistory() {

@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class OrphanedConditionTest {
   private static final long SECOND = 1_000_000_000;
+  private static final int KEPT_IN_LOG = 20;
   private static final PointId JOB = PointId.num(1);
   private static final PointSelector OPEN_JOB =
       new PointSelector.Matching(
@@ -45,14 +46,20 @@ class OrphanedConditionTest {
   @ParameterizedTest
   @MethodSource("annsClaims")
   void aLoserChangesNothing(UpdateRequest ann) {
-    assertThat(finalPayloads(ann, Set.of())).containsExactly(Map.of("owner", 2L));
-    assertThat(finalPayloads(ann, Set.of(SafetyMechanism.FENCING)))
+    assertThat(finalPayloads(ann, 0, Set.of())).containsExactly(Map.of("owner", 2L));
+    assertThat(finalPayloads(ann, 0, Set.of(SafetyMechanism.FENCING)))
         .isNotEqualTo(List.of(Map.of("owner", 2L)));
   }
 
+  @ParameterizedTest
+  @MethodSource("annsClaims")
+  void aLoserChangesNothingAfterItsWalHasDroppedTheClaim(UpdateRequest ann) {
+    assertThat(finalPayloads(ann, 2 * KEPT_IN_LOG, Set.of())).containsExactly(Map.of("owner", 2L));
+  }
+
   private static List<Map<String, Object>> finalPayloads(
-      UpdateRequest ann, Set<SafetyMechanism> lacking) {
-    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, 1_000_000, 1, lacking, null);
+      UpdateRequest ann, int laterWrites, Set<SafetyMechanism> lacking) {
+    var cluster = new SimulatedCluster(new SplittableRandom(1), 3, KEPT_IN_LOG, 1, lacking, null);
     var leader = cluster.peers().getLast();
     var other = cluster.peers().getFirst();
     ReplicationSimulation.begin(cluster, 3, 1);
@@ -60,7 +67,16 @@ class OrphanedConditionTest {
 
     cluster.isolate(leader);
     leader.shiftClock(60_000);
-    assertThat(send(cluster, leader, ann)).isCompletedExceptionally();
+    var annsResponse = start(leader, ann);
+    cluster.pass(SECOND / 100);
+    for (int i = 0; i < laterWrites; i++) {
+      var _ =
+          start(
+              leader,
+              new UpdateRequest.Delete(new PointSelector.Ids(List.of(PointId.num(100 + i))), null));
+    }
+    cluster.pass(10 * SECOND);
+    assertThat(annsResponse).isCompletedExceptionally();
     leader.shiftClock(-60_000);
     assertThat(send(cluster, other, claim(Map.of("owner", 2L)))).isCompleted();
     cluster.network().heal();
@@ -74,12 +90,15 @@ class OrphanedConditionTest {
 
   private static CompletableFuture<?> send(
       SimulatedCluster cluster, SimulatedPeer peer, UpdateRequest request) {
-    var response =
-        CompletableFuture.supplyAsync(
-                () -> peer.life().write(request, UpdateFixtures.WAIT), peer.process())
-            .thenCompose(result -> result);
+    var response = start(peer, request);
     cluster.pass(10 * SECOND);
     return response;
+  }
+
+  private static CompletableFuture<?> start(SimulatedPeer peer, UpdateRequest request) {
+    return CompletableFuture.supplyAsync(
+            () -> peer.life().write(request, UpdateFixtures.WAIT), peer.process())
+        .thenCompose(result -> result);
   }
 
   private static UpdateRequest claim(Map<String, Object> payload) {

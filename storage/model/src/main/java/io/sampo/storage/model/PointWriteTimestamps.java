@@ -2,8 +2,10 @@ package io.sampo.storage.model;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +104,13 @@ public record PointWriteTimestamps(
       latest = Stamp.later(latest, stamp);
     }
     return latest;
+  }
+
+  /** Returns true if the write with this timestamp is the last one to any part of the point. */
+  public boolean has(Stamp write) {
+    return Stream.of(List.of(existence, ofPayload()), keys.values(), vectors.values())
+        .flatMap(Collection::stream)
+        .anyMatch(stamp -> !stamp.isAfter(write) && !write.isAfter(stamp));
   }
 
   /** Merges a point's timestamps, taking the later one for existence and each key and vector. */

@@ -11,7 +11,7 @@ import io.sampo.cluster.data.remote.codec.TransferRequest;
 import io.sampo.cluster.data.stats.RemoteCallMetricsRecorder;
 import io.sampo.cluster.wire.PeerNetwork;
 import io.sampo.shard.codec.VersionVectorCodec;
-import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaEvent.OperationLogged;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.VersionVector;
@@ -161,7 +161,7 @@ public final class PeerReplicationClient implements ReplicaClient {
   }
 
   @Override
-  public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, Duration limit) {
+  public CompletionStage<Receipts> receipts(PeerId peer, ReplicaId replica, Duration limit) {
     return requests.ask(peer, replica, new ReplicationRequest.GetReceipts(null), "Transfer", limit);
   }
 

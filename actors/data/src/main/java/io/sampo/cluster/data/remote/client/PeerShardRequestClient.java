@@ -25,6 +25,7 @@ import io.sampo.cluster.wire.PeerRpcService;
 import io.sampo.runtime.Futures;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteOptions;
@@ -108,7 +109,8 @@ public final class PeerShardRequestClient implements RemoteShardClient, ShardTra
 
   @Override
   public CompletionStage<List<Receipt>> receipts(PeerId peer, ReplicaId replica, RequestId of) {
-    return ask(peer, replica, new ReplicationRequest.GetReceipts(of), "Update", RECEIPTS_TIMEOUT);
+    return ask(peer, replica, new ReplicationRequest.GetReceipts(of), "Update", RECEIPTS_TIMEOUT)
+        .thenApply(Receipts::toList);
   }
 
   @Override

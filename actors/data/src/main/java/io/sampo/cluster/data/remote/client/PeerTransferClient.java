@@ -113,7 +113,7 @@ public final class PeerTransferClient implements ShardTransferClusterClient {
     var target = target(transfer);
     return ask(transfer.from(), transfer, new ReplicationRequest.GetReceipts(null))
         .thenCompose(receipts -> {
-          var moved = receipts.stream().map(one -> one.movedTo(target.shard())).toList();
+          var moved = receipts.toList().stream().map(one -> one.movedTo(target.shard())).toList();
           var write = new ShardWriteRequest.Receipts(ReceiptCodec.write(moved));
           var request =
               new ReplicationRequest.Write(write, true, WriteOptions.Ordering.WEAK, null, null);

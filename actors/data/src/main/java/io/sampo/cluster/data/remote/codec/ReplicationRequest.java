@@ -2,13 +2,12 @@ package io.sampo.cluster.data.remote.codec;
 
 import io.sampo.cluster.data.routing.replica.Handover;
 import io.sampo.cluster.data.routing.replica.ShardWriteRequest;
-import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.RequestId;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.transfer.model.StepResult;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A request that writes to a shard or brings its replicas in sync. */
@@ -43,7 +42,7 @@ public sealed interface ReplicationRequest<R> extends ShardRequest<R> {
   record Withdraw() implements ReplicationRequest<Void> {}
 
   /** Requests the replica's receipts of one request, or all if {@code of} is {@code null}. */
-  record GetReceipts(@Nullable RequestId of) implements ReplicationRequest<List<Receipt>> {}
+  record GetReceipts(@Nullable RequestId of) implements ReplicationRequest<Receipts> {}
 
   /**
    * Requests the operations in the replica's WAL that the sender's replica lacks.

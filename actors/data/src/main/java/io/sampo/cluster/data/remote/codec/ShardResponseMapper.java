@@ -19,7 +19,7 @@ import io.sampo.cluster.data.routing.replica.ReplicaStatusAndCounts;
 import io.sampo.cluster.data.routing.write.PointsMovedException;
 import io.sampo.shard.codec.ReceiptCodec;
 import io.sampo.shard.codec.VersionVectorCodec;
-import io.sampo.shard.model.Receipt;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.replication.ReplicaClient;
 import io.sampo.storage.digest.Digest;
 import io.sampo.storage.model.FacetHit;
@@ -79,11 +79,11 @@ public final class ShardResponseMapper<R> {
               new ReplicaClient.ReplicaVersion(
                   VersionVectorCodec.read(wire.knowledge()), wire.latestHlt(), wire.index()));
 
-  static final ShardResponseMapper<List<Receipt>> RECEIPTS =
+  static final ShardResponseMapper<Receipts> RECEIPTS =
       of(
           ShardResponse.Receipts.class,
-          receipts -> new ShardResponse.Receipts(ReceiptCodec.write(receipts)),
-          wire -> ReceiptCodec.read(wire.encoded()));
+          receipts -> new ShardResponse.Receipts(ReceiptCodec.writeAll(receipts)),
+          wire -> ReceiptCodec.readAll(wire.encoded()));
   static final ShardResponseMapper<Optional<FileTransferProgress>> PROGRESS =
       of(Downloaded.class, ShardResponseMapper::downloaded, ShardResponseMapper::progress);
 

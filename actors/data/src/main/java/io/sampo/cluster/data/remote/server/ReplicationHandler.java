@@ -8,6 +8,7 @@ import io.sampo.cluster.data.remote.codec.ShardResponseMapper;
 import io.sampo.cluster.data.routing.replica.SchemaProgress;
 import io.sampo.cluster.data.write.InternalWriteService;
 import io.sampo.shard.codec.VersionVectorCodec;
+import io.sampo.shard.model.Receipts;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WalDelta;
@@ -63,8 +64,8 @@ record ReplicationHandler(
                 .get(id)
                 .log()
                 .fsmState()
-                .thenApply(
-                    state -> of == null ? state.receipts().toList() : state.receipts().of(of)));
+                .thenApply(state ->
+                    of == null ? state.receipts() : Receipts.NONE.with(state.receipts().of(of))));
       }
       case ReplicationRequest.ReadWal r -> r.respond(readWal(id, r));
       case ReplicationRequest.Pull r ->
