@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.shard.model.Origin;
 import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteTerms;
@@ -20,10 +21,13 @@ public record LeaderWrite(
     @Nullable PeerId previous) {
 
   /**
-   * Returns true for a no-op that stores nothing. Reads depend on it, so {@code sampo_min_in_sync}
-   * does not apply.
+   * Returns true for a write that stores nothing new, so that {@code sampo_min_in_sync} does not
+   * apply. Reads depend on such a no-op, and a recovery on the {@link ConditionReverter}'s repair.
    */
   static boolean isBarrier(ReplicaWriteRequest draft, WriteTerms terms) {
+    if (terms.tag().origin() == Origin.REPAIR) {
+      return true;
+    }
     return draft instanceof ReplicaWriteRequest.Resolved(var operation, _)
         && operation.equals(ReplicaWriteRequest.NO_OP)
         && terms.id() == null

@@ -142,7 +142,8 @@ final class WriteCoordinator {
             && order != LeaderWrite.Order.EXCLUSIVE
             && !(draft instanceof ReplicaWriteRequest.Resolved(UpdateOperation.MergePoints _, _));
     int demotions = local.demotions();
-    var write = set.settings().isLinearizable() ? inFlight.begin(id) : null;
+    boolean isOrdered = terms.tag().epoch() > 0 || set.settings().isLinearizable();
+    var write = isOrdered ? inFlight.begin(id) : null;
     var submission = local.writes().submit(draft, options.await(), terms);
     var here = collector.profile(set.self(), submission.here(), options);
     return submission
@@ -178,11 +179,11 @@ final class WriteCoordinator {
   }
 
   /**
-   * Counts a linearizable write as failed at each replica that fails to log another unfinished
-   * write. A transfer's target logs in any order, and could otherwise become the leader with this
-   * write, but without an earlier one that its condition has seen.
+   * Counts an ordered write as failed at each replica that fails to log another unfinished one. A
+   * replica that logs in any order could otherwise become the leader with this write, but without
+   * an earlier one that its condition has seen.
    *
-   * @param write {@code null} if the shard is not linearizable
+   * @param write {@code null} if the write is not ordered
    */
   private CompletionStage<List<WriteOutcome>> afterOthers(
       WritesInFlight.@Nullable Write write,

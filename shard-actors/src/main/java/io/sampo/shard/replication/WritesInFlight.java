@@ -10,9 +10,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * The unfinished writes that this peer leads in linearizable shards. A replica that is being filled
- * logs operations in any order, and may become the next leader. A result can depend on earlier
- * writes, so it holds on that replica only if they have arrived too. Thread-safe.
+ * The unfinished writes that this peer orders as a leader. Another replica may log them in any
+ * order, and become the next leader. A result can depend on earlier writes, so it holds on that
+ * replica only if they have arrived too. Thread-safe.
  */
 final class WritesInFlight {
   private final Queue<Write> writes = new ConcurrentLinkedQueue<>();

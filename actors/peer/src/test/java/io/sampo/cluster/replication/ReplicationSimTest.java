@@ -53,6 +53,19 @@ class ReplicationSimTest {
     assertThat(run(seed, Set.of()).acknowledged()).isPositive();
   }
 
+  /** In these seeds, a replica misses a write on which a later condition depends. */
+  @ParameterizedTest
+  @ValueSource(longs = {3706, 4513})
+  void aConditionHoldsOnlyWithTheWritesThatItHasSeen(long seed) {
+    assertThat(run(seed, Set.of()).acknowledged()).isPositive();
+  }
+
+  /** In this seed, the only in-sync replica must revert a condition before the other recovers. */
+  @Test
+  void aMinimumOfInSyncReplicasDoesNotBlockARecovery() {
+    assertThat(run(2960, Set.of()).acknowledged()).isPositive();
+  }
+
   /** In this seed, a volume is rolled back after it has logged a write, but before the response. */
   @Test
   void aRolledBackReplicaRegainsAWriteThatItHadConfirmed() {

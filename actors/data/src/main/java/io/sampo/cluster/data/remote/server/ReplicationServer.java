@@ -132,10 +132,12 @@ public final class ReplicationServer {
 
   /** Submits a replicated batch to the local replica, regardless of that replica's state. */
   private List<WriteCompletionFutures> submit(ReplicaWrites replica, ReplicationCodec.Batch batch) {
-    boolean inOrder = sets.of(batch.replica()).settings().isLinearizable();
+    boolean isLinearizable = sets.of(batch.replica()).settings().isLinearizable();
     return batch.operations().stream()
         .map(taken ->
-            inOrder ? submitInOrder(replica, batch, taken) : submit(replica, batch, taken, false))
+            isLinearizable || taken.isCondition()
+                ? submitInOrder(replica, batch, taken)
+                : submit(replica, batch, taken, false))
         .toList();
   }
 
