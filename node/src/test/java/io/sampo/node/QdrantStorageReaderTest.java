@@ -104,6 +104,7 @@ class QdrantStorageReaderTest {
           "shard_number":2          | "shard_number":3          | shard 2 is missing
           "shard_number":2          | "shard_number":1          | more shards than its settings
           "vectors":{"bytes"        | "vectors":{"bites"        | its vectors differ
+          "sparse_vectors"          | "sparse_victors"          | its vectors differ
           "vector_data"             | "vector_date"             | its settings lack the vector
           "sparse_vector_data"      | "sparse_vector_date"      | its settings lack the vector
           "Manhattan","datatype"    | "Dot","datatype"          | its vectors differ

@@ -3,9 +3,6 @@ package io.sampo.node;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.google.common.base.Throwables;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -35,7 +32,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * Damages valid files, with one mutation for each seed. A reader must end, stay within a limit of
@@ -154,16 +150,8 @@ class ReaderFuzzTest {
 
   private static Multiset<String> points(Path file) throws BadSnapshotException {
     var points = HashMultiset.<String>create();
-    var logger = (Logger) LoggerFactory.getLogger("io.sampo.storage.qdrant");
-    var warnings = new ListAppender<ILoggingEvent>();
-    warnings.start();
-    logger.addAppender(warnings);
-    try {
-      QdrantFixtures.points(file).forEach(point -> points.add(point.toString()));
-    } finally {
-      logger.detachAppender(warnings);
-    }
-    return warnings.list.isEmpty() ? points : HashMultiset.create();
+    QdrantFixtures.points(file).forEach(point -> points.add(point.toString()));
+    return points;
   }
 
   /** Leaves out the names of the columns, since one byte can change those for all rows. */

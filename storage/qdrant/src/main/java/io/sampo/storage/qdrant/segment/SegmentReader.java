@@ -58,9 +58,10 @@ public final class SegmentReader {
     dense.forEach((name, its) -> vectors.put(name, VectorStorage.dense(folder, name, its, heap)));
     sparse.forEach((name, its) -> vectors.put(name, VectorStorage.sparse(folder, name, its, heap)));
     // Qdrant adds or deletes a named vector in the collection before the segments. Either the
-    // collection or the segment may therefore have extra names, but not both.
+    // collection or the segment may therefore have extra names, but not both. In a snapshot, a
+    // segment's extra vector that no WAL entry deletes means that the settings are damaged.
     boolean hadMore = vectors.keySet().retainAll(formats.keySet());
-    if ((hadMore && vectors.size() < formats.size())
+    if ((hadMore && (folder.isArchived() || vectors.size() < formats.size()))
         || vectors.entrySet().stream()
             .anyMatch(each -> !each.getValue().format().equals(formats.get(each.getKey())))) {
       throw damaged("its vectors differ from the settings of its collection");
