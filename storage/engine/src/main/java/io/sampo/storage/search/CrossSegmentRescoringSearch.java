@@ -90,8 +90,8 @@ final class CrossSegmentRescoringSearch implements SegmentSearchStrategy {
     }
     // Equal vectors have another estimate in each segment, so those of one can fill the pool.
     boolean isTied = segments.size() > 1 && candidates.size() == wanted && worst >= best.floor();
-    for (var segment : segments) {
-      if (isTied) {
+    if (isTied) {
+      for (var segment : segments) {
         best.drop(segment.segment());
         segment.search(0, segment.size(), best, tally);
       }

@@ -153,12 +153,15 @@ public final class GraphSearch implements SegmentSearchStrategy {
       return;
     }
     if (params.scoringMode() instanceof GraphScoringMode.Vectors || collector.hasExactScores()) {
-      var verifier = view.segment().vectors(view.slot(query.field())).verifier();
+      // A walk neither verifies its vectors, nor rounds like a scan. Copies of a vector in other
+      // segments and shards must get the same score, or they would not tie on every page.
+      var scorer = view.segment().vectors(view.slot(query.field())).scorer(query.vector());
       for (int i = 0; i < found.size(); i++) {
-        verifier.verify(found.row(i));
+        hits.offer(scorer.score(found.row(i)), segment, found.row(i));
       }
+    } else {
+      hits.addAll(found);
     }
-    hits.addAll(found);
   }
 
   /** Returns the graph's inline copy, if that finds as much in less time. */

@@ -17,6 +17,7 @@ import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardRecommendRequest;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -138,6 +139,32 @@ class TiesTest {
             }
           }
         }
+      }
+    }
+    assertTiesContinue();
+  }
+
+  /** Otherwise copies in different segments tie on one page, but not on one with another plan. */
+  @ParameterizedTest
+  @ValueSource(strings = {"REPEATED DOT 600 WIDE", "REPEATED COSINE 900 BINARY"})
+  void everyStrategyGivesAPointTheSameScoreWithoutParameters(String description) {
+    try (var shard = open(description)) {
+      var scores = new HashMap<Integer, Float>();
+      var probe = shard.probes(1).getFirst();
+      for (var plan : ForcedPlan.values()) {
+        var search = new StrategySearch(shard, Selection.ALL, plan.params(null), plan.policy());
+        checkPages(
+            plan.name(),
+            limit -> {
+              var page = search.run(new Probe(probe.vector(), limit, new double[0]), null);
+              for (int i = 0; i < page.ids().size(); i++) {
+                scores.putIfAbsent(page.ids().get(i), page.scores().get(i));
+                assertThat(page.scores().get(i))
+                    .as("%s at limit %d", plan, limit)
+                    .isEqualTo(scores.get(page.ids().get(i)));
+              }
+              return page;
+            });
       }
     }
     assertTiesContinue();
