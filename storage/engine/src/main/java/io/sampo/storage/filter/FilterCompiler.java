@@ -36,6 +36,9 @@ record FilterCompiler(
 
   private static final int UNLOADED_COST = 200;
 
+  /** A nested condition's lookup leads if all cost this many times more. It may be in vain. */
+  private static final int LEAD_RATIO = 8;
+
   /** A part of a filter that must hold, and how to compile it for a scope. */
   private record Conjunct(
       List<Condition> conditions,
@@ -214,17 +217,15 @@ record FilterCompiler(
   private CompiledClause nested(Condition.Nested nested) {
     var elements = new ArrayElementPredicates(limits, FieldPredicates::field);
     var looked = payload(nested, elements.nested(nested), NESTED_COST);
-    if (prefersTests(nested, NESTED_COST)) {
-      // Ordinary indexes only narrow the candidates, whereas nested ones decide what matches.
-      if (rows.indexes().elements(nested.key().each(), bound) == null) {
-        return looked;
-      }
-      var test = NestedIndexPredicates.of(nested, rows.indexes(), limits);
-      if (test != null) {
-        return payload(nested, test, NESTED_COST);
-      }
-      if (prefersTests(nested, UNLOADED_COST)) {
-        return indexEachRow(nested, rows.indexes().schemasUnder(nested.key()));
+    var tested = testedIfCheaper(nested, looked);
+    if (tested != null) {
+      return tested;
+    }
+    var lead = leadingRows(nested);
+    if (lead != null) {
+      tested = narrow(List.of(CompiledClause.exactly(lead))).testedIfCheaper(nested, looked);
+      if (tested != null) {
+        return tested.among(lead);
       }
     }
     var known = NestedFilterPlan.of(nested, rows, bound, limits);
@@ -233,6 +234,42 @@ record FilterCompiler(
     }
     var current = rows.withUpdates(nested, known.rows(), limits.deadline());
     return known.exact() ? CompiledClause.exactly(current) : looked.among(current);
+  }
+
+  /** Returns a test of the rows in scope, or {@code null} if lookups cost less. */
+  private @Nullable CompiledClause testedIfCheaper(Condition.Nested nested, CompiledClause looked) {
+    if (!prefersTests(nested, NESTED_COST)) {
+      return null;
+    }
+    // Ordinary indexes only narrow the candidates, whereas nested ones decide what matches.
+    if (rows.indexes().elements(nested.key().each(), bound) == null) {
+      return looked;
+    }
+    var test = NestedIndexPredicates.of(nested, rows.indexes(), limits);
+    if (test != null) {
+      return payload(nested, test, NESTED_COST);
+    }
+    return prefersTests(nested, UNLOADED_COST)
+        ? indexEachRow(nested, rows.indexes().schemasUnder(nested.key()))
+        : null;
+  }
+
+  /** Returns the candidates of a nested {@code must} that is cheap to look up beside the rest. */
+  private @Nullable RoaringBitmap leadingRows(Condition.Nested nested) {
+    long allNanos = lookupCost().of(nested);
+    if (nested.filter().must() == null || !access.prefersTests(0, allNanos)) {
+      return null;
+    }
+    for (var condition : nested.filter().must()) {
+      var alone = new Condition.Nested(nested.key(), Filter.must(condition));
+      if (condition instanceof Condition.Field && lookupCost().of(alone) * LEAD_RATIO <= allNanos) {
+        var known = NestedFilterPlan.of(alone, rows, bound, limits);
+        if (known != null) {
+          return rows.withUpdates(alone, known.rows(), limits.deadline());
+        }
+      }
+    }
+    return null;
   }
 
   private CompiledClause hasId(Condition.HasId hasId) {

@@ -23,7 +23,9 @@ record RowAsSegmentAdapter(FilterRowCursor row, SegmentPayloadIndexes indexes)
     var alone = new RowAsSegmentAdapter(row, SegmentPayloadIndexes.ofOneRow(schemas, payload));
     // This plan is discarded after one row, so it is not charged to the request's memory.
     var deadline = row.deadline().reserving(Reservation.UNLIMITED);
-    return FilterPlan.of(Filter.must(condition), alone, deadline).newTest(_ -> payload).test(0);
+    // A plan that may prefer tests to lookups could come back here without end.
+    var plan = FilterPlan.of(Filter.must(condition), alone, FilterAccess.INDEX_ONLY, deadline);
+    return plan.newTest(_ -> payload).test(0);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.sampo.storage.index.field.IndexSample;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.payload.PayloadProjection;
+import io.sampo.storage.schema.FieldSchema;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Objects;
@@ -105,6 +106,43 @@ class FilterCostTest {
             .isLessThan(MAX_GROWTH * tests);
       }
     });
+  }
+
+  /** A lookup of the broad half for each pair would make a list of pairs quadratic. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "o[]"})
+  void aNestedPairLooksUpOnlyItsNarrowHalf(String indexedArray) {
+    var schema = FieldSchema.of(FieldSchema.FieldType.INTEGER, indexedArray);
+    var rows =
+        TestRows.of(
+                IntStream.range(0, 10_000)
+                    .mapToObj(row ->
+                        "{'o':[{'document':%d,'part':%d},{'document':-1,'part':2}]}"
+                            .formatted(row, row % 2))
+                    .toArray(String[]::new))
+            .index("o[].document", schema)
+            .index("o[].part", schema);
+    var pair =
+        """
+        {'nested':{'key':'o','filter':{'must':[
+          {'key':'part','match':{'value':%d}},{'key':'document','match':{'value':%d}}]}}}
+        """;
+    var filter =
+        "{'should':%s}"
+            .formatted(List.of(pair.formatted(1, 7), pair.formatted(1, 8), pair.formatted(2, 9)));
+
+    assertThat(plan(rows, filter, FilterAccess.ALL_ROWS).candidates()).containsExactly(7, 8, 9);
+    assertThat(rows.matching(filter.replace('\'', '"'))).containsExactly(rows.id(7));
+
+    // Only an index of each candidate can decide this, and it has as costly a lookup.
+    var costly =
+        """
+        {'must':{'nested':{'key':'o','filter':{
+          'must':[{'key':'document','match':{'value':7}},{'key':'part','match':{'any':%s}}],
+          'must_not':{'is_null':{'key':'part'}}}}}}
+        """
+            .formatted(IntStream.range(0, 5_000).boxed().toList());
+    assertThat(rows.matching(costly.replace('\'', '"'))).containsExactly(rows.id(7));
   }
 
   @Test
