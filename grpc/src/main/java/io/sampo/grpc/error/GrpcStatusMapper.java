@@ -27,8 +27,12 @@ public final class GrpcStatusMapper {
     return switch (failure) {
       case CompletionException e when e.getCause() != null -> of(e.getCause());
       case RejectedException e -> new ErrorTrailers(status(e.rejection()), metadata(e.rejection()));
-      case StorageException e when e.isDiskFull() ->
-          of(new RejectedException(e.failure().rejection()));
+      case StorageException e -> {
+        if (!e.isDiskFull()) {
+          LOG.error("A gRPC call failed with a storage error", e);
+        }
+        yield of(new RejectedException(e.failure().rejection()));
+      }
       case TooBusyException e ->
           new ErrorTrailers(Status.UNAVAILABLE.withDescription(e.getMessage()));
       case AccessLostException e ->

@@ -3,10 +3,12 @@ package io.sampo.grpc.error;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -56,6 +58,16 @@ class GrpcStatusMapperTest {
         .isEqualTo(Map.of("qdrant-insufficient-storage", "1"));
     var limited = new RejectedException(new Rejection.RateLimited("x", Duration.ofSeconds(2)));
     assertThat(GrpcStatusMapper.of(limited).metadata()).isEqualTo(Map.of("retry-after", "2"));
+  }
+
+  @Test
+  void aFileThatIsUnavailableIsNoInternalErrorUnlikeADamagedOne() {
+    var file = Path.of("vectors");
+
+    assertThat(GrpcStatusMapper.of(StorageException.unavailable(file, "x")).status().getCode())
+        .isEqualTo(Status.Code.UNAVAILABLE);
+    assertThat(GrpcStatusMapper.of(StorageException.corrupt(file, 0, "x")).status().getCode())
+        .isEqualTo(Status.Code.INTERNAL);
   }
 
   @Test
