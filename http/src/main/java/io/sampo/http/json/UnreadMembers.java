@@ -17,7 +17,7 @@ public enum UnreadMembers {
   /** In a point of an upsert, which may come from a scroll and then names its shard key. */
   IN_POINT,
   IN_REQUEST,
-  /** In an update that selects its points by ids or by a filter. */
+  /** In a change that selects its points by ids or by a filter, or applies to all. */
   IN_EDIT;
 
   private static final List<String> FILTER = List.of("filter", "update_filter");
@@ -28,7 +28,7 @@ public enum UnreadMembers {
 
   /** The restrictions whose names are long enough to tell a typo from another word. */
   private static final List<String> LONG_NAMES =
-      List.of("shard_key", "score_threshold", "update_mode");
+      List.of("shard_key", "score_threshold", "start_from", "update_mode");
 
   /** An object or array under one of these names, or beside a {@code key}, shows a filter. */
   private static final Set<String> CLAUSES =
@@ -105,7 +105,7 @@ public enum UnreadMembers {
       case "ids", "pointids", "hasid", "points", "pointsselector" -> Optional.of(IDS);
       case "id", "point", "pointid" -> this == IN_EDIT ? Optional.of(IDS) : Optional.empty();
       case "threshold", "minscore" -> Optional.of(THRESHOLD);
-      case "limit", "key", "keys", "vector", "vectors" ->
+      case "limit", "offset", "key", "keys", "vector", "vectors" ->
           this == IN_EDIT ? Optional.of(List.of()) : Optional.empty();
       default ->
           word.contains("shardkey")

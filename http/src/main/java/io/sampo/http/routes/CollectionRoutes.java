@@ -51,11 +51,10 @@ public record CollectionRoutes(CollectionsApi collections) {
             ONE + "/aliases",
             call -> visible(call, collections.aliases(collection(call)))),
         Route.withBody(CHANGE_COLLECTION, "PUT", ONE + "/index", this::createIndex),
-        Route.withoutBody(
-            CHANGE_COLLECTION, "DELETE", ONE + "/index/{field_name}", this::deleteIndex),
+        Route.withBody(CHANGE_COLLECTION, "DELETE", ONE + "/index/{field_name}", this::deleteIndex),
         Route.withBody(
             CHANGE_COLLECTION, "PUT", ONE + "/vectors/{vector_name}", this::createVector),
-        Route.withoutBody(
+        Route.withBody(
             CHANGE_COLLECTION, "DELETE", ONE + "/vectors/{vector_name}", this::deleteVector));
   }
 
@@ -130,6 +129,7 @@ public record CollectionRoutes(CollectionsApi collections) {
     var name = collection(call);
     var field = RequestParamParser.field(call);
     var options = RequestParamParser.writeOptions(call);
+    RequestBodyParser.none(call);
     return later(collections.deleteFieldIndex(name, field, options), PointJsonWriter::result);
   }
 
@@ -146,6 +146,7 @@ public record CollectionRoutes(CollectionsApi collections) {
     var name = collection(call);
     var vector = RequestParamParser.vectorName(call);
     var options = RequestParamParser.writeOptions(call);
+    RequestBodyParser.none(call);
     return later(collections.deleteVectorName(name, vector, options), PointJsonWriter::result);
   }
 }

@@ -54,7 +54,7 @@ final class RequestBodyParser {
       return;
     }
     try {
-      members.forEach((name, value) -> UnreadMembers.IN_REQUEST.check(name, value, List.of()));
+      members.forEach((name, value) -> UnreadMembers.IN_EDIT.check(name, value, List.of()));
     } catch (JsonFormatException e) {
       throw new RequestErrorException(new RequestError.Malformed(Part.BODY, e.text()));
     }

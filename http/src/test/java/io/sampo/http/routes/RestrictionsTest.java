@@ -91,6 +91,12 @@ class RestrictionsTest {
           POST /points/batch | {'operations': [], 'shard_key': 'a'} | each of the `operations`
           POST /points/batch | {'operations': [{'delete': {'points': [1]}, 'filter': FILTER}]} | at `operations[0]`
           DELETE / | {'filter': FILTER} | `filter`; it looks like
+          DELETE /vectors/v | {'points': [1]} | `points`; it looks like
+          DELETE /vectors/v | {'id': 1} | `id`; it looks like
+          DELETE /index/a | {'shard_key': 'a'} | `shard_key`; it looks like
+          POST /points/delete | {'filter': {}, 'offset': 10} | `offset`; it looks like
+          POST /points/scroll | {'order_by': 'a', 'start_from': 5} | `start_from`; it looks like
+          POST /points/scroll | {'order_by': {'key': 'a', 'startFrom': 5}} | did you mean `start_from`?
           POST /points/count | {'filter': {'must': {'key': 'a', 'match': {'value': 1, 'except': [2]}}}} | `value` and `except`
           POST /points/count | {'filter': {'must': {'has_id': [1], 'has_vector': 'v'}}} | `has_id` and `has_vector`
           POST /points/count | {'filter': {'must': {'has_id': [1], 'must': []}}} | unknown field `must`
@@ -118,6 +124,7 @@ class RestrictionsTest {
           POST /points/vectors/delete | {'points': [1], 'vectors': ['v']}
           PUT / | {'vectors': {'filter': {'size': 1, 'distance': 'Dot'}}, 'metadata': {'filter': FILTER}, 'strict_mode_config': {'max_filter_depth': 3}}
           DELETE / | no JSON
+          DELETE /vectors/v | ""
           """)
   void acceptsOtherUnknownMembers(String request, String body) {
     assertThat(send(request, body)).isEqualTo(ACCEPTED);

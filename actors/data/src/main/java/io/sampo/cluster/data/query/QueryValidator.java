@@ -48,6 +48,11 @@ public final class QueryValidator {
           throw badRequest("Can't use score_threshold with an order_by query.");
         }
       }
+      case Query.Sample _ -> {
+        if (threshold) {
+          throw badRequest("Can't use score_threshold with a sample query.");
+        }
+      }
       case Query.Fuse _ -> fusion(prefetch, using);
       case Query.Rrf(_, var weights) -> {
         fusion(prefetch, using);
@@ -79,7 +84,6 @@ public final class QueryValidator {
           Query.Recommend _,
           Query.Discover _,
           Query.Context _,
-          Query.Sample _,
           Query.RelevanceFeedback _ -> {}
     }
   }

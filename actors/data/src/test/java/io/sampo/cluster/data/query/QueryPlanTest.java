@@ -2,6 +2,7 @@ package io.sampo.cluster.data.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.cluster.api.points.Query;
 import io.sampo.cluster.api.points.QueryRequest;
@@ -93,6 +94,15 @@ class QueryPlanTest {
                   .isInstanceOfSatisfying(
                       QueryStage.Find.class, find -> assertThat(find.limit()).isEqualTo(7));
             });
+  }
+
+  @Test
+  void aThresholdIsRejectedBesideASampleWhichHasNoScores() {
+    var sample =
+        new Prefetch(List.of(), new Query.Sample(), "", null, SearchParams.DEFAULT, 0.5f, 7, null);
+
+    assertThatThrownBy(() -> QueryValidator.check(request(nearest(1, 0), Filter.ALL, sample)))
+        .hasMessageContaining("Can't use score_threshold with a sample query");
   }
 
   @Test
