@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
@@ -39,6 +40,9 @@ class LoadSyncTest {
 
   /** What other clients do when the model first gets a text. */
   private static final Map<String, Runnable> races = new ConcurrentHashMap<>();
+
+  /** The texts that the model rejects for now. */
+  private static final Set<String> refused = ConcurrentHashMap.newKeySet();
 
   @TempDir static Path folder = Path.of(".");
   private static TestSite site = new TestSite(folder, 0);
@@ -76,7 +80,8 @@ class LoadSyncTest {
             .add(1);
       }
       exchange.getResponseHeaders().add("Connection", "close");
-      exchange.sendResponseHeaders(texts.contains("NaN") ? 500 : 200, 0);
+      int status = texts.stream().anyMatch(refused::contains) ? 400 : 200;
+      exchange.sendResponseHeaders(texts.contains("NaN") ? 500 : status, 0);
       exchange.getResponseBody().write(JSON.writeValueAsBytes(response));
     }
   }
@@ -90,14 +95,19 @@ class LoadSyncTest {
   @AfterEach
   void reset() {
     races.clear();
+    refused.clear();
     site.call("DELETE /collections/c", "");
   }
 
   private static CommandRun load(String content, String options) throws Exception {
     embedded.clear();
     Files.writeString(folder.resolve("data"), content.replace('\'', '"'));
-    return site.sampo(
-        ("load @data --collection c " + options).replace("@", folder + "/").split(" "));
+    return site.sampo(command("@data " + options));
+  }
+
+  /** Returns the arguments of a load, in which @ stands for the test's folder. */
+  private static String[] command(String options) {
+    return ("load --collection c " + options).replace("@", folder + "/").split(" ");
   }
 
   /** Loads, and asserts the numbers of new, changed, unchanged and removed rows. */
@@ -230,6 +240,7 @@ class LoadSyncTest {
     load(one, "--shard-key shop --prune --yes").assertExit(0, "1 removed", "--prune-key");
     load(one, "--shard-key shop --prune --yes --prune-key typo").assertExit(2, "no shard key typo");
     assertCounts(one + "1,new,1\n", "--shard-key shop --prune --prune-key 7 --dry-run", 1, 0, 1, 2);
+    assertCounts(one, "--shard-key shop --prune --prune-key 7 --prune-key 7 --dry-run", 0, 0, 1, 2);
     assertCounts(one, "--shard-key shop --prune --yes --prune-key 7", 0, 0, 1, 2);
     assertThat(ids()).containsExactly("1");
   }
@@ -262,13 +273,193 @@ class LoadSyncTest {
     assertThat(ids()).containsExactly("1", "2", "3", "4", "10", "12");
   }
 
-  @Test
-  void aLoadStaysWithinStrictMode() throws Exception {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'max_query_limit': 2, 'unindexed_filtering_update': false",
+        "'condition_max_size': 2",
+        "'filter_max_conditions': 1",
+        "'upsert_max_batchsize': 1"
+      })
+  void aLoadStaysWithinStrictMode(String limits) throws Exception {
     load(PAGES, TEXTS).assertExit(0);
-    call(
-        "PATCH ",
-        "{'strict_mode_config': {'enabled': true, 'max_query_limit': 2, 'unindexed_filtering_update': false}}");
+    call("PATCH ", "{'strict_mode_config': {'enabled': true, " + limits + "}}");
 
     assertCounts("id,text,n\n1,one,1\n", "--prune --yes", 0, 0, 1, 3);
+  }
+
+  @Test
+  void oneTenantIsKeptInSyncWhereReadsMustNameIt() throws Exception {
+    load("id,shop,n\n1,a,1\n2,a,2\n3,a,3\n4,b,4\n", "").assertExit(0);
+    call(
+        "PUT /index",
+        "{'field_name': 'shop', 'field_schema': {'type': 'keyword', 'is_tenant': true}}");
+    call("PATCH ", "{'strict_mode_config': {'enabled': true, 'require_tenant_filter': true}}");
+
+    assertCounts("id,shop,n\n1,a,1\n2,a,20\n", "--prune --yes --filter shop:a", 0, 1, 1, 1);
+  }
+
+  @Test
+  void idsOfEveryFormAreKeptAndPrunedThroughAnAlias() throws Exception {
+    var rows =
+        """
+        id,n
+        0,1
+        9223372036854775808,2
+        18446744073709551615,3
+        18446744073709551616,4
+        550E8400-E29B-41D4-A716-446655440000,5
+        12345678901234567890123456789012,6
+        urn:uuid:550e8400-e29b-41d4-a716-446655440001,7
+        007,8
+        7.0,9
+        -1,10
+        päge/1,11
+        """;
+    load(rows, "").assertExit(0);
+    assertCounts(rows, "--prune", 0, 0, 11, 0);
+
+    site.call(
+        "POST /collections/aliases",
+        "{'actions': [{'create_alias': {'collection_name': 'c', 'alias_name': 'live'}}]}");
+    var file = Files.writeString(folder.resolve("one"), "id,n\n7,9\n").toString();
+    site.sampo("load", file, "--collection", "live", "--prune", "--yes")
+        .assertExit(0, "1 unchanged, 10 removed");
+    assertThat(ids()).containsExactly("7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--merge"})
+  void unusualValuesAreWrittenOnce(String options) throws Exception {
+    call(
+        "PUT ",
+        "{'vectors': {'v': {'size': 2, 'distance': 'Cosine'}}, 'sparse_vectors': {'s': {}}}");
+    var values =
+        List.of(
+            "null",
+            "NaN",
+            "-0.0",
+            "1e21",
+            "5e-324",
+            "18446744073709551615",
+            "123456789012345678901234567890",
+            "-9223372036854775809",
+            "[]",
+            "{}",
+            "{'a': null}",
+            "'\\u0000\\ud83d\\ude00'");
+    var vectors = List.of("[0, 0]", "[-0.0, 1]", "[0.6, 0.8]", "[1e-30, 1e-30]", "[3e38, 3e38]");
+    var row =
+        "{'id': %d, 'vector': {'v': %s, 's': {'indices': [], 'values': []}}, 'payload': {'k': %s}}\n";
+    var plain = new StringBuilder();
+    var unusual = new StringBuilder();
+    for (int id = 0; id < values.size(); id++) {
+      plain.append(row.formatted(id, "[1, 2]", "1"));
+      unusual.append(row.formatted(id, vectors.get(id % vectors.size()), values.get(id)));
+    }
+    load(plain.toString(), "").assertExit(0);
+
+    assertCounts(unusual.toString(), options, 0, values.size(), 0, 0);
+    assertCounts(unusual.toString(), options, 0, 0, values.size(), 0);
+  }
+
+  @Test
+  void aTextOfOnlyStopWordsIsWrittenOnce() throws Exception {
+    var rows = "id,text\n1,the\n2,?\n";
+    load(rows, TEXTS).assertExit(0);
+
+    assertCounts(rows, "", 0, 0, 2, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'keyword'",
+        "'integer'",
+        "'float'",
+        "'bool'",
+        "'text'",
+        "'uuid'",
+        "'datetime'",
+        "'geo'",
+        "{'type': 'integer', 'lookup': false, 'range': true}"
+      })
+  void noIndexKeepsAPointFromBeingPruned(String schema) throws Exception {
+    var values =
+        List.of(
+            "1",
+            "9007199254740993",
+            "1.5",
+            "true",
+            "''",
+            "'The whale'",
+            "'2026-01-31'",
+            "'550E8400-E29B-41D4-A716-446655440000'");
+    var rows =
+        IntStream.range(0, values.size())
+            .mapToObj(id -> "{'id': %d, 'k': %s}\n".formatted(id, values.get(id)))
+            .collect(Collectors.joining());
+    load(rows, "").assertExit(0);
+    call("PUT /index", "{'field_name': 'k', 'field_schema': " + schema + "}");
+
+    assertCounts("{'id': 99}", "--prune --yes", 1, 0, 0, values.size());
+  }
+
+  @Test
+  void aFileThatIsReplacedDuringTheQuestionPrunesNothing() throws Exception {
+    load("id,n\n1,1\n2,2\n3,3\n", "").assertExit(0);
+    var data = Files.writeString(folder.resolve("data"), "id,n\n1,1\n2,2\n").toFile();
+    var newer = Files.writeString(folder.resolve("newer"), "id,n\n1,1\n3,3\n").toFile();
+
+    CommandRun.confirmingAfter(
+            () -> assertThat(newer.renameTo(data)).isTrue(),
+            site.commandEnvironment(),
+            command("@data --prune"))
+        .assertExit(2, "changed while");
+
+    assertThat(ids()).containsExactly("1", "2", "3");
+  }
+
+  /** Starts to load 40 rows from the file "long", and stops after the first batch of 32. */
+  private static void interruptALoad() throws Exception {
+    Files.writeString(
+        folder.resolve("long"),
+        IntStream.range(0, 40)
+            .mapToObj(id -> id + ",text" + id + "\n")
+            .collect(Collectors.joining("", "id,text\n", "")));
+    refused.add("text39");
+    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(2, "first 32 rows are done");
+    refused.clear();
+  }
+
+  @Test
+  void aResumedLoadPrunesNoneOfItsEarlierRows() throws Exception {
+    interruptALoad();
+    call("PUT /points", "{'points': [{'id': 99, 'vector': {}}]}");
+
+    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(0, "Resuming", "1 removed");
+
+    assertThat(ids()).hasSize(40).doesNotContain("99");
+  }
+
+  @Test
+  void aLoadDoesNotResumeAfterThatOfAnotherInput() throws Exception {
+    interruptALoad();
+    load(PAGES, "--prune --yes").assertExit(0);
+
+    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(0, "36 new, 4 changed");
+  }
+
+  @Test
+  void theHashesOfAFormerModelDoNotCountForANewOne() throws Exception {
+    load(PAGES, TEXTS).assertExit(0);
+    call("PATCH ", "{'metadata': {'text_search': null}}");
+    var other = "--text text --model p/other";
+    assertCounts(PAGES, other + " --dry-run", 0, 4, 0, 0);
+    assertCounts(PAGES, other + " --limit 1", 0, 1, 0, 0);
+
+    assertCounts(PAGES, other, 0, 3, 1, 0);
+
+    assertThat(embedded).containsExactlyInAnyOrder("two", "three", "four");
   }
 }

@@ -168,9 +168,11 @@ final class TestSite implements AutoCloseable {
   }
 
   CommandRun sampo(String... arguments) throws InterruptedException {
-    return CommandRun.of(
-        Map.of("SAMPO_URL", "http://127.0.0.1:" + node().restPort(), "SAMPO_API_KEY", KEY),
-        arguments);
+    return CommandRun.of(commandEnvironment(), arguments);
+  }
+
+  Map<String, String> commandEnvironment() {
+    return Map.of("SAMPO_URL", "http://127.0.0.1:" + node().restPort(), "SAMPO_API_KEY", KEY);
   }
 
   /** Returns a collection's entry in {@code GET /standby}, or a missing node. */

@@ -143,7 +143,6 @@ final class LoadCommand extends ClientCommand {
                         dryRun, restart, parallel, rejects, limit, scope, temporary),
                     new Loader.Context(session.client(), poller, session.ticker(), warnings));
             return load(loader, session, display);
-
           } catch (OutOfMemoryError e) {
             throw CommandFailure.failed(
                 "A row, or a page of a Parquet file, is too large for the command's heap",
@@ -216,7 +215,6 @@ final class LoadCommand extends ClientCommand {
   }
 
   private static List<String> describePruning(List<Object> ids) {
-
     return ids.isEmpty()
         ? List.of()
         : List.of(

@@ -10,6 +10,7 @@ import io.sampo.node.cli.terminal.Terminal;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.io.Reader;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.util.Map;
@@ -35,16 +36,31 @@ public record CommandRun(int exit, String out, String err) {
   static CommandRun typing(
       @Nullable String input, Map<String, String> environment, String... arguments)
       throws InterruptedException {
-    return run(input, environment, arguments);
+    return run(input == null ? null : new StringReader(input), environment, arguments);
+  }
+
+  /** Runs a command, and confirms its question once {@code meanwhile} has run. */
+  public static CommandRun confirmingAfter(
+      Runnable meanwhile, Map<String, String> environment, String... arguments)
+      throws InterruptedException {
+    var answer =
+        new StringReader("y\n") {
+          @Override
+          public int read(char[] buffer, int offset, int length) throws IOException {
+            meanwhile.run();
+            return super.read(buffer, offset, length);
+          }
+        };
+    return run(answer, environment, arguments);
   }
 
   private static CommandRun run(
-      @Nullable String input, Map<String, String> environment, String[] arguments, Class<?>... more)
+      @Nullable Reader input, Map<String, String> environment, String[] arguments, Class<?>... more)
       throws InterruptedException {
     assertThat(environment).as("tests must not reach the default address").containsKey("SAMPO_URL");
     var out = new StringWriter();
     var err = new StringWriter();
-    var in = new BufferedReader(new StringReader(Objects.requireNonNullElse(input, "")));
+    var in = new BufferedReader(Objects.requireNonNullElse(input, Reader.nullReader()));
     var terminal = new Terminal(in, new PrintWriter(out), new PrintWriter(err), input != null, 0);
     var exit =
         OperatorCommands.run(

@@ -28,7 +28,6 @@ final class BatchWriter {
   record Failure(VectorUpdate update, String reason) {}
 
   private final CollectionClient target;
-
   private final EmbedOptions options;
   private final ObjectNode document;
   private final BatchSender<VectorUpdate> sender;
@@ -36,7 +35,6 @@ final class BatchWriter {
   /** Creates a writer; {@code document} has the model and its options. */
   BatchWriter(CollectionClient target, EmbedOptions options, ObjectNode document) {
     this.target = target;
-
     this.options = options;
     this.document = document;
     this.sender = new BatchSender<>(target, VectorUpdate::id, this::vectors);

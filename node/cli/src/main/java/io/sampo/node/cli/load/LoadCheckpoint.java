@@ -25,7 +25,7 @@ record LoadCheckpoint(String input, long rows, long rejected, long rejectsBytes)
 
   /** Returns the checkpoint that an earlier load of the same input has left in a collection. */
   Optional<LoadCheckpoint> findIn(CollectionDefinition collection) {
-    var stored = collection.config().path("metadata").path(METADATA_KEY);
+    var stored = storedIn(collection);
     return stored.path("input").asText().equals(input)
         ? Optional.of(
             new LoadCheckpoint(
@@ -41,7 +41,16 @@ record LoadCheckpoint(String input, long rows, long rejected, long rejectsBytes)
    * leaves a checkpoint with 0 rows when it has finished.
    */
   static boolean hasNumberedRows(CollectionDefinition collection) {
-    return collection.config().path("metadata").path(METADATA_KEY).path("rows").asLong(-1) == 0;
+    return storedIn(collection).path("rows").asLong(-1) == 0;
+  }
+
+  /** Returns true if a load of any input could resume. */
+  static boolean isUnfinished(CollectionDefinition collection) {
+    return storedIn(collection).path("rows").asLong() > 0;
+  }
+
+  private static JsonNode storedIn(CollectionDefinition collection) {
+    return collection.config().path("metadata").path(METADATA_KEY);
   }
 
   JsonNode toJson() {

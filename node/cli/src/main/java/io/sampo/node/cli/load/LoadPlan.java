@@ -88,6 +88,23 @@ record LoadPlan(
     return present.map(found -> ColumnShape.ofCollection(found.config()).keySet()).orElse(Set.of());
   }
 
+  /**
+   * Returns the collection's vectors of hashes whose model it does not record. They may be left
+   * from another model, so they must not spare a text.
+   */
+  List<String> outdatedHashes() {
+    var recorded =
+        present
+            .flatMap(found -> TextSearch.of(found.config()))
+            .map(TextSearch::vectors)
+            .orElse(Map.of());
+    return texts.stream()
+        .filter(text -> !recorded.containsKey(text.vector()))
+        .map(Text::hashVector)
+        .filter(presentVectors()::contains)
+        .toList();
+  }
+
   /** Returns the vectors without those of hashes, which no input is expected to have. */
   static Set<String> withoutHashes(Set<String> vectors) {
     var others = new TreeSet<>(vectors);

@@ -2,6 +2,7 @@ package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.points.InferenceApi;
 import io.sampo.node.cli.admin.AccessToken;
 import io.sampo.node.cli.admin.AdminException;
@@ -128,6 +129,9 @@ final class LoadTarget {
       }
       create("", CollectionConfigRequestBuilder.creation(wanted));
     }
+    for (var hashes : plan.outdatedHashes()) {
+      collection.send("DELETE", vectorResource(hashes), MissingNode.getInstance());
+    }
     var present = readDefinition();
     if (addVectors(wanted, present)) {
       present = readDefinition();
@@ -149,7 +153,7 @@ final class LoadTarget {
       var settings = wanted.config().at(isSparse ? "/params/sparse_vectors" : "/params/vectors");
       try {
         create(
-            "/vectors/" + RestClient.segment(vector.getKey()) + "?wait=true",
+            vectorResource(vector.getKey()),
             JsonNodeFactory.instance
                 .objectNode()
                 .set(isSparse ? "sparse" : "dense", settings.path(vector.getKey())));
@@ -164,6 +168,10 @@ final class LoadTarget {
       }
     }
     return !missing.isEmpty();
+  }
+
+  private static String vectorResource(String name) {
+    return "/vectors/" + RestClient.segment(name) + "?wait=true";
   }
 
   /** Returns true if the server takes a write without a shard key for the token's only key. */

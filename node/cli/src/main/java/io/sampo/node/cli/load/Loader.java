@@ -205,7 +205,7 @@ public final class Loader {
 
   private static DataException changedInput() {
     return new DataException(
-        "The number of rows changed while the input was read",
+        "The rows changed while the input was read",
         "Wait until its files are complete, and run the command again.");
   }
 
@@ -277,13 +277,7 @@ public final class Loader {
       var collection = target.prepare(plan);
       updater = new PointUpdater(plan, mapper, target, collection, false);
       savedNanos = context.ticker().nanoTime();
-      // Numbered rows need a checkpoint from the start. An earlier one is replaced, unless it is
-      // that.
-      if (stored.isEmpty()
-          ? plan.idColumn() == null
-          : !isTrial && (plan.idColumn() != null || !stored.get().equals(start))) {
-        save(reached.toJson());
-      }
+      saveFirstCheckpoint();
       maySave &= !isTrial;
       try (var uploader =
           newUploader(
@@ -410,7 +404,9 @@ public final class Loader {
         var row = next(cursor);
         try {
           var point = mapper.map(row, position);
-          if (position < skipped) {
+          if (pruner != null && pruner.isUnexpected(point)) {
+            throw changedInput();
+          } else if (position < skipped) {
             count(point, repeats);
             continue;
           }
@@ -455,6 +451,20 @@ public final class Loader {
             rejects == null ? reached.rejectsBytes() : rejects.size());
     if (reached.rows() < total) {
       context.poller().report(Progress.percent(reached.rows(), total, "Loaded %d%% of %,d rows"));
+    }
+  }
+
+  private void saveFirstCheckpoint() throws InterruptedException {
+    boolean isNumbered = plan.idColumn() == null;
+    if (stored.isPresent()) {
+      if (!isTrial && !(isNumbered && stored.get().equals(start))) {
+        save(reached.toJson());
+      }
+    } else if (isNumbered) {
+      save(start.toJson()); // for mayOverwrite, if the load is interrupted
+    } else if (plan.present().filter(LoadCheckpoint::isUnfinished).isPresent()) {
+      // Another input must not resume, because this load may change the rows that it would skip.
+      save(NullNode.getInstance());
     }
   }
 

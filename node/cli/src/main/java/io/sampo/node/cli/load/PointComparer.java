@@ -29,10 +29,8 @@ import org.jspecify.annotations.Nullable;
  * of one call share a shard key. Thread-safe.
  *
  * @param vectors the names of the vectors that the collection has now
- * @param recorded those whose model was recorded before the load
  */
-record PointComparer(
-    LoadPlan plan, CollectionClient client, Set<String> vectors, Set<String> recorded) {
+record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors) {
   private static final String NO_VECTORS = PointJsonWriter.vectorHash(Map.of());
 
   /** Reads the payloads and text hashes of those points that exist, by the text of each id. */
@@ -112,11 +110,10 @@ record PointComparer(
     boolean isHash = name.startsWith(TextSearch.HASH_PREFIX);
     var hashVector = isHash ? name : TextSearch.HASH_PREFIX + name;
     var hash = TextHash.parse(point.vectors().get(hashVector));
-    // A hash outlives the deletion of its vector, and of the record of its model.
+    // A hash outlives the deletion of its vector.
     return hash.isPresent()
         && hash.equals(TextHash.parse(old.vectors().get(hashVector)))
-        && (isHash
-            || (has(digest, name) && recorded.contains(name) && keepsText(point, name, old)));
+        && (isHash || (has(digest, name) && keepsText(point, name, old)));
   }
 
   /** A client that has replaced a text and its vector may have left the former hash behind. */
@@ -156,10 +153,10 @@ record PointComparer(
   }
 
   private boolean hasPayload(StoredPoint old, LoadPoint point) {
-    var compared = new HashMap<>(old.payload());
-    if (plan.merge()) {
-      compared.keySet().retainAll(point.payload().keySet());
-    }
+    var compared = new HashMap<String, @Nullable Object>();
+    // A merged null deletes its key, so an absent key counts as null.
+    var keys = plan.merge() ? point.payload().keySet() : old.payload().keySet();
+    keys.forEach(key -> compared.put(key, old.payload().get(key)));
     try {
       // Parsing gives the row's values the types that stored ones are read as.
       return compared.equals(JsonValues.parse(JsonValues.toText(point.payload())));

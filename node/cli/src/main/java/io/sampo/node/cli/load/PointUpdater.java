@@ -81,12 +81,10 @@ final class PointUpdater {
     this.target = target;
     this.isDryRun = isDryRun;
     presentVectors.addAll(ColumnShape.ofCollection(now.config()).keySet());
-    var recorded =
-        plan.present()
-            .flatMap(before -> TextSearch.of(before.config()))
-            .map(search -> search.vectors().keySet());
-    comparer =
-        new PointComparer(plan, target.client().once(), presentVectors, recorded.orElse(Set.of()));
+    if (isDryRun) {
+      plan.outdatedHashes().forEach(presentVectors::remove); // a load deletes them first
+    }
+    comparer = new PointComparer(plan, target.client().once(), presentVectors);
     allVectors = ColumnShape.ofCollection(plan.collection().config()).keySet();
     merger = new PointMerger(plan, mapper, allVectors);
     storedVectors = plan.hasPoints() ? plan.presentVectors() : Set.of();
@@ -225,13 +223,15 @@ final class PointUpdater {
       var point = changes.get(i).point();
       var difference = differences.get(i);
       effects.putIfAbsent(point.id(), difference.isEmpty() ? Effect.UNCHANGED : Effect.CHANGED);
-      if (partial.contains(point.id()) || difference.isEmpty() || sparesModel(point, difference)) {
+      if (difference.isEmpty()) {
+        continue;
+      }
+      if (partial.contains(point.id()) || sparesModel(point, difference)) {
         updates.add(difference);
       } else {
         whole.add(point);
       }
     }
-    updates.removeIf(PointMerger.Change::isEmpty);
     upsert(whole);
     for (var part : split(updates)) {
       for (var operations :

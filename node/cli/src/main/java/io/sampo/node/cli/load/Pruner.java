@@ -54,6 +54,9 @@ public final class Pruner {
   private final Set<JsonNode> inputKeys = new HashSet<>();
   private final List<Batch> batches = new ArrayList<>();
 
+  /** The sorted {@link #inputIds}, once the other points are listed. */
+  private long[] kept = {};
+
   Pruner(LoadPlan plan, Scope scope, CollectionClient client, Consumer<String> warnings)
       throws DataException {
     this.plan = plan;
@@ -74,12 +77,13 @@ public final class Pruner {
 
   /** Lists the points that the input lacks. Call it once, after the input's last point. */
   void list() throws AdminException, DataException, InterruptedException {
-    var ids = inputIds.build().toArray();
-    Arrays.sort(ids);
+    kept = inputIds.build().toArray();
+    Arrays.sort(kept);
     var request = new HashMap<String, Object>(Map.of("with_payload", false));
     scope.filter().ifPresent(filter -> request.put("filter", filter));
     int pageIds = plan.collection().pagePoints(MAX_PAGE_IDS);
-    int batchPoints = plan.collection().lookupPoints(MAX_BATCH_POINTS);
+    long maxIds = plan.collection().strictLimit("condition_max_size").asLong(MAX_BATCH_POINTS);
+    int batchPoints = plan.collection().lookupPoints(Math.clamp(maxIds, 1, MAX_BATCH_POINTS));
     var pager =
         new PointPager(
             client,
@@ -89,9 +93,7 @@ public final class Pruner {
       pager.seek(key, null);
       while (pager.hasNext()) {
         var absent =
-            pager.next().stream()
-                .map(StoredPoint::id)
-                .filter(id -> Arrays.binarySearch(ids, hash(id, key)) < 0);
+            pager.next().stream().map(StoredPoint::id).filter(id -> !isKept(hash(id, key)));
         for (var part : absent.gather(Gatherers.windowFixed(batchPoints)).toList()) {
           var batch = new Batch(key, new HashMap<>());
           read(key, part).forEach(point -> batch.contents().put(point.id(), content(point)));
@@ -101,12 +103,21 @@ public final class Pruner {
     }
   }
 
+  /** Returns true if the input has gained this point since the listing, which may include it. */
+  boolean isUnexpected(LoadPoint point) {
+    return !batches.isEmpty() && !isKept(RepeatCounter.hash(point.id(), point.shardKey()));
+  }
+
+  private boolean isKept(long hash) {
+    return Arrays.binarySearch(kept, hash) >= 0;
+  }
+
   /** Returns the keys to prune. One tenant's file must not empty the keys of the others. */
   private List<JsonNode> shardKeys() throws DataException {
     if (plan.present().isEmpty()) {
       return List.of();
     } else if (!scope.shardKeys().isEmpty()) {
-      return plan.present().get().findShardKeys(scope.shardKeys());
+      return plan.present().get().findShardKeys(scope.shardKeys()).stream().distinct().toList();
     }
     var keys = new ArrayList<>(plan.present().get().partitions());
     if (plan.shardKeyColumn() != null && keys.retainAll(inputKeys)) {

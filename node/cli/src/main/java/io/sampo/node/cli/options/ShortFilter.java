@@ -81,7 +81,6 @@ final class ShortFilter {
   /** Matches the text as the type of the key's index, or else as each type that it can spell. */
   private static Map<String, ?> equal(String key, String text, String indexType) {
     var byType = new LinkedHashMap<String, Map<String, ?>>();
-
     if (text.equals("true") || text.equals("false")) {
       byType.put("bool", match(key, Boolean.valueOf(text)));
     }
