@@ -60,11 +60,12 @@ public final class KamonMetricsRegistry {
     // Create a new registry for each scrape, because the labels depend on the request and on the
     // current replicas.
     var samples = new Instruments(KamonConfig.registry());
-    process.record(samples);
-    HealthMetrics.record(samples, health);
-    HealthMetrics.backups(samples, health.backupSchedules(), anonymity);
-    HealthMetrics.archives(samples, health.archives(), anonymity);
-    new ReplicaMetrics(samples, anonymity).record(collections, health);
+    var node = Gauges.of(samples);
+    process.record(node);
+    HealthMetrics.record(node, health);
+    HealthMetrics.backups(node, health.backupSchedules(), anonymity);
+    HealthMetrics.archives(node, health.archives(), anonymity);
+    new ReplicaMetrics(node, anonymity).record(collections, health);
     return text() + format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
   }
 
@@ -73,7 +74,7 @@ public final class KamonMetricsRegistry {
     return standby
         .map(status -> {
           var samples = new Instruments(KamonConfig.registry());
-          StandbyMetrics.record(samples, status, anonymity);
+          StandbyMetrics.record(Gauges.of(samples), status, anonymity);
           return format(samples).replace(ReplicaMetrics.ESCAPE, '\\');
         })
         .orElse("");

@@ -17,67 +17,62 @@ import kamon.tag.TagSet;
 /** Samples the JVM's heap, garbage collection and CPU time, and the space on the node's disks. */
 public record ProcessMetrics(Path storage, Path snapshots, String version, String commit) {
   /** Records the current values in a registry that is used for one scrape. */
-  void record(MetricBuilding kamon) {
-    process(kamon);
-    heap(kamon);
-    garbageCollection(kamon);
-    disk(kamon, "storage", storage);
-    disk(kamon, "snapshots", snapshots);
-    kamon
-        .gauge(
-            "sampo_deleted_mapped_bytes",
-            "Deleted shard files that stay mapped, and so take disk space, until their last reader ends.")
-        .withoutTags()
-        .update((double) Unmapper.totalRetiredBytes());
+  void record(Gauges node) {
+    process(node);
+    heap(node);
+    garbageCollection(node.kamon());
+    disk(node.with("volume", "storage"), storage);
+    disk(node.with("volume", "snapshots"), snapshots);
+    node.gauge(
+        "sampo_deleted_mapped_bytes",
+        "Deleted shard files that stay mapped, and so take disk space, until their last reader ends.",
+        Unmapper.totalRetiredBytes());
   }
 
-  private void process(MetricBuilding kamon) {
-    kamon
-        .gauge("sampo_build_info", "Always 1; the labels give Sampo's version and commit.")
-        .withTags(TagSet.of("version", version).withTag("commit", commit))
-        .update(1);
-    kamon
-        .gauge("sampo_start_time_seconds", "Start time of the process since the Unix epoch.")
-        .withoutTags()
-        .update(ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0);
-    kamon
-        .gauge("sampo_cpu_cores", "Processors available to the process.")
-        .withoutTags()
-        .update(Runtime.getRuntime().availableProcessors());
+  private void process(Gauges node) {
+    node.with("version", version)
+        .with("commit", commit)
+        .gauge("sampo_build_info", "Always 1; the labels give Sampo's version and commit.", 1);
+    node.gauge(
+        "sampo_start_time_seconds",
+        "Start time of the process since the Unix epoch.",
+        ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0);
+    node.gauge(
+        "sampo_cpu_cores",
+        "Processors available to the process.",
+        Runtime.getRuntime().availableProcessors());
     var cpu =
-        kamon.counter(
-            "sampo_cpu_seconds_total",
-            "User and system CPU time of the process.",
-            MeasurementUnit.time().milliseconds());
+        node.kamon()
+            .counter(
+                "sampo_cpu_seconds_total",
+                "User and system CPU time of the process.",
+                MeasurementUnit.time().milliseconds());
     ProcessHandle.current()
         .info()
         .totalCpuDuration()
         .ifPresent(time -> cpu.withoutTags().increment(time.toMillis()));
   }
 
-  private static void heap(MetricBuilding kamon) {
+  private static void heap(Gauges node) {
     var heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    kamon
-        .gauge("sampo_heap_used_bytes", "Heap in use, including garbage.")
-        .withoutTags()
-        .update((double) heap.getUsed());
-    kamon
-        .gauge("sampo_heap_committed_bytes", "Heap that the JVM has obtained from the OS.")
-        .withoutTags()
-        .update((double) heap.getCommitted());
-    kamon
-        .gauge("sampo_heap_max_bytes", "Heap limit. The process exits if it needs more.")
-        .withoutTags()
-        .update((double) Runtime.getRuntime().maxMemory());
+    node.gauge("sampo_heap_used_bytes", "Heap in use, including garbage.", heap.getUsed());
+    node.gauge(
+        "sampo_heap_committed_bytes",
+        "Heap that the JVM has obtained from the OS.",
+        heap.getCommitted());
+    node.gauge(
+        "sampo_heap_max_bytes",
+        "Heap limit. The process exits if it needs more.",
+        Runtime.getRuntime().maxMemory());
     var lastCollection =
         collectors().stream()
             .map(GarbageCollectorMXBean::getLastGcInfo)
             .filter(Objects::nonNull)
             .max(Comparator.comparingLong(GcInfo::getEndTime));
-    kamon
-        .gauge("sampo_heap_after_gc_bytes", "Heap in use after the latest garbage collection.")
-        .withoutTags()
-        .update(lastCollection.map(ProcessMetrics::heapAfter).orElse(0.0));
+    node.gauge(
+        "sampo_heap_after_gc_bytes",
+        "Heap in use after the latest garbage collection.",
+        lastCollection.map(ProcessMetrics::heapAfter).orElse(0.0));
   }
 
   private static double heapAfter(GcInfo collection) {
@@ -108,21 +103,17 @@ public record ProcessMetrics(Path storage, Path snapshots, String version, Strin
   }
 
   /** Records the size and free space of a directory's file system, if the directory exists. */
-  private static void disk(MetricBuilding kamon, String volume, Path directory) {
+  private static void disk(Gauges disk, Path directory) {
     long size = directory.toFile().getTotalSpace();
     if (size > 0) {
-      kamon
-          .gauge(
-              "sampo_disk_size_bytes",
-              "Size of the file system of the storage or snapshots directory.")
-          .withTag("volume", volume)
-          .update((double) size);
-      kamon
-          .gauge(
-              "sampo_disk_available_bytes",
-              "Free space on the file system of the storage or snapshots directory.")
-          .withTag("volume", volume)
-          .update((double) directory.toFile().getUsableSpace());
+      disk.gauge(
+          "sampo_disk_size_bytes",
+          "Size of the file system of the storage or snapshots directory.",
+          size);
+      disk.gauge(
+          "sampo_disk_available_bytes",
+          "Free space on the file system of the storage or snapshots directory.",
+          directory.toFile().getUsableSpace());
     }
   }
 }
