@@ -13,7 +13,6 @@ import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.operation.OperationFormatException.Problem;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.NewVector;
 import io.sampo.storage.schema.VectorVersions;
@@ -44,7 +43,8 @@ final class OperationReader {
   LoggedOperation read() {
     int version = octet("version");
     if (version != OperationWireCodes.VERSION) {
-      throw new OperationFormatException(new Problem.UnknownVersion(version));
+      throw new OperationFormatException(
+          "operation format %d is not known to this build".formatted(version));
     }
     int code = octet("code");
     need(8, "number");
@@ -52,7 +52,8 @@ final class OperationReader {
     var stamp = stamp();
     var operation = body(code);
     if (in.hasRemaining()) {
-      throw new OperationFormatException(new Problem.TrailingBytes(in.remaining()));
+      throw new OperationFormatException(
+          "%d bytes after the end of the operation".formatted(in.remaining()));
     }
     return new LoggedOperation(number, stamp, operation);
   }
@@ -206,7 +207,7 @@ final class OperationReader {
   private int words() {
     int words = lengthOf("vector");
     if (in.remaining() / Float.BYTES < words) {
-      throw new OperationFormatException(new Problem.Truncated("vector"));
+      throw truncated("vector");
     }
     return words;
   }
@@ -340,7 +341,7 @@ final class OperationReader {
   private int count(String what) {
     int count = lengthOf(what);
     if (count > in.remaining()) {
-      throw new OperationFormatException(new Problem.Truncated(what));
+      throw truncated(what);
     }
     return count;
   }
@@ -357,7 +358,7 @@ final class OperationReader {
         return value;
       }
     }
-    throw new OperationFormatException(new Problem.Truncated(what));
+    throw truncated(what);
   }
 
   private String text() {
@@ -365,7 +366,7 @@ final class OperationReader {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {
-      throw new OperationFormatException(new Problem.NotText());
+      throw new OperationFormatException("a text of the operation is not UTF-8");
     }
   }
 
@@ -383,11 +384,16 @@ final class OperationReader {
 
   private void need(int bytes, String what) {
     if (in.remaining() < bytes) {
-      throw new OperationFormatException(new Problem.Truncated(what));
+      throw truncated(what);
     }
   }
 
   private static OperationFormatException unknown(String what, int code) {
-    return new OperationFormatException(new Problem.UnknownCode(what, code));
+    return new OperationFormatException("unknown %s code %d".formatted(what, code));
+  }
+
+  /** Returns the error for an input that ends early, or contains an impossible length. */
+  private static OperationFormatException truncated(String what) {
+    return new OperationFormatException("operation ends within its " + what);
   }
 }

@@ -16,7 +16,6 @@ import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.model.Stamp;
 import io.sampo.storage.model.UpdateOperation;
 import io.sampo.storage.model.VectorValue;
-import io.sampo.storage.operation.OperationFormatException.Problem;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.FieldSchema;
@@ -259,7 +258,7 @@ class OperationCodecTest {
     assertThatExceptionOfType(OperationFormatException.class)
         .isThrownBy(
             () -> OperationCodec.read(ByteBuffer.wrap(Arrays.copyOf(bytes, bytes.length + 1))))
-        .satisfies(e -> assertThat(e.problem()).isEqualTo(new Problem.TrailingBytes(1)));
+        .withMessage("1 bytes after the end of the operation");
   }
 
   @Test
@@ -270,14 +269,13 @@ class OperationCodecTest {
     version[0] = 2;
     assertThatExceptionOfType(OperationFormatException.class)
         .isThrownBy(() -> OperationCodec.read(ByteBuffer.wrap(version)))
-        .satisfies(e -> assertThat(e.problem()).isEqualTo(new Problem.UnknownVersion(2)));
+        .withMessage("operation format 2 is not known to this build");
 
     var code = bytes.clone();
     code[1] = (byte) 200;
     assertThatExceptionOfType(OperationFormatException.class)
         .isThrownBy(() -> OperationCodec.read(ByteBuffer.wrap(code)))
-        .satisfies(
-            e -> assertThat(e.problem()).isEqualTo(new Problem.UnknownCode("operation", 200)));
+        .withMessage("unknown operation code 200");
   }
 
   @Test
@@ -295,7 +293,7 @@ class OperationCodecTest {
             try {
               OperationCodec.read(ByteBuffer.wrap(changed));
             } catch (OperationFormatException expected) {
-              assertThat(expected.problem().describe()).isNotBlank();
+              assertThat(expected.getMessage()).isNotBlank();
             }
           }
         });
