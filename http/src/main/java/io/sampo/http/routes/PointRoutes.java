@@ -79,11 +79,11 @@ public record PointRoutes(PointsApi points) {
             AggregationRequestReader::facet,
             page -> PagedResultWriter.facet(page.content())),
         legacy("/search", LegacySearchReader::search, PagedResultWriter::hits),
-        legacyBatch("/search/batch", LegacySearchReader::searchBatch),
+        legacyBatch("/search/batch", LegacySearchReader::search),
         legacy("/recommend", LegacySearchReader::recommend, PagedResultWriter::hits),
-        legacyBatch("/recommend/batch", LegacySearchReader::recommendBatch),
+        legacyBatch("/recommend/batch", LegacySearchReader::recommend),
         legacy("/discover", LegacySearchReader::discover, PagedResultWriter::hits),
-        legacyBatch("/discover/batch", LegacySearchReader::discoverBatch));
+        legacyBatch("/discover/batch", LegacySearchReader::discover));
   }
 
   private Route update(String method, String path, PointUpdateRequestReader.Parser form) {
@@ -129,10 +129,10 @@ public record PointRoutes(PointsApi points) {
                 call, () -> LegacyQueryValidator.check(body(call, form), call.rights()), writer));
   }
 
-  private Route legacyBatch(String path, Validating<List<QueryRequest>> form) {
+  private Route legacyBatch(String path, Validating<QueryRequest> form) {
     return legacy(
         path,
-        (json, at) -> new QueryBatchRequest(form.read(json, at)),
+        (json, at) -> new QueryBatchRequest(QueryReader.searches(json, at, form)),
         PagedResultWriter::hitLists);
   }
 

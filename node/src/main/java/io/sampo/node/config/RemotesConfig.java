@@ -5,7 +5,6 @@ import static io.sampo.runtime.settings.ConfigType.TEXT_LIST;
 
 import io.sampo.cluster.inference.ProviderSettings;
 import io.sampo.cluster.standby.remote.RemoteSettings;
-import io.sampo.runtime.http.LenientUrlParser;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
@@ -62,8 +61,6 @@ final class RemotesConfig {
   }
 
   private static Optional<URI> parse(String text) {
-    return LenientUrlParser.parse(text)
-        .filter(LenientUrlParser::isHttp)
-        .filter(url -> url.getRawQuery() == null && LenientUrlParser.credentials(url).isEmpty());
+    return BucketConfig.toUrl(text).filter(BucketConfig::isBaseUrl);
   }
 }

@@ -30,10 +30,6 @@ public final class LegacySearchReader {
     return request(fields, place, new Query.Nearest(vector.input, null), vector.name);
   }
 
-  public static List<QueryRequest> searchBatch(Json json, FieldValidationContext at) {
-    return QueryReader.searches(json, at, LegacySearchReader::search);
-  }
-
   public static QueryRequest recommend(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "RecommendRequest");
     var place = at.member("recommend_request");
@@ -54,10 +50,6 @@ public final class LegacySearchReader {
     return new Query.Recommend(positive, negative, strategy);
   }
 
-  public static List<QueryRequest> recommendBatch(Json json, FieldValidationContext at) {
-    return QueryReader.searches(json, at, LegacySearchReader::recommend);
-  }
-
   /** Reads a discovery request: a target, context pairs, or both. */
   public static QueryRequest discover(Json json, FieldValidationContext at) {
     var fields = JsonObjectAccessor.of(json, "DiscoverRequest");
@@ -69,10 +61,6 @@ public final class LegacySearchReader {
             List.<Query.ContextPair>of());
     var query = target == null ? new Query.Context(pairs) : new Query.Discover(target, pairs);
     return request(fields, place, query, QueryReader.using(fields));
-  }
-
-  public static List<QueryRequest> discoverBatch(Json json, FieldValidationContext at) {
-    return QueryReader.searches(json, at, LegacySearchReader::discover);
   }
 
   private static QueryRequest request(

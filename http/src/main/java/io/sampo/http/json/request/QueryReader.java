@@ -46,7 +46,8 @@ public final class QueryReader {
         : new QueryBatchRequest(queries, onError);
   }
 
-  static <T> List<T> searches(
+  /** Reads a batch, which lists its requests in the member "searches". */
+  public static <T> List<T> searches(
       Json json, FieldValidationContext at, JsonValueConverters.Validating<T> search) {
     return JsonObjectAccessor.of(json, "Batch").required("searches", at, each(search));
   }

@@ -28,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,12 +125,7 @@ final class UpsertRequestReader {
         "update_filter", filter -> FilterReader.filter(filter, at.member("update_filter")));
   }
 
-  @FunctionalInterface
-  private interface Element<T> {
-    T read(int index);
-  }
-
-  private <T> List<T> list(Element<T> element) {
+  private <T> List<T> list(IntFunction<T> element) {
     if (in.peek() != JsonReader.Kind.ARRAY) {
       throw in.value().typeMismatch("a sequence");
     }
@@ -138,7 +134,7 @@ final class UpsertRequestReader {
     while (in.nextElement()) {
       in.charge(JsonHeapSizeEstimates.POINT);
       try {
-        list.add(element.read(list.size()));
+        list.add(element.apply(list.size()));
       } catch (JsonFormatException e) {
         throw e.inElement(list.size());
       }

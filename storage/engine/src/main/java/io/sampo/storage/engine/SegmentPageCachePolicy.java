@@ -6,7 +6,6 @@ import io.sampo.storage.memory.MappedPart.Mode;
 import io.sampo.storage.memory.PageCache;
 import io.sampo.storage.memory.PageCacheControl;
 import io.sampo.storage.schema.Memory;
-import io.sampo.storage.schema.QuantizationConfig;
 import io.sampo.storage.segment.GraphIndexedFieldStorage;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SparseFieldStorage;
@@ -54,28 +53,14 @@ final class SegmentPageCachePolicy {
 
   /** Returns the mode of quantized vectors, which defaults to that of the originals. */
   static Mode ofCompact(VectorIndexPolicy indexing, VectorField field) {
-    return switch (indexing.quantization(field)) {
-      case QuantizationConfig.Scalar(_, var ram, var memory) ->
-          ofCompact(indexing, field, ram, memory);
-      case QuantizationConfig.Product(_, var ram, var memory) ->
-          ofCompact(indexing, field, ram, memory);
-      case QuantizationConfig.Binary(var ram, var memory, _, _) ->
-          ofCompact(indexing, field, ram, memory);
-      case QuantizationConfig.Turbo(_, var ram, var memory) ->
-          ofCompact(indexing, field, ram, memory);
-      case null -> Mode.AUTO;
-    };
-  }
-
-  private static Mode ofCompact(
-      VectorIndexPolicy indexing,
-      VectorField field,
-      @Nullable Boolean alwaysRam,
-      @Nullable Memory memory) {
-    if (memory != null) {
-      return mode(memory, null);
+    var quantization = indexing.quantization(field);
+    if (quantization == null) {
+      return Mode.AUTO;
     }
-    return Boolean.TRUE.equals(alwaysRam) ? Mode.PINNED : ofVectors(indexing, field);
+    if (quantization.memory() != null) {
+      return mode(quantization.memory(), null);
+    }
+    return Boolean.TRUE.equals(quantization.alwaysRam()) ? Mode.PINNED : ofVectors(indexing, field);
   }
 
   static Mode ofPayloads(VectorIndexPolicy indexing) {

@@ -46,10 +46,6 @@ final class FilterRowCursor {
     return deadline;
   }
 
-  int number() {
-    return number;
-  }
-
   boolean isIn(RoaringBitmap bitmap) {
     tests++;
     return bitmap.contains(number);

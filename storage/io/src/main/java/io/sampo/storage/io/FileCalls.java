@@ -4,20 +4,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.apache.commons.io.function.IORunnable;
+import org.apache.commons.io.function.IOSupplier;
 
 /** Runs calls of the JDK on a file, and throws their errors as {@link StorageException}. */
 public final class FileCalls {
-  public interface Query<T> {
-    T get() throws IOException;
-  }
-
-  public interface Action {
-    void run() throws IOException;
-  }
-
   private FileCalls() {}
 
-  public static <T> T get(Path file, Query<T> query) {
+  public static <T> T get(Path file, IOSupplier<T> query) {
     try {
       return query.get();
     } catch (IOException e) {
@@ -27,7 +21,7 @@ public final class FileCalls {
     }
   }
 
-  public static void run(Path file, Action action) {
+  public static void run(Path file, IORunnable action) {
     get(
         file,
         () -> {

@@ -4,6 +4,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Settings for storing quantized vectors alongside the originals. Returned to clients as given. */
 public sealed interface QuantizationConfig {
+  @Nullable Boolean alwaysRam();
+
+  @Nullable Memory memory();
 
   /** Scalar quantization: one byte per dimension. */
   record Scalar(
