@@ -23,17 +23,10 @@ import org.apache.pekko.stream.scaladsl.Framing.FramingException;
 import org.apache.pekko.util.ByteString;
 
 /** The HTTP/2 handler of a streaming method. */
-final class StreamingCallHandler<Q, A extends MessageLite> implements GrpcCallHandler {
+record StreamingCallHandler<Q, A extends MessageLite>(
+    GrpcMethod.Streaming<Q, A> method, GrpcHandlerDependencies context) implements GrpcCallHandler {
   /** Request size limit of the streaming methods (health, reflection), which carry only a name. */
   private static final int MAX_MESSAGE_BYTES = RequiredAccess.MAX_OPEN_REQUEST_BYTES;
-
-  private final GrpcMethod.Streaming<Q, A> method;
-  private final GrpcHandlerDependencies context;
-
-  StreamingCallHandler(GrpcMethod.Streaming<Q, A> method, GrpcHandlerDependencies context) {
-    this.method = method;
-    this.context = context;
-  }
 
   @Override
   public CompletionStage<HttpResponse> handle(HttpRequest request, Grant grant) {

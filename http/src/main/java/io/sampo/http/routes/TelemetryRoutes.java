@@ -33,12 +33,12 @@ public record TelemetryRoutes(TelemetryApi telemetry, String prefix) {
       return later(
           telemetry.view(true, timeout(call)),
           (view, out) ->
-              TelemetryWriter.writeCollections(
-                  view.restrictedTo(call.rights()::sees), level, anonymity, out));
+              new TelemetryWriter(view.restrictedTo(call.rights()::sees), level, anonymity, false)
+                  .writeCollections(out));
     }
     return later(
         telemetry.view(level >= TelemetryWriter.COLLECTIONS_LEVEL, timeout(call)),
-        (view, out) -> TelemetryWriter.write(view, level, anonymity, perCollection, out));
+        (view, out) -> new TelemetryWriter(view, level, anonymity, perCollection).write(out));
   }
 
   private CompletionStage<RestResponse> metrics(RestCall call) {

@@ -20,20 +20,12 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the per-collection part of the telemetry. */
-final class CollectionTelemetryWriter {
+record CollectionTelemetryWriter(int level, TelemetryAnonymizationMode anonymity) {
   private static final int CONFIG_LEVEL = 2;
   private static final int SHARDS_LEVEL = 3;
   private static final int SEGMENTS_LEVEL = 4;
 
-  private final int level;
-  private final TelemetryAnonymizationMode anonymity;
-
   private record Resharding(String stage, @JsonUnwrapped ReshardingInfo operation) {}
-
-  CollectionTelemetryWriter(int level, TelemetryAnonymizationMode anonymity) {
-    this.level = level;
-    this.anonymity = anonymity;
-  }
 
   /** Writes one collection; below detail level 2, only a summary. */
   void write(CollectionTelemetry collection, JsonObjectWriter members) throws IOException {

@@ -14,12 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Writes a JSON object that no record describes, because its fields depend on the request or come
  * from several records. The value of a field is anything that {@link ApiJson} binds.
  */
-final class JsonObjectWriter {
-  private final JsonGenerator out;
-
-  private JsonObjectWriter(JsonGenerator out) {
-    this.out = out;
-  }
+record JsonObjectWriter(JsonGenerator out) {
 
   @FunctionalInterface
   interface Writer {
@@ -103,9 +98,5 @@ final class JsonObjectWriter {
     }
     out.writeEndObject();
     return this;
-  }
-
-  JsonGenerator out() {
-    return out;
   }
 }

@@ -25,21 +25,13 @@ import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the running, queued and completed segment optimizations of a collection. */
-public final class OptimizerStatusJsonWriter {
-  private final CollectionOptimizerReport all;
-  private final Set<Part> parts;
-  private final long maxCompleted;
-
-  /**
-   * Creates a writer that lists at most {@code maxCompleted} completed optimizations, newest first.
-   */
-  public OptimizerStatusJsonWriter(
-      CollectionOptimizerReport all, Set<Part> parts, long maxCompleted) {
-    this.all = all;
-    this.parts = parts;
-    this.maxCompleted = maxCompleted;
-  }
+/**
+ * Writes the running, queued and completed segment optimizations of a collection.
+ *
+ * @param maxCompleted the most completed optimizations to list, newest first
+ */
+public record OptimizerStatusJsonWriter(
+    CollectionOptimizerReport all, Set<Part> parts, long maxCompleted) {
 
   /** Optional sections of the response, selected by the {@code with} parameter. */
   public enum Part {

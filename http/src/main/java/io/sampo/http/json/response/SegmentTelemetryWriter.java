@@ -15,16 +15,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the per-segment part of the telemetry. */
-final class SegmentTelemetryWriter {
-  private final String collection;
-  private final int shard;
-  private final TelemetryAnonymizationMode anonymity;
-
-  SegmentTelemetryWriter(String collection, int shard, TelemetryAnonymizationMode anonymity) {
-    this.collection = collection;
-    this.shard = shard;
-    this.anonymity = anonymity;
-  }
+record SegmentTelemetryWriter(String collection, int shard, TelemetryAnonymizationMode anonymity) {
 
   /** Writes one segment of a local replica. */
   void write(SegmentStats segment, JsonObjectWriter members) throws IOException {

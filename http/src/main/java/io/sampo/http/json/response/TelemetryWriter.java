@@ -19,49 +19,28 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the response of {@code GET /telemetry}. */
-public final class TelemetryWriter {
+/**
+ * Writes the response of {@code GET /telemetry}.
+ *
+ * @param level detail level from 0 to 4; higher values act like 4
+ * @param perCollection whether response statistics are also broken down by collection
+ */
+public record TelemetryWriter(
+    View view, int level, TelemetryAnonymizationMode anonymity, boolean perCollection) {
   /** The lowest detail level that includes collections, memory and hardware usage. */
   public static final int COLLECTIONS_LEVEL = 1;
 
   private static final int CONFIG_LEVEL = 2;
   private static final int PEERS_LEVEL = 3;
 
-  private final View view;
-  private final int level;
-  private final TelemetryAnonymizationMode anonymity;
-  private final boolean perCollection;
-
-  private TelemetryWriter(
-      View view, int level, TelemetryAnonymizationMode anonymity, boolean perCollection) {
-    this.view = view;
-    this.level = level;
-    this.anonymity = anonymity;
-    this.perCollection = perCollection;
-  }
-
-  /**
-   * Writes the full telemetry.
-   *
-   * @param level detail level from 0 to 4; higher values act like 4
-   * @param perCollection whether response statistics are also broken down by collection
-   */
-  public static void write(
-      View view,
-      int level,
-      TelemetryAnonymizationMode anonymity,
-      boolean perCollection,
-      JsonGenerator out)
-      throws IOException {
-    JsonObjectWriter.object(
-        out, new TelemetryWriter(view, level, anonymity, perCollection)::everything);
+  /** Writes the full telemetry. */
+  public void write(JsonGenerator out) throws IOException {
+    JsonObjectWriter.object(out, this::everything);
   }
 
   /** Writes the telemetry for a client without global access: no peers, requests or memory. */
-  public static void writeCollections(
-      View view, int level, TelemetryAnonymizationMode anonymity, JsonGenerator out)
-      throws IOException {
-    JsonObjectWriter.object(out, new TelemetryWriter(view, level, anonymity, false)::restricted);
+  public void writeCollections(JsonGenerator out) throws IOException {
+    JsonObjectWriter.object(out, this::restricted);
   }
 
   private void restricted(JsonObjectWriter all) throws IOException {

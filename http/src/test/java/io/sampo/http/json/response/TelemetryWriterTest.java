@@ -101,7 +101,9 @@ class TelemetryWriterTest {
   private static JsonNode written(
       int level, TelemetryAnonymizationMode anonymity, boolean perCollection) throws IOException {
     JsonValueWriter body =
-        out -> TelemetryWriter.write(TelemetryFixture.view(), level, anonymity, perCollection, out);
+        out ->
+            new TelemetryWriter(TelemetryFixture.view(), level, anonymity, perCollection)
+                .write(out);
     return JSON.readTree(body.toBytes());
   }
 

@@ -13,21 +13,13 @@ import java.util.function.Function;
  * Compiles a nested filter into predicates on single array elements. Paths are relative to the
  * element, point-level conditions never match, and neither does an empty {@code should}.
  */
-final class ArrayElementPredicates {
+record ArrayElementPredicates(
+    FilterCompileBudget limits, Function<Condition.Field, CborObjectPredicate> fields) {
   /**
    * Largest estimated cost of a nested filter that runs without timeout checks. For a costlier
    * filter, the request's deadline is checked for every array element.
    */
   private static final int MAX_UNCHECKED_SIZE = 64;
-
-  private final FilterCompileBudget limits;
-  private final Function<Condition.Field, CborObjectPredicate> fields;
-
-  ArrayElementPredicates(
-      FilterCompileBudget limits, Function<Condition.Field, CborObjectPredicate> fields) {
-    this.limits = limits;
-    this.fields = fields;
-  }
 
   /** Returns a predicate that holds if any object in the array satisfies the inner filter. */
   CborObjectPredicate nested(Condition.Nested nested) {

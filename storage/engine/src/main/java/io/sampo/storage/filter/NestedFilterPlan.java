@@ -16,19 +16,8 @@ import org.roaringbitmap.RoaringBitmap;
  * element decide the filter without reading payloads if they cover all conditions. Ordinary indexes
  * only narrow down the candidate rows.
  */
-final class NestedFilterPlan {
-  private final FilterableSegment rows;
-  private final int bound;
-  private final JsonPath array;
-  private final FilterCompileBudget limits;
-
-  private NestedFilterPlan(
-      FilterableSegment rows, int bound, JsonPath array, FilterCompileBudget limits) {
-    this.limits = limits;
-    this.rows = rows;
-    this.bound = bound;
-    this.array = array;
-  }
+record NestedFilterPlan(
+    FilterableSegment rows, int bound, JsonPath array, FilterCompileBudget limits) {
 
   /** The candidate rows that indexes yield, and whether all of them match. */
   record IndexedRows(RoaringBitmap rows, boolean exact) {}

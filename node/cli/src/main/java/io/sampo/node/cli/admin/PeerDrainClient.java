@@ -9,7 +9,7 @@ import java.util.Optional;
  * continues if this client stops. The client may be connected to any peer, including the peer being
  * drained.
  */
-public final class PeerDrainClient {
+public record PeerDrainClient(RestClient client, Poller poller) {
   /**
    * A drain is considered cancelled if the server does not list it in this many consecutive polls.
    * One poll is not enough: a load balancer may route it to a lagging peer, and a peer learns of
@@ -19,14 +19,6 @@ public final class PeerDrainClient {
 
   /** Lets the server repeat a failed handover of the peer's backups a few times. */
   private static final int MAX_STOPPED_POLLS = 10;
-
-  private final RestClient client;
-  private final Poller poller;
-
-  public PeerDrainClient(RestClient client, Poller poller) {
-    this.client = client;
-    this.poller = poller;
-  }
 
   private Optional<BalanceReport.Drain> find(long peer)
       throws AdminException, InterruptedException {

@@ -6,16 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Changes the number of a collection's shards to a target, in one operation. */
-public final class Resharder {
-  private final RestClient client;
-  private final Poller poller;
-  private final String collection;
-
-  public Resharder(RestClient client, Poller poller, String collection) {
-    this.client = client;
-    this.poller = poller;
-    this.collection = collection;
-  }
+public record Resharder(RestClient client, Poller poller, String collection) {
 
   /**
    * Adds or removes shards until there are {@code target}, after waiting for any running
