@@ -310,28 +310,27 @@ final class ModuleSettingsFactory {
             Version.SAMPO,
             Version.commit());
     return new NodeTelemetry(
-        new NodeTelemetry.Dependencies(
-            new StaticNodeInfo(
-                UUID.randomUUID(),
-                clock.instant(),
-                Version.WIRE,
-                "sampo " + Version.SAMPO,
-                settings.clientKeys().acceptsJwts(),
-                settings.config()),
-            node.telemetry(),
-            node.cluster(),
-            new ResponseMetricsRecorder(clock, profiler, history),
-            new ResponseMetricsRecorder(clock, profiler, history),
-            new ProcessTelemetryReader(),
-            new HostTelemetryReader(settings.storagePath()),
-            node.upkeep().quotas()::status,
-            audit::bytes,
-            (collections, anonymity) ->
-                node.health()
-                    .probe()
-                    .thenApply(health ->
-                        metrics.text(process, health, collections, anonymity)
-                            + metrics.text(node.standby().ownStatus(), anonymity))));
+        new StaticNodeInfo(
+            UUID.randomUUID(),
+            clock.instant(),
+            Version.WIRE,
+            "sampo " + Version.SAMPO,
+            settings.clientKeys().acceptsJwts(),
+            settings.config()),
+        node.telemetry(),
+        node.cluster(),
+        new ResponseMetricsRecorder(clock, profiler, history),
+        new ResponseMetricsRecorder(clock, profiler, history),
+        new ProcessTelemetryReader(),
+        new HostTelemetryReader(settings.storagePath()),
+        node.upkeep().quotas()::status,
+        audit::bytes,
+        (collections, anonymity) ->
+            node.health()
+                .probe()
+                .thenApply(health ->
+                    metrics.text(process, health, collections, anonymity)
+                        + metrics.text(node.standby().ownStatus(), anonymity)));
   }
 
   static GrpcSettings grpc(

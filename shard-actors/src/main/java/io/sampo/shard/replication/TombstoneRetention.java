@@ -19,20 +19,11 @@ import java.util.Optional;
  * that they still receive, and a shard with Listeners until those {@linkplain ListenerWatermarks
  * have caught up}. Thread-safe.
  */
-public final class TombstoneRetention implements TombstonePolicy {
+public record TombstoneRetention(
+    ReplicaSetTracker sets, ClusterMembershipView peers, ListenerWatermarks listeners)
+    implements TombstonePolicy {
   /** How long tombstones are kept: many times longer than a write takes to reach all replicas. */
   private static final Duration RETENTION = Duration.ofMinutes(10);
-
-  private final ReplicaSetTracker sets;
-  private final ClusterMembershipView peers;
-  private final ListenerWatermarks listeners;
-
-  TombstoneRetention(
-      ReplicaSetTracker sets, ClusterMembershipView peers, ListenerWatermarks listeners) {
-    this.sets = sets;
-    this.peers = peers;
-    this.listeners = listeners;
-  }
 
   @Override
   public long purgeBefore(ReplicaId replica, long nowMillis) {

@@ -14,9 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Sends a local replica's points that match a filter to another shard's replica. Thread-safe. */
-public final class FilteredPointSender {
-  private final ReplicaPointStreamer feed;
-  private final MergeClient client;
+public record FilteredPointSender(ReplicaPointStreamer feed, MergeClient client) {
 
   /** Client for the target replicas. */
   @FunctionalInterface
@@ -33,11 +31,6 @@ public final class FilteredPointSender {
 
   /** The replica that receives the points. */
   public record Target(ReplicaId replica, PeerId peer) {}
-
-  public FilteredPointSender(ReplicaPointStreamer feed, MergeClient client) {
-    this.feed = feed;
-    this.client = client;
-  }
 
   /**
    * Sends the next points that match the filter, for about 10 seconds.

@@ -36,7 +36,8 @@ import java.util.stream.Stream;
  * Gives the JIT warm-up a local replica to search. Warm-up reads do not count toward rate limits or
  * hardware usage. Thread-safe.
  */
-public final class JitWarmupDataSource {
+public record JitWarmupDataSource(
+    PeerId self, MetadataServices services, ReplicaRegistry replicas, CollectionAndPointApis apis) {
   /**
    * The minimum number of indexed vectors for the JIT warm-up to run. Searches on smaller indexes
    * are fast without a warm-up.
@@ -50,22 +51,6 @@ public final class JitWarmupDataSource {
    */
   public record Target(
       String collection, ShardId shard, String vector, int dimensions, boolean indexed) {}
-
-  private final PeerId self;
-  private final MetadataServices services;
-  private final ReplicaRegistry replicas;
-  private final CollectionAndPointApis apis;
-
-  JitWarmupDataSource(
-      PeerId self,
-      MetadataServices services,
-      ReplicaRegistry replicas,
-      CollectionAndPointApis apis) {
-    this.self = self;
-    this.services = services;
-    this.replicas = replicas;
-    this.apis = apis;
-  }
 
   /**
    * Selects a vector field of a local replica for the JIT warm-up to search. The field must have an

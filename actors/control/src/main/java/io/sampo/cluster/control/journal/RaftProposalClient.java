@@ -14,30 +14,21 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Proposes operations to the current Raft leader, retrying until a deadline. Thread-safe. */
-public final class RaftProposalClient {
+/**
+ * Proposes operations to the current Raft leader, retrying until a deadline. Thread-safe.
+ *
+ * @param listener receives commit latencies, on any thread
+ */
+public record RaftProposalClient(
+    RaftGroup group, RaftLeaderClient link, Scheduler scheduler, RaftListener listener) {
   /** The pause between proposal attempts; short, because it adds to every failover. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
   /** How often a proposal that waits for another peer checks whether that peer still leads. */
   private static final Duration LEADER_CHECK_INTERVAL = Duration.ofMillis(250);
 
-  private final RaftGroup group;
-  private final RaftLeaderClient link;
-  private final Scheduler scheduler;
-  private final RaftListener listener;
-
   /** The log index and result of a committed operation. */
   public record Logged(long index, RaftApplyResult response) {}
-
-  /** Creates a client. The listener receives commit latencies, on any thread. */
-  public RaftProposalClient(
-      RaftGroup group, RaftLeaderClient link, Scheduler scheduler, RaftListener listener) {
-    this.group = group;
-    this.link = link;
-    this.scheduler = scheduler;
-    this.listener = listener;
-  }
 
   /**
    * Proposes an operation, and retries if the outcome is unknown. Retries are safe. Journal appends

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends a peer's join requests to a member of the cluster. */
-public final class JoinClient {
+public record JoinClient(PeerClient peers, LongSupplier nanoTime) {
   private static final Logger LOG = LoggerFactory.getLogger(JoinClient.class);
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final String UNREACHABLE_ADVICE = ". Check --bootstrap, and start that peer";
@@ -38,9 +38,6 @@ public final class JoinClient {
    * busy leader may answer every request late.
    */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(15);
-
-  private final PeerClient peers;
-  private final LongSupplier nanoTime;
 
   /** The result of a successful join. {@link JoinDecision.Admit} has the last three components. */
   public record Admitted(
@@ -59,11 +56,6 @@ public final class JoinClient {
     JoinFailedException(String reason) {
       super(reason);
     }
-  }
-
-  public JoinClient(PeerClient peers, LongSupplier nanoTime) {
-    this.peers = peers;
-    this.nanoTime = nanoTime;
   }
 
   /** Sends a request once, for a caller that sees the outcome in the metadata. */

@@ -6,12 +6,7 @@ import io.sampo.cluster.wire.PeerAddress;
 import java.util.Optional;
 
 /** Shows the peer registry to the network. Thread-safe. */
-public final class RegisteredAddresses implements MemberDirectory {
-  private final ClusterStateHolder metadata;
-
-  public RegisteredAddresses(ClusterStateHolder metadata) {
-    this.metadata = metadata;
-  }
+public record RegisteredAddresses(ClusterStateHolder metadata) implements MemberDirectory {
 
   @Override
   public Optional<PeerAddress> addressOf(long member) {

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * Asks the processes at some URIs for their {@link PeerStanding}, and answers that question for
  * this peer. It works across clusters, and before Raft runs. Thread-safe and non-blocking.
  */
-public final class PeerSurvey {
+public record PeerSurvey(PeerNetwork network, PeerClient client) {
   /** A peer that takes longer counts as silent. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -40,14 +40,6 @@ public final class PeerSurvey {
 
   /** The request, with the value of the sender's {@link MemberId}. */
   record Question(long asker) {}
-
-  private final PeerNetwork network;
-  private final PeerClient client;
-
-  public PeerSurvey(PeerNetwork network, PeerClient client) {
-    this.network = network;
-    this.client = client;
-  }
 
   /** Returns the id of this process. */
   public UUID run() {

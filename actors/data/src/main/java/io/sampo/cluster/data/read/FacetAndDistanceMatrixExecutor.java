@@ -25,27 +25,16 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs facet and distance matrix requests across shards. Never blocks. */
-final class FacetAndDistanceMatrixExecutor {
+/**
+ * Runs facet and distance matrix requests across shards. Never blocks.
+ *
+ * @param seeds supplies seeds for random sampling
+ * @param reads the executor for distance computations
+ */
+record FacetAndDistanceMatrixExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
   /** Values that a facet over several shards holds at once: about 2 % of the heap, at most. */
   private static final int MAX_FACET_VALUES =
       (int) Math.min(1 << 17, Runtime.getRuntime().maxMemory() >> 14);
-
-  private final RoutingTable routes;
-  private final LongSupplier seeds;
-  private final Executor reads;
-
-  /**
-   * Creates a runner of facet and distance matrix requests.
-   *
-   * @param seeds supplies seeds for random sampling
-   * @param reads the executor for distance computations
-   */
-  FacetAndDistanceMatrixExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
-    this.routes = routes;
-    this.seeds = seeds;
-    this.reads = reads;
-  }
 
   CompletionStage<List<FacetHit>> facet(
       String collection,

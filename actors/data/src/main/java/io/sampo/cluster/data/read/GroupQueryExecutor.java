@@ -22,14 +22,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Runs queries that group their hits by a payload field. Never blocks. */
-final class GroupQueryExecutor {
-  private final QueryExecutor queries;
-  private final RetrieveAndScrollExecutor records;
-
-  GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor records) {
-    this.queries = queries;
-    this.records = records;
-  }
+record GroupQueryExecutor(QueryExecutor queries, RetrieveAndScrollExecutor records) {
 
   CompletionStage<ResultPage<GroupOrBatchResultPage<PointGroup>>> query(
       String collection,

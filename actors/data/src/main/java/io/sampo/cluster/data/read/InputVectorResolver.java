@@ -27,18 +27,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Resolves the point ids that a query uses as input to their stored vectors. */
-final class InputVectorResolver {
-  private final RoutingTable routes;
-  private final CollectionRouting queried;
-  private final Deadline deadline;
-
-  /** Creates a resolver for one query on the collection {@code queried}. */
-  InputVectorResolver(RoutingTable routes, CollectionRouting queried, Deadline deadline) {
-    this.routes = routes;
-    this.queried = queried;
-    this.deadline = deadline;
-  }
+/**
+ * Resolves the point ids that a query uses as input to their stored vectors.
+ *
+ * @param queried the collection of the one query that this resolver serves
+ */
+record InputVectorResolver(RoutingTable routes, CollectionRouting queried, Deadline deadline) {
 
   /**
    * A query whose inputs are all vectors.

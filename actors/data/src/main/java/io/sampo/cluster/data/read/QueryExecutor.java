@@ -36,23 +36,11 @@ import java.util.function.Supplier;
 /**
  * Executes the stages of a query: scatters to the shards, merges their results, and loads the
  * payloads and vectors of the top hits. Never blocks.
+ *
+ * @param seeds supplies seeds for random sampling
+ * @param reads the executor for vector scoring outside of shards
  */
-final class QueryExecutor {
-  private final RoutingTable routes;
-  private final LongSupplier seeds;
-  private final Executor reads;
-
-  /**
-   * Creates the executor over a routing table.
-   *
-   * @param seeds supplies seeds for random sampling
-   * @param reads the executor for vector scoring outside of shards
-   */
-  QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
-    this.reads = reads;
-    this.routes = routes;
-    this.seeds = seeds;
-  }
+record QueryExecutor(RoutingTable routes, LongSupplier seeds, Executor reads) {
 
   /**
    * A query ready to plan: its input point ids are resolved to vectors and its shards are open.

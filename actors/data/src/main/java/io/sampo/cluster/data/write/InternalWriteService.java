@@ -20,14 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** The entry point for forwarded updates and for points that migrate. */
-public final class InternalWriteService implements ReshardingPointMigrator.Shards {
-  private final RoutingTable routes;
-  private final ReplicaRegistry replicas;
-
-  public InternalWriteService(RoutingTable routes, ReplicaRegistry replicas) {
-    this.routes = routes;
-    this.replicas = replicas;
-  }
+public record InternalWriteService(RoutingTable routes, ReplicaRegistry replicas)
+    implements ReshardingPointMigrator.Shards {
 
   /** Leads a write that has a {@code handover}, and routes any other to a leader replica. */
   public CompletionStage<UpdateResult> write(

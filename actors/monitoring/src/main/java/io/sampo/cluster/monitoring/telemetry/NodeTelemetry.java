@@ -26,59 +26,38 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Assembles the data for the node's telemetry and metrics endpoints. Thread-safe. */
-public final class NodeTelemetry implements TelemetryApi {
+/**
+ * Assembles the data for the node's telemetry and metrics endpoints. Thread-safe.
+ *
+ * @param rest REST response statistics
+ * @param grpc gRPC response statistics, by gRPC status code
+ * @param auditBytes the audit log's size; empty if auditing is off
+ * @param own Sampo-specific metrics in Prometheus text format
+ */
+public record NodeTelemetry(
+    StaticNodeInfo facts,
+    CollectionTelemetryCollector local,
+    ClusterApi cluster,
+    ResponseMetricsRecorder rest,
+    ResponseMetricsRecorder grpc,
+    Supplier<ProcessTelemetry> process,
+    Supplier<HostTelemetry> host,
+    Supplier<QuotaStatus> quotas,
+    Supplier<OptionalLong> auditBytes,
+    BiFunction<List<CollectionTelemetry>, TelemetryAnonymizationMode, CompletionStage<String>> own)
+    implements TelemetryApi {
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
-
-  private final Dependencies dependencies;
-
-  /**
-   * The sources of node telemetry.
-   *
-   * @param rest REST response statistics
-   * @param grpc gRPC response statistics, by gRPC status code
-   * @param auditBytes the audit log's size; empty if auditing is off
-   * @param own Sampo-specific metrics in Prometheus text format
-   */
-  public record Dependencies(
-      StaticNodeInfo facts,
-      CollectionTelemetryCollector local,
-      ClusterApi cluster,
-      ResponseMetricsRecorder rest,
-      ResponseMetricsRecorder grpc,
-      Supplier<ProcessTelemetry> process,
-      Supplier<HostTelemetry> host,
-      Supplier<QuotaStatus> quotas,
-      Supplier<OptionalLong> auditBytes,
-      BiFunction<List<CollectionTelemetry>, TelemetryAnonymizationMode, CompletionStage<String>>
-          own) {}
-
-  public NodeTelemetry(Dependencies dependencies) {
-    this.dependencies = dependencies;
-  }
-
-  @Override
-  public ResponseMetricsRecorder rest() {
-    return dependencies.rest();
-  }
-
-  @Override
-  public ResponseMetricsRecorder grpc() {
-    return dependencies.grpc();
-  }
 
   @Override
   public CompletionStage<String> own(View view, TelemetryAnonymizationMode anonymity) {
-    return dependencies.own().apply(view.collections(), anonymity);
+    return own.apply(view.collections(), anonymity);
   }
 
   @Override
   public CompletionStage<View> view(boolean withCollections, @Nullable Duration timeout) {
     var limit = timeout == null ? DEFAULT_TIMEOUT : timeout;
     CompletionStage<List<CollectionTelemetry>> collections =
-        withCollections
-            ? dependencies.local().collections()
-            : CompletableFuture.completedFuture(List.of());
+        withCollections ? local.collections() : CompletableFuture.completedFuture(List.of());
     return collections
         .thenApply(this::view)
         .toCompletableFuture()
@@ -95,23 +74,23 @@ public final class NodeTelemetry implements TelemetryApi {
 
   private View view(List<CollectionTelemetry> collections) {
     return new View(
-        dependencies.facts(),
-        dependencies.local().collectionCount(),
+        facts,
+        local.collectionCount(),
         collections,
-        dependencies.cluster().status(),
-        dependencies.facts().config().get(ClusterKeys.ENABLED) ? metadata() : Map.of(),
-        dependencies.rest().responses(dependencies.local()::exists),
-        dependencies.grpc().responses(dependencies.local()::exists),
-        dependencies.process().get(),
-        dependencies.host().get(),
-        dependencies.quotas().get(),
-        dependencies.auditBytes().get());
+        cluster.status(),
+        facts.config().get(ClusterKeys.ENABLED) ? metadata() : Map.of(),
+        rest.responses(local::exists),
+        grpc.responses(local::exists),
+        process.get(),
+        host.get(),
+        quotas.get(),
+        auditBytes.get());
   }
 
   private Map<String, String> metadata() {
     var all = new HashMap<String, String>();
-    for (var key : dependencies.cluster().metadataKeys()) {
-      dependencies.cluster().metadata(key).ifPresent(json -> all.put(key, json));
+    for (var key : cluster.metadataKeys()) {
+      cluster.metadata(key).ifPresent(json -> all.put(key, json));
     }
     return all;
   }

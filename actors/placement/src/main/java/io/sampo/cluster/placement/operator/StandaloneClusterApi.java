@@ -20,29 +20,18 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Implements the cluster API on a standalone node, rejecting operations that need a cluster. */
-public final class StandaloneClusterApi implements ClusterApi {
-  private final CollectionClusterInfoProvider report;
-  private final CompletionStage<Void> loaded;
-  private final BooleanSupplier appliesMetadata;
-  private final Scheduler scheduler;
-
-  /**
-   * Creates the API for a standalone node.
-   *
-   * @param loaded completes when all shards are serving
-   * @param appliesMetadata true while the node's single-member Raft log is healthy
-   */
-  public StandaloneClusterApi(
-      CollectionClusterInfoProvider report,
-      CompletionStage<Void> loaded,
-      BooleanSupplier appliesMetadata,
-      Scheduler scheduler) {
-    this.scheduler = scheduler;
-    this.appliesMetadata = appliesMetadata;
-    this.report = report;
-    this.loaded = loaded;
-  }
+/**
+ * Implements the cluster API on a standalone node, rejecting operations that need a cluster.
+ *
+ * @param loaded completes when all shards are serving
+ * @param appliesMetadata true while the node's single-member Raft log is healthy
+ */
+public record StandaloneClusterApi(
+    CollectionClusterInfoProvider report,
+    CompletionStage<Void> loaded,
+    BooleanSupplier appliesMetadata,
+    Scheduler scheduler)
+    implements ClusterApi {
 
   @Override
   public Optional<ClusterStatus> status() {

@@ -13,12 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Downloads the files of replicas on other peers. */
-public final class PeerFileClient implements ReplicaFileClient {
-  private final PeerShardRequestClient peers;
-
-  public PeerFileClient(PeerShardRequestClient peers) {
-    this.peers = peers;
-  }
+public record PeerFileClient(PeerShardRequestClient peers) implements ReplicaFileClient {
 
   @Override
   public CompletionStage<byte[]> freeze(

@@ -25,30 +25,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Carries out the steps of a resharding through peer requests and catalog commands. */
-public final class PeerReshardingClient implements ReshardingClusterClient {
+public record PeerReshardingClient(
+    ShardTransport peers,
+    Catalog catalog,
+    MetadataCommandClient commands,
+    ClusterMembershipView others,
+    Scheduler scheduler)
+    implements ReshardingClusterClient {
   /** The timeout of one peer request. Longer work is split into several requests. */
   private static final Duration STEP_TIMEOUT = Duration.ofSeconds(60);
 
   private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
-
-  private final ShardTransport peers;
-  private final Catalog catalog;
-  private final Scheduler scheduler;
-  private final MetadataCommandClient commands;
-  private final ClusterMembershipView others;
-
-  public PeerReshardingClient(
-      ShardTransport peers,
-      Catalog catalog,
-      MetadataCommandClient commands,
-      ClusterMembershipView others,
-      Scheduler scheduler) {
-    this.peers = peers;
-    this.catalog = catalog;
-    this.scheduler = scheduler;
-    this.commands = commands;
-    this.others = others;
-  }
 
   @Override
   public CompletionStage<Void> commit(CatalogCommand command) {
