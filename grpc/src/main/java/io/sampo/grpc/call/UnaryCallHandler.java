@@ -297,7 +297,7 @@ final class UnaryCallHandler<Q, A extends MessageLite> implements GrpcCallHandle
             place),
         timeout,
         header.apply("user-agent"),
-        isPartial ? MissingShards.create() : null,
+        isPartial ? new MissingShards() : null,
         startedNanos,
         context.clock(),
         CallAudit.of(request),

@@ -143,7 +143,7 @@ final class RequestParamParser {
         call.query().containsKey("allow_partial")
             ? bool(call, "allow_partial")
             : call.context().headers().allowsPartial();
-    return allowed ? MissingShards.create() : null;
+    return allowed ? new MissingShards() : null;
   }
 
   /** Returns a boolean query parameter, false by default. */

@@ -276,7 +276,7 @@ public final class ReplicaPointCopier {
           .toList();
     }
 
-    private CompletionStage<?> copyReceipts(Progress now) {
+    private CompletionStage<?> copyReceipts() {
       return client
           .receipts(source, id, PAGE_TIMEOUT)
           .thenApply(Receipts::toList)
@@ -297,7 +297,7 @@ public final class ReplicaPointCopier {
     }
 
     private CompletionStage<Boolean> end(Progress now) {
-      return copyReceipts(now)
+      return copyReceipts()
           .thenCompose(
               _ -> local.writes().adopt(now.holding().versionVector(), now.holding().latestHlt()))
           .thenApply(_ -> {

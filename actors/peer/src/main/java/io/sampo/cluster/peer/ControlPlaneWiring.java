@@ -51,12 +51,12 @@ final class ControlPlaneWiring {
                 settings.scheduler(),
                 settings.metrics()::controlPlaneRestarted));
     var relay =
-        RelayingCoordinatorClient.start(
+        new RelayingCoordinatorClient(
             others.controlCalls(), this::coordinate, controlPlane::isIn, controlPlane::relayPeer);
     commands =
         new MetadataCommandClient(
             group,
-            ClaimGuard.start(relay, group, others.controlCalls(), settings.scheduler()),
+            new ClaimGuard(relay, group, others.controlCalls(), settings.scheduler()),
             others.versions(),
             parts.metadata().catalog(),
             parts.self(),

@@ -6,7 +6,6 @@ import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.backup.archive.RunningArchivers;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
-import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
 import io.sampo.cluster.control.job.RepeatedTask;
 import io.sampo.cluster.data.custody.CopyRecords;
 import io.sampo.cluster.data.custody.Custody;
@@ -281,7 +280,7 @@ final class DataPlane {
         new ReplicationComponents.Dependencies(
             committed,
             services.commands()::declareDead,
-            new CatalogLeaderElector(services.commands()),
+            services.commands()::claimLeadership,
             services.peers(),
             registry,
             client,

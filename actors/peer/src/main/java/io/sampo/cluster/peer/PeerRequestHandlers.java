@@ -61,23 +61,23 @@ record PeerRequestHandlers(
                 throttle,
                 settings.scheduler(),
                 hasFewProcessors ? () -> executors.reads().counts().completed() : () -> 0));
-    ShardServer.start(
-        network,
-        replicas,
-        catalog,
-        replication,
-        new ShardServer.TransferServices(
-            frozen,
-            fileCopy,
-            new FilteredPointSender(feed, others::merge),
-            new ReshardingPointMigrator(catalog, feed, updates, nanoTime),
-            data.moves()),
-        updates,
-        localFeed,
-        executors.reads(),
-        executors.management(),
-        settings.memory(),
-        settings.scheduler());
+    new ShardServer(
+            replicas,
+            catalog,
+            replication,
+            new ShardServer.TransferServices(
+                frozen,
+                fileCopy,
+                new FilteredPointSender(feed, others::merge),
+                new ReshardingPointMigrator(catalog, feed, updates, nanoTime),
+                data.moves()),
+            updates,
+            localFeed,
+            executors.reads(),
+            executors.management(),
+            settings.memory(),
+            settings.scheduler())
+        .start(network);
     ReplicationServer.start(network, replicas, replication, settings.scheduler(), gathers);
     new DigestAntiEntropy(
             new DigestAntiEntropy.Dependencies(

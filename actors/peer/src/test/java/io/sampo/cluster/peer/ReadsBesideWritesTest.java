@@ -245,7 +245,7 @@ class ReadsBesideWritesTest {
         Started.of(
             "partial",
             query(NEAREST),
-            options.partial(MissingShards.create()),
+            options.partial(new MissingShards()),
             ReadsBesideWritesTest::records));
 
     changeAll();

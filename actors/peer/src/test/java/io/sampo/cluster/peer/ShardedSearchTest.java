@@ -209,7 +209,7 @@ class ShardedSearchTest {
     create(1);
 
     assertAllPages(ReadOptions.DEFAULT);
-    assertAllPages(ReadOptions.DEFAULT.partial(MissingShards.create()));
+    assertAllPages(ReadOptions.DEFAULT.partial(new MissingShards()));
     assertAllPages(
         new ReadOptions(
             null, null, RequestContext.INTERNAL.chargedTo(new InMemoryHardwareUsageCounter())));

@@ -5,7 +5,6 @@ import io.sampo.cluster.api.points.UpdateOptions;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CatalogReplicaMetadataView;
-import io.sampo.cluster.control.coordinator.CatalogLeaderElector;
 import io.sampo.cluster.control.coordinator.MetadataCommandClient;
 import io.sampo.cluster.control.coordinator.ProtocolVersionCheck;
 import io.sampo.cluster.control.formation.Heartbeat;
@@ -125,7 +124,7 @@ final class SimulatedPeerProcess {
             new ReplicationComponents.Dependencies(
                 committed,
                 commands::declareDead,
-                new CatalogLeaderElector(commands),
+                commands::claimLeadership,
                 view,
                 registry,
                 client,

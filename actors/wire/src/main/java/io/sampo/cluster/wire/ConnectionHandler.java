@@ -273,9 +273,9 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
     }
     boolean isMember = recordFrame();
     switch (frame.kind()) {
-      case GREETING -> proceed(sender, Optional.of(handshake.challenge()));
-      case ECHO -> proceed(sender, handshake.onEcho(frame.body(), sender));
-      case PROOF -> proceed(sender, handshake.onProof(frame.body(), sender));
+      case GREETING -> proceed(Optional.of(handshake.challenge()));
+      case ECHO -> proceed(handshake.onEcho(frame.body(), sender));
+      case PROOF -> proceed(handshake.onProof(frame.body(), sender));
       case PROBE -> send(List.of(Frame.echo()));
       case HELLO, MESSAGE, QUESTION, ANSWER, FAILURE -> onTrustedFrame(frame, sender, isMember);
     }
@@ -302,7 +302,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<Frame>
    * Sends the response to a handshake frame, if there is one. Then starts the identity check if
    * authentication has progressed far enough.
    */
-  private void proceed(PeerAddress sender, Optional<Frame> response) {
+  private void proceed(Optional<Frame> response) {
     response.ifPresent(target != null ? this::write : frame -> send(List.of(frame)));
     if (handshake.isRejected()) {
       explain(ConnectError::wrongKey);

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects what the audit log records of one REST or gRPC request. Thread-safe. */
 public final class RequestAudit {
   /** Records nothing. */
-  public static final RequestAudit NONE = new RequestAudit(AuditLog.NONE, null, null);
+  public static final RequestAudit NONE = new RequestAudit(AuditLog.NONE, null, null, null);
 
   /** Monitoring polls these routes, so only their failed authentications are recorded. */
   private static final Set<String> SCRAPES =
@@ -29,11 +29,6 @@ public final class RequestAudit {
   private volatile @Nullable String denial;
 
   private record Client(String authType, Rights rights) {}
-
-  private RequestAudit(
-      AuditLog log, AuditEvent.@Nullable Request request, @Nullable String denial) {
-    this(log, request, null, denial);
-  }
 
   private RequestAudit(
       AuditLog log,
@@ -62,7 +57,7 @@ public final class RequestAudit {
     }
     var request = describe.get();
     return switch (result) {
-      case null -> new RequestAudit(log, request, null);
+      case null -> new RequestAudit(log, request, null, null);
       case AuthResult.Authenticated(var rights, _) ->
           SCRAPES.contains(request.operation())
               ? NONE
@@ -72,10 +67,12 @@ public final class RequestAudit {
                   new Client(security.keys().authType(request.headers()), rights),
                   null);
       case AuthResult.Unauthenticated(var text) ->
-          new RequestAudit(log, request, "Unauthorized: " + text);
-      case AuthResult.Rejected(var text) -> new RequestAudit(log, request, "Forbidden: " + text);
+          new RequestAudit(log, request, null, "Unauthorized: " + text);
+      case AuthResult.Rejected(var text) ->
+          new RequestAudit(log, request, null, "Forbidden: " + text);
       case AuthResult.LookupFailed(var failure) ->
-          new RequestAudit(log, request, "Storage error: " + Futures.cause(failure).getMessage());
+          new RequestAudit(
+              log, request, null, "Storage error: " + Futures.cause(failure).getMessage());
     };
   }
 

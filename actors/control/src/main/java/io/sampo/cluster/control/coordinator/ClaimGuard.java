@@ -35,19 +35,14 @@ public final class ClaimGuard implements CoordinatorClient {
   private final PeerClient peers;
   private final Scheduler scheduler;
 
-  private ClaimGuard(
+  /** Creates the guard, and starts responding to the guards of other peers. */
+  public ClaimGuard(
       CoordinatorClient coordinator, RaftGroup group, PeerClient peers, Scheduler scheduler) {
     this.coordinator = coordinator;
     this.group = group;
     this.peers = peers;
     this.scheduler = scheduler;
-  }
-
-  /** Creates the guard, and starts responding to the guards of other peers. */
-  public static ClaimGuard start(
-      CoordinatorClient coordinator, RaftGroup group, PeerClient peers, Scheduler scheduler) {
     peers.serve(PING, CompletableFuture::completedStage);
-    return new ClaimGuard(coordinator, group, peers, scheduler);
   }
 
   /**

@@ -7,6 +7,7 @@ import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.shard.replication.LeaderElector;
 import io.sampo.storage.io.CpuQuota;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
@@ -102,7 +103,7 @@ public final class MetadataCommandClient {
   public CompletionStage<Boolean> execute(CatalogCommand command, @Nullable Duration timeout) {
     var tooLarge = MetadataChangeLimits.rejection(command);
     if (tooLarge.isPresent()) {
-      return CompletableFuture.failedStage(new RejectedException(tooLarge.get()));
+      return RejectedException.failed(tooLarge.get());
     }
     var allowed = Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
     return interceptor.around(command, () -> submit(command, allowed));
@@ -127,6 +128,14 @@ public final class MetadataCommandClient {
       ReplicaId replica, PeerId peer, ReplicaState from, PeerId claimant, Duration limit) {
     return execute(
         new CatalogCommand.DeclareDead(replica.collection(), replica.shard(), peer, from, claimant),
+        limit);
+  }
+
+  /** Makes a replica the leader of its shard, as {@link LeaderElector#claim} describes. */
+  public CompletionStage<Boolean> claimLeadership(
+      ReplicaId replica, PeerId peer, long epoch, Duration limit) {
+    return execute(
+        new CatalogCommand.ClaimLeadership(replica.collection(), replica.shard(), peer, epoch),
         limit);
   }
 

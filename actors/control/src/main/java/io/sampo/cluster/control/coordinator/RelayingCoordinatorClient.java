@@ -31,7 +31,14 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
   private final Supplier<Optional<MemberId>> through;
   private volatile boolean prefersRelay;
 
-  private RelayingCoordinatorClient(
+  /**
+   * Creates the relay and starts relaying other peers' requests.
+   *
+   * @param inside the direct route within the Pekko cluster that hosts the coordinator
+   * @param isIn true while this peer is a member of that cluster
+   * @param through supplies another member, if one is known
+   */
+  public RelayingCoordinatorClient(
       PeerClient peers,
       CoordinatorClient inside,
       BooleanSupplier isIn,
@@ -40,22 +47,7 @@ public final class RelayingCoordinatorClient implements CoordinatorClient {
     this.inside = inside;
     this.isIn = isIn;
     this.through = through;
-  }
-
-  /**
-   * Creates the relay and starts relaying other peers' requests.
-   *
-   * @param inside the direct route within the Pekko cluster that hosts the coordinator
-   * @param isIn true while this peer is a member of that cluster
-   * @param through supplies another member, if one is known
-   */
-  public static RelayingCoordinatorClient start(
-      PeerClient peers,
-      CoordinatorClient inside,
-      BooleanSupplier isIn,
-      Supplier<Optional<MemberId>> through) {
     peers.serve(RELAY, request -> inside.ask(request, RELAY_TIMEOUT));
-    return new RelayingCoordinatorClient(peers, inside, isIn, through);
   }
 
   @Override

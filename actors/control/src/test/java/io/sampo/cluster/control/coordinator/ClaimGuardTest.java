@@ -112,7 +112,7 @@ class ClaimGuardTest {
   }
 
   private ClaimGuard start(TestPeer peer) {
-    return ClaimGuard.start(
+    return new ClaimGuard(
         (request, _) -> {
           sent.add(request.command());
           return CompletableFuture.completedStage(DONE);

@@ -51,7 +51,7 @@ class RelayingCoordinatorClientTest {
 
   /** Starts a relay on a member whose coordinator returns the given response. */
   private void serve(CompletionStage<Response> response) {
-    RelayingCoordinatorClient.start(
+    new RelayingCoordinatorClient(
         member.client(),
         (request, _) -> {
           heard.add(request);
@@ -62,7 +62,7 @@ class RelayingCoordinatorClientTest {
   }
 
   private RelayingCoordinatorClient relay(boolean isIn, CompletionStage<Response> own) {
-    return RelayingCoordinatorClient.start(
+    return new RelayingCoordinatorClient(
         outside.client(),
         (_, _) -> own,
         () -> isIn,

@@ -301,7 +301,7 @@ class ShardRouterTest {
   @Test
   void aPartialReadDoesNotWaitForPeersThatAreDown() {
     catalog.publish(state(2, DEAD, ACTIVE, ACTIVE));
-    var missing = MissingShards.create();
+    var missing = new MissingShards();
 
     assertThat(patientCount(ReadOptions.DEFAULT.partial(missing))).isCompletedWithValue(0L);
     assertThat(missing.ids()).containsExactly(0);
@@ -311,7 +311,7 @@ class ShardRouterTest {
   @Test
   void aPartialReadSkipsAShardThatCannotMeetItsConsistency() {
     catalog.publish(state(2, ACTIVE, ACTIVE, DEAD));
-    var missing = MissingShards.create();
+    var missing = new MissingShards();
 
     assertThat(patientCount(OF_ALL.partial(missing))).isCompletedWithValue(0L);
     assertThat(missing.ids()).containsExactly(0);
@@ -407,7 +407,7 @@ class ShardRouterTest {
     peers.hear(OTHER);
     there = inTurn(SILENT, FIVE);
 
-    assertThat(patientCount(ReadOptions.DEFAULT.partial(MissingShards.create())))
+    assertThat(patientCount(ReadOptions.DEFAULT.partial(new MissingShards())))
         .succeedsWithin(PATIENCE)
         .isEqualTo(0L);
   }
@@ -443,7 +443,7 @@ class ShardRouterTest {
     var time = new SteppedScheduler();
     var options = ReadOptions.DEFAULT;
 
-    var read = count(router(time), isPartial ? options.partial(MissingShards.create()) : options);
+    var read = count(router(time), isPartial ? options.partial(new MissingShards()) : options);
     time.pass(readySeconds);
     there = FIVE;
     time.pass(1);

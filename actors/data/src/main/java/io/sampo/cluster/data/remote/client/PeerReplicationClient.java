@@ -34,12 +34,14 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The replication client: sends operations to replicas on other peers and fetches missing ones. */
-public final class PeerReplicationClient implements ReplicaClient {
-  private final ReplicationTransport copies;
-  private final ShardTransport requests;
-  private final LongSupplier catalogIndex;
-  private final PeerId self;
+/**
+ * The replication client: sends operations to replicas on other peers and fetches missing ones.
+ *
+ * @param catalogIndex the catalog index that this peer has applied
+ */
+public record PeerReplicationClient(
+    ReplicationTransport copies, ShardTransport requests, LongSupplier catalogIndex, PeerId self)
+    implements ReplicaClient {
 
   /**
    * Creates a client that uses the peer network.
@@ -59,22 +61,6 @@ public final class PeerReplicationClient implements ReplicaClient {
         requests,
         () -> metadata.catalog().state().index(),
         self);
-  }
-
-  /**
-   * Creates a client with other transports.
-   *
-   * @param catalogIndex the catalog index that this peer has applied
-   */
-  PeerReplicationClient(
-      ReplicationTransport copies,
-      ShardTransport requests,
-      LongSupplier catalogIndex,
-      PeerId self) {
-    this.copies = copies;
-    this.requests = requests;
-    this.catalogIndex = catalogIndex;
-    this.self = self;
   }
 
   /**

@@ -85,12 +85,11 @@ public final class ShardServer {
       Executor executor) {}
 
   /**
-   * Starts serving shard requests from other peers.
+   * Creates the handlers.
    *
    * @param management runs stats and transfer requests, which must not queue behind searches
    */
-  public static void start(
-      PeerNetwork network,
+  public ShardServer(
       ReplicaRegistry replicas,
       Catalog catalog,
       ReplicationComponents replication,
@@ -104,43 +103,27 @@ public final class ShardServer {
     var served = new LocalReplicaLookup(replicas, scheduler, management);
     var leases =
         new LeasedViews<ReadHandler.View>(MAX_LEASES, scheduler, ReadHandler.View::release);
+    self = replication.sets().self();
+    readHandler = new ReadHandler(served, leases, reads);
+    replicationHandler = new ReplicationHandler(served, catalog, replication, updates);
+    transferHandler = new TransferHandler(served, moves);
+    feedHandler = new FeedHandler(feed, self);
+    migrations = moves.executor();
+    this.reads = reads;
+    this.management = management;
+    this.budget = budget;
+  }
+
+  /** Starts serving shard requests from other peers. */
+  public void start(PeerNetwork network) {
     network.onMessage(
         PeerRpcService.VIEW_LEASES,
         renewal ->
-            leases
+            readHandler
+                .leases()
                 .renew(LeaseRenewal.decode(renewal))
                 .forEach(view -> view.replica().reads().touch()));
-    var server =
-        new ShardServer(
-            served,
-            leases,
-            new ReplicationHandler(served, catalog, replication, updates),
-            moves,
-            feed,
-            reads,
-            management,
-            budget);
-    network.onRequest(PeerRpcService.SHARD, server::respond);
-  }
-
-  private ShardServer(
-      LocalReplicaLookup replicas,
-      LeasedViews<ReadHandler.View> leases,
-      ReplicationHandler replicationHandler,
-      TransferServices moves,
-      FeedPeer feed,
-      Executor reads,
-      Executor management,
-      MemoryBudget budget) {
-    this.readHandler = new ReadHandler(replicas, leases, reads);
-    this.replicationHandler = replicationHandler;
-    this.transferHandler = new TransferHandler(replicas, moves);
-    this.migrations = moves.executor();
-    this.budget = budget;
-    this.self = replicationHandler.replication().sets().self();
-    this.feedHandler = new FeedHandler(feed, self);
-    this.reads = reads;
-    this.management = management;
+    network.onRequest(PeerRpcService.SHARD, this::respond);
   }
 
   private CompletionStage<byte[]> respond(byte[] message) {

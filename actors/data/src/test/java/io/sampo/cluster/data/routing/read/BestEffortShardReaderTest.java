@@ -27,7 +27,7 @@ class BestEffortShardReaderTest {
 
   private final EventScheduler time = new EventScheduler();
   private final Scheduler scheduler = new VirtualScheduler(time);
-  private final MissingShards missing = MissingShards.create();
+  private final MissingShards missing = new MissingShards();
   private final CompletableFuture<Long> response = new CompletableFuture<>();
   private final ShardReader view =
       BestEffortShardReader.open(SHARD, RemoteShard::new, missing, scheduler);
