@@ -1,5 +1,6 @@
 package io.sampo.shard.hosting;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.actor.LocalReplicaAssignment;
 import io.sampo.shard.codec.ReplicaStateCodec;
 import io.sampo.storage.model.RejectedException;
@@ -35,13 +36,7 @@ record ReplicaFileSwapRequest(Path frozen, BooleanSupplier wanted, CompletableFu
 
   /** Completes this request when the replica has reopened, or fails it if reopening fails. */
   void end(CompletionStage<Void> settled) {
-    settled.whenComplete((_, failure) -> {
-      if (failure == null) {
-        done.complete(null);
-      } else {
-        done.completeExceptionally(failure);
-      }
-    });
+    settled.whenComplete((_, failure) -> Futures.complete(done, null, failure));
   }
 
   /** Fails the request because the replica is closing. */

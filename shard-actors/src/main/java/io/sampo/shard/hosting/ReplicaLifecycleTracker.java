@@ -72,13 +72,7 @@ final class ReplicaLifecycleTracker {
    */
   void whenSettled(List<ReplicaId> ids, CompletableFuture<Void> outcome) {
     Futures.all(ids.stream().map(this::settled))
-        .whenComplete((_, failure) -> {
-          if (failure == null) {
-            outcome.complete(null);
-          } else {
-            outcome.completeExceptionally(failure);
-          }
-        });
+        .whenComplete((_, failure) -> Futures.complete(outcome, null, failure));
   }
 
   /** Completes {@code outcome} when each replica is in its desired state or failed to open. */

@@ -1,5 +1,6 @@
 package io.sampo.shard.replication;
 
+import io.sampo.runtime.Futures;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,11 +20,7 @@ public final class PerKeyTaskQueue<K> {
         .thenCompose(_ -> work.get())
         .whenComplete((result, failure) -> {
           last.remove(kind, mine);
-          if (failure == null) {
-            mine.complete(result);
-          } else {
-            mine.completeExceptionally(failure);
-          }
+          Futures.complete(mine, result, failure);
         });
     return mine;
   }

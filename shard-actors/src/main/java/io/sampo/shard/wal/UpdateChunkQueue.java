@@ -1,5 +1,6 @@
 package io.sampo.shard.wal;
 
+import io.sampo.runtime.Futures;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.WriteEffect;
 import io.sampo.shard.model.WriteTerms;
@@ -89,19 +90,11 @@ public final class UpdateChunkQueue {
     logged.whenComplete((operation, failure) -> {
       whole.effect().complete(chunks.getLast().effect().getNow(WriteEffect.NONE));
       whole.copies().complete(copies(chunks));
-      end(whole.logged(), operation, failure);
+      Futures.complete(whole.logged(), operation, failure);
     });
     all(chunks.stream().map(PendingUpdate::applied).toList())
-        .whenComplete((operation, failure) -> end(whole.applied(), operation, failure));
-  }
-
-  private static void end(
-      CompletableFuture<Long> whole, @Nullable Long operation, @Nullable Throwable failure) {
-    if (failure == null) {
-      whole.complete(operation);
-    } else {
-      whole.completeExceptionally(failure);
-    }
+        .whenComplete(
+            (operation, failure) -> Futures.complete(whole.applied(), operation, failure));
   }
 
   /**

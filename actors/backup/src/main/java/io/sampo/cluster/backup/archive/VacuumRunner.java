@@ -3,6 +3,7 @@ package io.sampo.cluster.backup.archive;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
@@ -116,10 +117,7 @@ final class VacuumRunner {
    */
   private Stream<Replica> replicas(CollectionEntry entry, ShardId shard) {
     var active =
-        entry.replicas(shard).entrySet().stream()
-            .filter(replica -> replica.getValue().isActive())
-            .map(replica -> new Replica(shard, new PeerId(replica.getKey())))
-            .toList();
+        entry.holders(shard, ReplicaState::isActive).map(peer -> new Replica(shard, peer)).toList();
     var alive =
         active.stream()
             .filter(replica -> context.members().allows(PeerUse.WORK, replica.peer()))

@@ -80,8 +80,7 @@ public record CatalogRestoresApi(
   public CompletionStage<Boolean> abort(String collection, @Nullable Duration timeout) {
     var entry = catalog.state().resolve(collection).orElse(null);
     if (entry == null) {
-      return CompletableFuture.failedStage(
-          new RejectedException(Rejection.NotFound.collection(collection)));
+      return RejectedException.failed(Rejection.NotFound.collection(collection));
     }
     if (entry.restore() == null) {
       return CompletableFuture.completedStage(false);

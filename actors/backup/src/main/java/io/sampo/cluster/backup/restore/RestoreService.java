@@ -274,10 +274,9 @@ public final class RestoreService {
    */
   private CompletionStage<Void> runStep(UUID collection, long since) {
     if (!isStarted || !dependencies.opensShards()) {
-      return CompletableFuture.failedStage(
-          new RejectedException(
-              new Rejection.ShardUnavailable(
-                  "peer " + dependencies.self() + " has not opened its shards")));
+      return RejectedException.failed(
+          new Rejection.ShardUnavailable(
+              "peer " + dependencies.self() + " has not opened its shards"));
     }
     return dependencies
         .catalog()

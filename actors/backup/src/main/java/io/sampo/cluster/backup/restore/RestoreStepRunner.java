@@ -225,19 +225,15 @@ record RestoreStepRunner(RestoreService.Dependencies dependencies, RestoreRun ru
     return entry.unsettledShards().stream()
         .filter(shard -> entry.epochsOf(shard).incarnation() > run.restore().started())
         .filter(shard ->
-            entry.replicas(shard).entrySet().stream()
-                .anyMatch(replica ->
-                    !replica.getValue().isHealthy()
-                        && dependencies
-                            .members()
-                            .allows(PeerUse.TAKE, new PeerId(replica.getKey()))))
+            entry
+                .holders(shard, state -> !state.isHealthy())
+                .anyMatch(peer -> dependencies.members().allows(PeerUse.TAKE, peer)))
         .toList();
   }
 
   private List<PeerId> holders(CollectionEntry entry, ShardId shard) {
-    return entry.replicas(shard).entrySet().stream()
-        .filter(replica -> replica.getValue() == ReplicaState.ACTIVE)
-        .map(replica -> new PeerId(replica.getKey()))
+    return entry
+        .holders(shard, ReplicaState.ACTIVE::equals)
         .filter(peer -> dependencies.members().allows(PeerUse.WORK, peer))
         .toList();
   }

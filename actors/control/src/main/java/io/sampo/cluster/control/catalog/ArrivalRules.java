@@ -37,7 +37,7 @@ public final class ArrivalRules {
       return Map.of();
     }
     var found = new HashMap<ReplicaId, Change>();
-    for (var shard : change.shardsAffectedBy(one -> List.of(readRing(one), endedRestore(one)))) {
+    for (var shard : change.shardsAffectedBy(one -> List.of(one.readRing(), endedRestore(one)))) {
       if (after.stateAt(peer, shard).filter(ReplicaState::holdsData).isPresent()) {
         find(change.before(), after, shard, peer)
             .ifPresent(kind -> found.put(after.replica(shard), kind));
@@ -81,7 +81,7 @@ public final class ArrivalRules {
         || (endedRestore(after) > endedRestore(before) && incarnation >= endedRestore(after))) {
       return true;
     }
-    if (readRing(before) == readRing(after)) {
+    if (before.readRing() == after.readRing()) {
       return false;
     }
     var former = owners(before, shard);
@@ -97,13 +97,6 @@ public final class ArrivalRules {
       resharding.shards().forEach(owners::remove);
     }
     return owners;
-  }
-
-  private static long readRing(CollectionEntry entry) {
-    var resharding = entry.resharding();
-    return resharding != null && resharding.stage().readsUseNewRing()
-        ? resharding.number()
-        : entry.ring();
   }
 
   /** Returns the index at which the last restore started if it has ended, and otherwise 0. */

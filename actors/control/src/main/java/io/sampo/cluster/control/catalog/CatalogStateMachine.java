@@ -294,10 +294,7 @@ public final class CatalogStateMachine {
 
   /** Applies a change's events and records its outcome. */
   public static CatalogState evolve(CatalogState state, CatalogChange change) {
-    var now = state;
-    for (var event : change.events()) {
-      now = evolve(now, event);
-    }
+    var now = state.after(change.events());
     var known = new RecentCommandOutcomes.Known(change.command(), change.outcome(), now.index());
     return now.withOutcomes(now.outcomes().with(known));
   }

@@ -333,6 +333,14 @@ public record CollectionEntry(
     return Optional.ofNullable(restore).filter(last -> last.stage().isRunning());
   }
 
+  /**
+   * Returns the number of the ring that reads use, which is that of the resharding that has
+   * produced it, or 0.
+   */
+  public long readRing() {
+    return resharding != null && resharding.stage().readsUseNewRing() ? resharding.number() : ring;
+  }
+
   /** Returns true while resharding or {@code replicate_points} copies points between shards. */
   public boolean movesPoints() {
     return resharding != null
@@ -454,11 +462,8 @@ public record CollectionEntry(
 
   /** As {@link #hasInSyncReplicaElsewhere(PeerId, ShardId)}, ignoring the {@code lost} replicas. */
   public boolean hasInSyncReplicaElsewhere(PeerId peer, ShardId shard, List<PeerId> lost) {
-    return replicas(shard).entrySet().stream()
-        .filter(replica -> replica.getKey() != peer.value())
-        .filter(replica -> !lost.contains(new PeerId(replica.getKey())))
-        .map(Map.Entry::getValue)
-        .anyMatch(IncarnationRules::isInSync);
+    return holders(shard, IncarnationRules::isInSync)
+        .anyMatch(other -> !other.equals(peer) && !lost.contains(other));
   }
 
   /** Returns true if both entries have the same resharding state. */

@@ -63,13 +63,7 @@ public record RaftProposalClient(
       var leader = view.leader().get();
       var forwarded = new CompletableFuture<RaftGroup.Applied>();
       link.propose(leader, proposal.operation(), limit)
-          .whenComplete((applied, failure) -> {
-            if (failure == null) {
-              forwarded.complete(applied);
-            } else {
-              forwarded.completeExceptionally(failure);
-            }
-          });
+          .whenComplete((applied, failure) -> Futures.complete(forwarded, applied, failure));
       failIfReplaced(leader, forwarded);
       attempt = forwarded;
     } else {

@@ -69,9 +69,8 @@ record CollectionForker(CatalogBackedCollectionsApi.Dependencies dependencies) {
               outcome.startedBy(catalog.state().index());
               return catalog
                   .await(outcome, limit)
-                  .exceptionallyCompose(_ ->
-                      CompletableFuture.failedStage(
-                          new RejectedException(new Rejection.Timeout("fork", limit))));
+                  .exceptionallyCompose(
+                      _ -> RejectedException.failed(new Rejection.Timeout("fork", limit)));
             })
             .thenCompose(_ -> {
               outcome.requireSuccess();

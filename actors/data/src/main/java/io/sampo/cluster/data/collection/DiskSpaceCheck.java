@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.replication.ClusterMembershipView;
 import io.sampo.storage.io.DiskBudget;
 import io.sampo.storage.model.PeerId;
@@ -44,12 +45,8 @@ public record DiskSpaceCheck(ClusterMembershipView peers, PeerId self, DiskBudge
   /** Throws a {@link RejectedException} if a shard is in sync only on peers that are full. */
   void check(CollectionEntry entry) {
     check(
-        entry.shards().values().stream()
-            .map(states ->
-                states.entrySet().stream()
-                    .filter(replica -> replica.getValue().isActive())
-                    .map(replica -> new PeerId(replica.getKey()))
-                    .toList())
+        entry.shardIds().stream()
+            .map(shard -> entry.holders(shard, ReplicaState::isActive).toList())
             .toList());
   }
 

@@ -88,8 +88,7 @@ public record ReshardingRequestHandler(
    */
   private CompletionStage<Boolean> abort(CollectionEntry entry, Duration timeout) {
     if (rollsBack(entry)) {
-      return CompletableFuture.failedStage(
-          new RejectedException(ReshardingRules.notInProgress(entry)));
+      return RejectedException.failed(ReshardingRules.notInProgress(entry));
     }
     var wait = Collections.min(List.of(timeout.dividedBy(2), MAX_ROLLBACK_WAIT));
     return commands

@@ -87,8 +87,7 @@ record ShardKeyManager(
     return shards
         .awaitInitialized(group, limit)
         .exceptionallyCompose(_ ->
-            CompletableFuture.failedStage(
-                new RejectedException(new Rejection.Timeout("wait for replica set state", limit))));
+            RejectedException.failed(new Rejection.Timeout("wait for replica set state", limit)));
   }
 
   /**

@@ -147,7 +147,7 @@ final class CurrentPoints {
 
   private FeedPeer.PointQuery query(ShardLog log, FeedPeer.Selection selection) {
     return new FeedPeer.PointQuery(
-        log.incarnation(), FeedPlan.readRing(entry), source(log).head().versions(), selection);
+        log.incarnation(), entry.readRing(), source(log).head().versions(), selection);
   }
 
   private FeedPeers.Source source(ShardLog log) {

@@ -125,7 +125,7 @@ record FeedPlan(
             index,
             keys,
             positions,
-            MigrationCheck.after(readRing(entry)),
+            MigrationCheck.after(entry.readRing()),
             entry.config().versions().version());
     return new FeedPlan(entry, cursor, Map.of(), List.of(), null);
   }
@@ -191,15 +191,6 @@ record FeedPlan(
     return retired;
   }
 
-  /**
-   * Returns the number of the ring that reads use, which is that of the resharding that has
-   * produced it, or 0.
-   */
-  static long readRing(CollectionEntry entry) {
-    var change = entry.resharding();
-    return change != null && change.stage().readsUseNewRing() ? change.number() : entry.ring();
-  }
-
   /** Returns the shards that serve the reads of a shard key. */
   List<ShardId> readers(@Nullable ShardKey key) {
     return reshardingOf(key)
@@ -251,6 +242,6 @@ record FeedPlan(
         && cursor.positions().keySet().equals(other.cursor.positions().keySet())
         && ends.keySet().equals(other.ends.keySet())
         && live().equals(other.live())
-        && readRing(entry) == readRing(other.entry);
+        && entry.readRing() == other.entry.readRing();
   }
 }

@@ -226,7 +226,7 @@ public final class LocalFeed implements FeedPeer {
             .collection(id.collection())
             .filter(entry ->
                 entry.hasShard(id.shard())
-                    && FeedPlan.readRing(entry) == query.ring()
+                    && entry.readRing() == query.ring()
                     && entry.epochsOf(id.shard()).incarnation() == query.incarnation())
             .isPresent();
     return replicas

@@ -75,7 +75,7 @@ public record MigrationCheck(long ring, Map<ShardLog, VersionVector> unconfirmed
    */
   MigrationCheck advance(FeedPlan plan, Function<ShardLog, VersionVector> seen) {
     var entry = plan.entry();
-    long next = Math.max(ring, FeedPlan.readRing(entry));
+    long next = Math.max(ring, entry.readRing());
     var change = entry.resharding();
     if (change == null || change.number() != next || !change.stage().readsUseNewRing()) {
       return after(next);

@@ -244,15 +244,12 @@ public record ShardIncarnations(
   private CompletionStage<CollectionEntry> entry(String collection, ShardId shard) {
     var entry = catalog.state().resolve(collection).orElse(null);
     if (entry == null) {
-      return CompletableFuture.failedStage(
-          new RejectedException(Rejection.NotFound.collection(collection)));
+      return RejectedException.failed(Rejection.NotFound.collection(collection));
     }
     return entry.shards().containsKey(shard.value())
         ? CompletableFuture.completedStage(entry)
-        : CompletableFuture.failedStage(
-            new RejectedException(
-                new Rejection.NotFound(
-                    "Shard %s of %s does not exist".formatted(shard, entry.name()))));
+        : RejectedException.failed(
+            new Rejection.NotFound("Shard %s of %s does not exist".formatted(shard, entry.name())));
   }
 
   private CollectionEntry entry(ReplicaId id) {

@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.write;
 
+import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
 import java.util.ArrayDeque;
@@ -58,10 +59,9 @@ public final class UpdateSemaphore {
       if (!tryAcquire(lane)) {
         if (lane.waiting.size() + waiting >= 2 * MAX_WAITING) {
           removeIfIdle(collection, lane);
-          return CompletableFuture.failedStage(
-              new RejectedException(
-                  new Rejection.ShardUnavailable(
-                      "too many updates wait for their turn (limit: " + MAX_WAITING + ")")));
+          return RejectedException.failed(
+              new Rejection.ShardUnavailable(
+                  "too many updates wait for their turn (limit: " + MAX_WAITING + ")"));
         }
         lane.waiting.add(begin);
         waiting++;
@@ -97,11 +97,7 @@ public final class UpdateSemaphore {
     }
     stage.whenComplete((response, failure) -> {
       release(collection);
-      if (failure == null) {
-        result.complete(response);
-      } else {
-        result.completeExceptionally(failure);
-      }
+      Futures.complete(result, response, failure);
     });
   }
 

@@ -23,7 +23,7 @@ final class ConcurrentTaskLimiter {
 
   <T> CompletionStage<T> run(Supplier<CompletionStage<T>> task) {
     if (!permits.tryAcquire()) {
-      return CompletableFuture.failedStage(new RejectedException(new Rejection.Overloaded(error)));
+      return RejectedException.failed(new Rejection.Overloaded(error));
     }
     return CompletableFuture.completedStage(task)
         .thenCompose(Supplier::get)

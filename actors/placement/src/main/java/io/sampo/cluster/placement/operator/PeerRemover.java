@@ -49,15 +49,16 @@ public record PeerRemover(
     var wait = timeout == null || timeout.compareTo(MIN_WAIT) < 0 ? MIN_WAIT : timeout;
     var timedOut = new Rejection.Timeout("remove peer " + peer, wait);
     return catchUp(peer, !metadata.state().peers().stays(peer), wait)
-        .thenCompose(isCurrent -> isCurrent ? begin(peer, force, timeout) : rejected(timedOut))
+        .thenCompose(isCurrent ->
+            isCurrent ? begin(peer, force, timeout) : RejectedException.failed(timedOut))
         .exceptionallyCompose(failure ->
             // The leader may remove this peer before it has told it that the command is committed.
             isSelf(peer) && hasLeft.getAsBoolean()
                 ? CompletableFuture.completedStage(true)
                 : CompletableFuture.failedStage(failure))
         .thenCompose(_ -> await(peer, wait))
-        .thenCompose(
-            complete -> complete ? CompletableFuture.completedStage(true) : rejected(timedOut));
+        .thenCompose(complete ->
+            complete ? CompletableFuture.completedStage(true) : RejectedException.failed(timedOut));
   }
 
   /** Drains the peer first. Completes with false while it is still a member. Idempotent. */
@@ -96,10 +97,10 @@ public record PeerRemover(
       return CompletableFuture.completedStage(true);
     }
     if (peers.stays(peer) && peers.staying().size() == 1) {
-      return rejected(PeerRemovalRules.lastPeer(peers));
+      return RejectedException.failed(PeerRemovalRules.lastPeer(peers));
     }
     if (!voters.get().allowRemoval(peer, peers::stays)) {
-      return rejected(
+      return RejectedException.failed(
           new Rejection.BadRequest(
               "Cannot remove peer "
                   + peer
@@ -138,9 +139,5 @@ public record PeerRemover(
 
   private boolean isSelf(PeerId peer) {
     return peer.equals(group.view().self().peer());
-  }
-
-  private static CompletionStage<Boolean> rejected(Rejection rejection) {
-    return CompletableFuture.failedStage(new RejectedException(rejection));
   }
 }
