@@ -12,7 +12,7 @@ final class SecurityKeys {
   private static final Predicate<String> PROTECTS =
       Pattern.compile(
               "^(?!inference|remotes).*(api.?key|password|jwt|rbac|auth|keyless|cors|tls|ssl|https"
-                  + "|cert|encrypt|sse_|kms|audit|url_recovery)")
+                  + "|cert|encrypt|sse_|sse$|kms|audit|url_recovery|erase)")
           .asPredicate();
 
   private SecurityKeys() {}

@@ -33,6 +33,8 @@ class SecurityKeysTest {
         "cluster: {enable_tls: true}",
         "service: {verify_client_certificate: true}",
         "audti: {enabled: true}",
+        "storage: {erase_deleted_within: 60}",
+        "storage: {snapshots_config: {s3_config: {sse: hidden}}}",
         "storage: {snapshots_config: {s3_config: {sse_kms_key_id: hidden}}}"
       })
   void anUnknownSecurityKeyStopsTheStart(String yaml) throws IOException {
@@ -51,6 +53,7 @@ class SecurityKeysTest {
         "QDRANT__API_KEY",
         "QDRANT_SERVICE__API_KEY",
         "QDRANT_SERVICE_API_KEY",
+        "SAMPO_STORAGE_ERASE_DELETED_WITHIN_SEC",
         "SAMPO_SERVICE_ENABLE_TLS"
       })
   void aMisnamedSecurityVariableStopsTheStart(String name) throws IOException {
