@@ -46,6 +46,16 @@ public final class StartSummary {
             port);
   }
 
+  /** The peer ports can have a host of their own, and whoever joins can read everything. */
+  private static String describeOpenPeerPorts(NodeSettings settings, ClientScope keyless) {
+    boolean areOpen =
+        settings.get(ClusterKeys.ENABLED)
+            && !WebPagePolicy.isLoopback(settings.peerHost())
+            && settings.peerKeys().isEmpty()
+            && settings.peerTls().isEmpty();
+    return areOpen ? ". Who may join as a peer: " + keyless.describe() : "";
+  }
+
   private static String clients(NodeSettings settings, ClientScope keyless) {
     var credentials = new ArrayList<String>();
     if (settings.clientKeys().areRequired()) {
@@ -57,7 +67,7 @@ public final class StartSummary {
     var needs =
         credentials.isEmpty() ? "without a key" : "with " + String.join(" and ", credentials);
     if (WebPagePolicy.isLoopback(settings.get(ServiceKeys.HOST))) {
-      return "this machine, " + needs;
+      return "this machine, " + needs + describeOpenPeerPorts(settings, keyless);
     }
     if (settings.clientKeys().areRequired() || settings.trustsCertificates()) {
       return "any address, " + needs;
