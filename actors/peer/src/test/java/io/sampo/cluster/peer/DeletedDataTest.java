@@ -197,6 +197,7 @@ class DeletedDataTest {
     for (int change = 0; change < 60; change++) {
       model.change(node);
     }
+    model.addAndDeleteKey(node);
     model.dropVector(node, "old");
   }
 

@@ -142,6 +142,16 @@ final class MarkedPoints {
     }
   }
 
+  /** Gives a point a payload key whose name is a marker, and deletes it. */
+  void addAndDeleteKey(TestNode peer) {
+    var name = draw("keyword");
+    kinds.put(name.marker(), "name");
+    var key = (String) name.content();
+    var ids = new PointSelector.Ids(List.of(PointId.num(points.firstKey())));
+    send(peer, new UpdateRequest.SetPayload(Payloads.encode(Map.of(key, true)), ids, null, null));
+    send(peer, new UpdateRequest.DeletePayload(List.of(JsonPath.of(key)), ids, null));
+  }
+
   void dropVector(TestNode peer, String name) {
     vectors.remove(name);
     points.values().forEach(point -> point.remove(name));

@@ -16,6 +16,7 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.field.VectorField;
 import io.sampo.storage.segment.row.IntColumn;
+import io.sampo.storage.segment.write.DeletedKeys;
 import io.sampo.storage.segment.write.PayloadCompaction;
 import io.sampo.storage.segment.write.WritableSegmentSet;
 import java.lang.foreign.Arena;
@@ -37,6 +38,7 @@ import org.roaringbitmap.RoaringBitmap;
  */
 final class SegmentMerger {
   private final WritableSegmentSet group;
+  private final DeletedKeys purgedKeys;
   private final boolean preservesRowNumbers;
   private volatile Segment merged;
   private final List<Input> inputs;
@@ -109,7 +111,9 @@ final class SegmentMerger {
       Segment merged,
       List<Segment> sources,
       long operation,
+      DeletedKeys purgedKeys,
       boolean preservesRowNumbers) {
+    this.purgedKeys = purgedKeys;
     this.preservesRowNumbers = preservesRowNumbers;
     this.group = group;
     this.merged = merged;
@@ -156,7 +160,9 @@ final class SegmentMerger {
     if (!ShardIntegrityChecker.verify(input.segment, verified::contains, cancelled)) {
       return false;
     }
-    merged = PayloadCompaction.run(input.payloads, input.operation, merged, cancelled, tally);
+    merged =
+        PayloadCompaction.run(
+            input.payloads, input.operation, purgedKeys, merged, cancelled, tally);
     tally.publish();
     return true;
   }
@@ -225,7 +231,7 @@ final class SegmentMerger {
     var stored = payloads.of(row);
     var rows = from.rows();
     appender.copyVectors(from, row, Set.of());
-    var content = stored.read(tally);
+    var content = purgedKeys.readWithout(payloads, row, tally);
     appender.add(
         rows.id(row),
         stored.operation(),

@@ -23,6 +23,7 @@ import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.VectorAudit;
 import io.sampo.storage.segment.VectorIndexPolicy;
+import io.sampo.storage.segment.write.DeletedKeys;
 import io.sampo.storage.shard.Deadline;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardEngine;
@@ -365,9 +366,28 @@ public final class SegmentedShard implements ShardEngine {
 
   @Override
   public CompletionStage<Void> vacuum() {
+    return vacuum(List.of()).thenComposeAsync(_ -> vacuumPurgedKeys(), Thread::startVirtualThread);
+  }
+
+  private CompletionStage<Void> vacuum(List<Integer> segments) {
     var started = new CompletableFuture<CompletionStage<Void>>();
-    state.runBetweenOperations(() -> started.completeAsync(optimizer::vacuum, Runnable::run));
+    state.runBetweenOperations(
+        () -> started.completeAsync(() -> optimizer.vacuum(segments), Runnable::run));
     return started.thenCompose(done -> done);
+  }
+
+  /** A segment that was written before a key's deletion was purged shows that only in its rows. */
+  private CompletionStage<Void> vacuumPurgedKeys() {
+    var keys = state.callLocked(writer::purgedKeys);
+    var segments = damageHandler.run(() -> state.read(view -> segmentsWith(keys, view)));
+    return segments.isEmpty() ? CompletableFuture.completedStage(null) : vacuum(segments);
+  }
+
+  private static List<Integer> segmentsWith(DeletedKeys keys, ShardSearcher shard) {
+    return shard.segments().stream()
+        .filter(view -> keys.areIn(view.payloads(), view.bound()))
+        .map(view -> view.segment().number())
+        .toList();
   }
 
   @Override

@@ -190,9 +190,9 @@ final class ShardOptimizer {
     resume();
   }
 
-  /** Rewrites the segments that hold any deleted data. Requires the lock. */
-  CompletionStage<Void> vacuum() {
-    var done = vacuum.start(writer.nextSegment());
+  /** Rewrites the segments that hold any deleted data, and the given ones. Requires the lock. */
+  CompletionStage<Void> vacuum(List<Integer> segments) {
+    var done = vacuum.start(writer.nextSegment(), segments);
     if (closed) {
       vacuum.fail(CLOSED);
     }

@@ -13,6 +13,7 @@ import io.sampo.storage.segment.Manifest.SegmentEntry;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.SegmentValidator;
+import io.sampo.storage.segment.write.DeletedKeys;
 import io.sampo.storage.segment.write.SegmentRedactor;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,7 +60,7 @@ public record ShardRedactor(
 
   private SegmentEntry redact(SegmentEntry entry, Path into, Reservation memory) {
     boolean isOfPoints = manifest.segments().contains(entry);
-    boolean isDue = manifest.hasHiddenData(entry);
+    boolean isDue = hasHiddenData(folder, manifest, entry);
     if (!isDue && !(isOfPoints && (expiry.isPresent() || owned.isPresent()))) {
       return entry;
     }
@@ -70,6 +71,26 @@ public record ShardRedactor(
         return isDue || hidden.length > 0 ? copy(source, entry, hidden, into, memory) : entry;
       } finally {
         source.close();
+      }
+    }
+  }
+
+  /** Returns true if a segment of a shard that is not open holds data that no client can read. */
+  public static boolean hasHiddenData(Path folder, Manifest manifest, SegmentEntry entry) {
+    if (manifest.hasHiddenData(entry)) {
+      return true;
+    }
+    try (var disk = new ReadOnlyDisk()) {
+      var files = new SegmentValidator(disk, folder, manifest, entry);
+      if (!files.hasFieldTimestamps()) {
+        return false;
+      }
+      var segment = files.open();
+      try {
+        return DeletedKeys.all(manifest.schema())
+            .areIn(segment.updates().current(), segment.rowCount());
+      } finally {
+        segment.close();
       }
     }
   }
@@ -112,7 +133,7 @@ public record ShardRedactor(
         copy.deleted().end(row, manifest.operation());
       }
       copy.deleted().write();
-      return SegmentRedactor.run(source, entry, copy);
+      return SegmentRedactor.run(source, entry, manifest.schema(), copy);
     } finally {
       copy.close();
       LocalDisk.INSTANCE.detach(place.folder()).unmap();

@@ -25,6 +25,7 @@ import io.sampo.storage.segment.ShardIoUsageMeter.UsageCounter;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.field.FieldWriteTimestamps;
 import io.sampo.storage.segment.field.VectorSchema;
+import io.sampo.storage.segment.write.DeletedKeys;
 import io.sampo.storage.segment.write.PointConflictResolver;
 import io.sampo.storage.segment.write.PointsHiddenUntilIndexed;
 import io.sampo.storage.segment.write.WritableSegmentSet;
@@ -73,6 +74,11 @@ final class ShardWriter {
 
   /** Low watermark: no operation with an earlier timestamp will arrive. */
   private long settled = Long.MIN_VALUE;
+
+  /** The time below which the last purge has worked, and the last operation that it has seen. */
+  private long purgedHlt = Long.MIN_VALUE;
+
+  private long purgedOperation;
 
   private ShardWriter(
       Path folder,
@@ -309,6 +315,11 @@ final class ShardWriter {
     return settled;
   }
 
+  /** Returns the deleted payload keys that the last purge has left for merges to remove. */
+  DeletedKeys purgedKeys() {
+    return new DeletedKeys(schema, purgedHlt, purgedOperation);
+  }
+
   /**
    * Purges tombstones last written before the hybrid logical time {@code hlt}.
    *
@@ -318,6 +329,8 @@ final class ShardWriter {
     // Advance the time before which no more writes can arrive. Cap it at the newest applied write,
     // because `hlt` may be in the future.
     settled = Math.max(settled, Math.min(hlt, newest));
+    purgedHlt = hlt;
+    purgedOperation = operation;
     if (hlt <= tombstonesFrom || tombstones.isEmpty()) {
       return false;
     }
@@ -377,7 +390,7 @@ final class ShardWriter {
             && first.seen().deferred() == 0
             && first.seen().visibleSupersededCount() == 0;
     var output = preservesRowNumbers ? newSegment(first.layout()) : newSegment(group == tombstones);
-    return new SegmentMerger(group, output, sources, operation, preservesRowNumbers);
+    return new SegmentMerger(group, output, sources, operation, purgedKeys(), preservesRowNumbers);
   }
 
   /** Returns the payload indexes that the merge output must have. Thread-safe. */

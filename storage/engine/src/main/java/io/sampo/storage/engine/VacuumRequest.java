@@ -5,8 +5,10 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.optimizer.MergeTask;
 import io.sampo.storage.segment.SegmentView;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -18,15 +20,22 @@ import org.jspecify.annotations.Nullable;
  * Requires the shard's lock.
  */
 final class VacuumRequest {
+  private final Set<Integer> named = new HashSet<>();
   private int segmentBound;
   private @Nullable CompletableFuture<Void> done;
 
-  /** Starts a request for the segments below a number, or extends the pending one. */
-  CompletionStage<Void> start(int nextSegment) {
+  /**
+   * Starts a request for the segments below a number, or extends the pending one.
+   *
+   * @param segments those to rewrite even if no row was deleted or updated in them
+   */
+  CompletionStage<Void> start(int nextSegment, List<Integer> segments) {
     segmentBound = nextSegment;
     if (done == null) {
       done = new CompletableFuture<>();
+      named.clear();
     }
+    named.addAll(segments);
     // The caller's actions must not run under the shard's lock.
     return done.whenCompleteAsync((_, _) -> {}, Thread.ofVirtual()::start);
   }
@@ -61,7 +70,10 @@ final class VacuumRequest {
   private Stream<SegmentView> remaining(List<SegmentView> views) {
     return views.stream()
         .filter(view -> view.segment().number() < segmentBound && view.bound() > 0)
-        .filter(view -> hasDeletedVectors(view) || view.payloads().count() > 0);
+        .filter(view ->
+            hasDeletedVectors(view)
+                || view.payloads().count() > 0
+                || named.contains(view.segment().number()));
   }
 
   private static boolean hasDeletedVectors(SegmentView view) {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Validates the files of a segment that is not open: first the lengths and row numbers that
@@ -84,6 +85,16 @@ public record SegmentValidator(
     var layout =
         manifest.tombstones().contains(entry) ? Layout.TOMBSTONES : Layout.points(entry.vectors());
     return Segment.open(place, sealed, layout);
+  }
+
+  /** Returns true if a row was written with per-field timestamps. Cheaper than {@link #open}. */
+  public boolean hasFieldTimestamps() {
+    var path = folder().resolve(SegmentFiles.ROWS);
+    var extent = entry.files().extent(SegmentFiles.ROWS);
+    var rows = RowMetadataFile.open(disk, path, entry.vectors().size(), extent, false);
+    try (var _ = rows.file()) {
+      return IntStream.range(0, rows.rows()).anyMatch(rows::hasFieldTimestamps);
+    }
   }
 
   private Path folder() {

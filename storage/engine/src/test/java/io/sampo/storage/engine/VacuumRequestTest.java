@@ -2,12 +2,14 @@ package io.sampo.storage.engine;
 
 import static io.sampo.storage.engine.SegmentedShardTest.ids;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.ScriptedDisk;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -35,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class VacuumRequestTest {
@@ -126,6 +129,43 @@ class VacuumRequestTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void removesTheNameOfADeletedKeyOnceItIsPurged(boolean deletesAPoint) throws IOException {
+    var key = "ann@example";
+    try (var rig = open(OptimizersConfig.DEFAULTS)) {
+      rig.apply(new UpdateOperation.SetPayload(ids(7), Payloads.encode(Map.of(key, 1L)), null));
+      var beforeDeletion = EngineHarness.stamp(rig.operation());
+      rig.apply(new UpdateOperation.DeletePayload(ids(7), List.of(JsonPath.of('"' + key + '"'))));
+      var deletion = EngineHarness.stamp(rig.operation());
+      rig.engine().purgeTombstones(deletion.hlt());
+      vacuum(rig);
+      var unpurged = flush(rig);
+      assertThat(unpurged.hasDeletedData()).isFalse();
+      assertThat(hasHiddenData(unpurged)).isTrue();
+      assertThat(isStored(key)).isTrue();
+      rig.reopen();
+      if (deletesAPoint) {
+        rig.apply(new UpdateOperation.DeletePoints(ids(8)));
+      }
+
+      rig.engine().purgeTombstones(Long.MAX_VALUE);
+      vacuum(rig);
+
+      assertThat(hasHiddenData(flush(rig))).isFalse();
+      assertThat(isStored(key)).isFalse();
+      var late = new UpdateOperation.SetPayload(ids(7), Payloads.encode(Map.of(key, 1L)), null);
+      rig.apply(beforeDeletion, late);
+      assertThat(Payloads.decode(requireNonNull(rig.all().get(7).payload())))
+          .containsOnlyKeys("note");
+    }
+  }
+
+  private boolean hasHiddenData(Manifest manifest) {
+    return manifest.segments().stream()
+        .anyMatch(segment -> ShardRedactor.hasHiddenData(folder, manifest, segment));
+  }
+
   @Test
   void endsAlthoughEachMergeMeetsNewDeletions() {
     try (var rig = open(OptimizersConfig.DEFAULTS)) {
@@ -176,9 +216,12 @@ class VacuumRequestTest {
   }
 
   private static void vacuum(EngineHarness rig) {
-    var done = rig.engine().vacuum();
-    rig.runBackground();
-    done.toCompletableFuture().join();
+    var done = rig.engine().vacuum().toCompletableFuture();
+    while (!done.isDone()) {
+      rig.runBackground(); // another thread may ask for further merges
+      Thread.onSpinWait();
+    }
+    done.join();
   }
 
   private Manifest flush(EngineHarness rig) {

@@ -7,6 +7,7 @@ import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.engine.ClosedShard;
+import io.sampo.storage.engine.ShardRedactor;
 import io.sampo.storage.io.CheckedFile;
 import io.sampo.storage.io.Disk;
 import io.sampo.storage.io.StorageException;
@@ -133,7 +134,8 @@ public final class DeletedDataEraser {
   private boolean mayHaveDeletedData(CollectionEntry entry, ReplicaId closed) {
     var folder = dependencies.folders().of(entry, closed.shard());
     var manifest = new ClosedShard(dependencies.disk(), folder).readManifest();
-    return manifest.allSegments().stream().anyMatch(manifest::hasHiddenData)
+    return manifest.allSegments().stream()
+            .anyMatch(segment -> ShardRedactor.hasHiddenData(folder, manifest, segment))
         || !manifest.schema().versions().equals(entry.config().versions());
   }
 

@@ -36,11 +36,12 @@ public final class PayloadCompaction {
   public static Segment run(
       PointInTimePayloadReader versions,
       long operation,
+      DeletedKeys purgedKeys,
       Segment empty,
       BooleanSupplier cancelled,
       UsageCounter tally) {
     var source = versions.segment();
-    copyRows(versions, operation, empty, cancelled, tally);
+    copyRows(versions, operation, purgedKeys, empty, cancelled, tally);
     empty.seal();
     empty.files().values().forEach(AppendFile::force);
     var extents = new HashMap<>(SegmentFiles.of(empty.files()).extents());
@@ -70,6 +71,7 @@ public final class PayloadCompaction {
   private static void copyRows(
       PointInTimePayloadReader versions,
       long operation,
+      DeletedKeys purgedKeys,
       Segment to,
       BooleanSupplier cancelled,
       UsageCounter tally) {
@@ -80,7 +82,9 @@ public final class PayloadCompaction {
       source.rows().verify(row);
       var stored = versions.of(row);
       var content =
-          source.deleted().isAlive(row, operation) ? stored.read(tally) : Segment.Content.EMPTY;
+          source.deleted().isAlive(row, operation)
+              ? purgedKeys.readWithout(versions, row, tally)
+              : Segment.Content.EMPTY;
       to.rows()
           .put(
               rows,

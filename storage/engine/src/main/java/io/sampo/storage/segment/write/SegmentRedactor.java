@@ -11,6 +11,7 @@ import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentAppender;
 import io.sampo.storage.segment.SegmentFiles;
 import io.sampo.storage.segment.VectorFieldStorage;
+import io.sampo.storage.segment.field.VectorSchema;
 import io.sampo.storage.vector.SparseVectorRows;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
@@ -28,7 +29,7 @@ import java.util.function.IntFunction;
 ///
 /// | Of the source | The copy has |
 /// |---|---|
-/// | Payloads | The current one of each live row. Tombstones have none. |
+/// | Payloads | The current one of each live row, without the names of {@link DeletedKeys}. Tombstones have none. |
 /// | Vectors | Those of the live rows. In a graph, a dead row has that of its {@linkplain GraphRedactor stand-in}. |
 /// | Graphs and quantized vectors | The same with the codes of the stand-ins |
 /// | Indexes of sparse vectors | New ones |
@@ -39,12 +40,15 @@ public final class SegmentRedactor {
 
   private final Segment source;
   private final SegmentEntry entry;
+  private final DeletedKeys deletedKeys;
   private final Segment copy;
   private final Map<String, FileLengthAndChecksums> extents = new HashMap<>();
 
-  private SegmentRedactor(Segment source, SegmentEntry entry, Segment copy) {
+  private SegmentRedactor(
+      Segment source, SegmentEntry entry, DeletedKeys deletedKeys, Segment copy) {
     this.source = source;
     this.entry = entry;
+    this.deletedKeys = deletedKeys;
     this.copy = copy;
   }
 
@@ -53,8 +57,9 @@ public final class SegmentRedactor {
    *
    * @param copy a segment with the vector fields to keep, and nothing but the rows to delete
    */
-  public static SegmentEntry run(Segment source, SegmentEntry entry, Segment copy) {
-    return new SegmentRedactor(source, entry, copy).run();
+  public static SegmentEntry run(
+      Segment source, SegmentEntry entry, VectorSchema schema, Segment copy) {
+    return new SegmentRedactor(source, entry, DeletedKeys.all(schema), copy).run();
   }
 
   private SegmentEntry run() {
@@ -116,12 +121,13 @@ public final class SegmentRedactor {
           appender.copyVector(slot, vectors.get(slot), origin);
         }
       }
-      var stored = payloads.of(row);
       var content =
-          isLive(row) && !source.layout().tombstones() ? stored.read(tally) : Segment.Content.EMPTY;
+          isLive(row) && !source.layout().tombstones()
+              ? deletedKeys.readWithout(payloads, row, tally)
+              : Segment.Content.EMPTY;
       appender.add(
           source.rows().id(row),
-          stored.operation(),
+          payloads.of(row).operation(),
           source.rows().stamp(row),
           content.payload(),
           content.fieldTimestamps());
