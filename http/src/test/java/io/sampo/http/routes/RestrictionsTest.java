@@ -115,6 +115,21 @@ class RestrictionsTest {
       quoteCharacter = '"',
       textBlock =
           """
+          PUT /points | {'points': [{'id': 1, 'vector': {}}], 'batch': {'ids': [], 'vectors': []}} | `points` or `batch`
+          POST /points/batch | {'operations': [{'delete': {'points': [1]}, 'upsert': {'points': []}}]} | `upsert` is a second operation
+          POST /points/batch | {'operations': [{'delete': {'points': [1]}, 'delete': {'points': [2]}}]} | `delete` is a second operation
+          """)
+  void rejectsAWriteThatWouldBeDropped(String request, String body, String error) {
+    assertThat(send(request, body)).startsWith("400 ").contains(error);
+    assertThat(calls).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
           POST /points/query?newer=1 | {'newer': {'range': [1, 2]}, 'filter_first': true, 'folder': 'a'}
           POST /points/query | {'query_filter': null, 'prefetch': {'shard_key': null}}
           POST /points/query | {'query': {'formula': {'geo_distance': {'to': 'a', 'origin': {'lon': 0, 'lat': 0, 'name': 'x'}}}}}

@@ -187,7 +187,12 @@ public final class PointUpdateRequestReader {
       for (var name = in.nextName(); name != null; name = in.nextName()) {
         var operation = Operation.named(name);
         if (operation == null || request != null) {
-          UnreadMembers.IN_EDIT.check(name, in.value(), List.of());
+          var value = in.value();
+          if (operation != null && !value.isNull()) {
+            throw JsonFormatException.definite(
+                "`" + name + "` is a second operation; give it an element of its own");
+          }
+          UnreadMembers.IN_EDIT.check(name, value, List.of());
           continue;
         }
         try {

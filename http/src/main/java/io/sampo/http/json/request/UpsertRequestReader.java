@@ -55,7 +55,7 @@ final class UpsertRequestReader {
     this.vectors = new PointVectorReader(in);
   }
 
-  /** Reads a list of points or a columnar batch. If both are present, the batch is used. */
+  /** Reads a list of points or a columnar batch. */
   static UpdateRequest.Upsert upsert(JsonReader in, FieldValidationContext at) {
     return new UpsertRequestReader(in, at).upsert();
   }
@@ -72,6 +72,9 @@ final class UpsertRequestReader {
         case "batch" -> columns = readMember(name, this::columns);
         default -> options.put(name, in.value());
       }
+    }
+    if (columns != null && points != null && !points.isEmpty()) {
+      throw JsonFormatException.definite("an upsert takes `points` or `batch`, but not both");
     }
     var all = columns != null ? columns.toPoints(at.member("batch")) : points;
     if (all == null) {
