@@ -120,6 +120,13 @@ public interface ClusterMembershipView {
     return hasQuorum() ? Reach.MAJORITY : Reach.MINORITY;
   }
 
+  /** Returns true if this peer has been in a minority for too long to serve reads of points. */
+  default boolean isCutOff(PeerId self) {
+    return health(self).contact() != PeerHealth.Contact.HEARD
+        && reach() == Reach.MINORITY
+        && !mayHaveMissedMetadata();
+  }
+
   /**
    * Returns true if this peer can reach a quorum and no other peer has newer metadata. Returns
    * false right after startup.

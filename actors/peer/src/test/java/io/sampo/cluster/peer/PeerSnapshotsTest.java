@@ -9,6 +9,7 @@ import io.sampo.cluster.api.backup.RestoreOptions.Priority;
 import io.sampo.cluster.api.backup.SnapshotEntry;
 import io.sampo.cluster.api.backup.SnapshotScope;
 import io.sampo.cluster.api.backup.SnapshotSource;
+import io.sampo.cluster.api.changes.ChangesApi;
 import io.sampo.cluster.api.collections.AliasAction;
 import io.sampo.cluster.api.collections.NewShardKey;
 import io.sampo.cluster.api.collections.ReplicaChangeRequest;
@@ -23,6 +24,7 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.Payload;
+import io.sampo.storage.model.PayloadSelector;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointId;
@@ -30,6 +32,7 @@ import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
 import io.sampo.storage.model.ShardKeySelector;
 import io.sampo.storage.model.UpdateRequest;
+import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.ShardingMethod;
 import io.sampo.transfer.model.TransferMethod;
@@ -163,6 +166,7 @@ class PeerSnapshotsTest {
   @Test
   void theShardsThatASnapshotLacksAreUnavailableUntilAnotherFillsThem() {
     peer(1).create(2, 1, null);
+    ArchiveFixture.configure(peer(1), "sampo_changes", Map.of("retain_sec", 3600L));
     upsert(0, 100, null);
     var files = List.of(snapshot(1), snapshot(2));
     int absent = entry(1).stateAt(peer(1).id(), FIRST).isPresent() ? 1 : 0;
@@ -186,6 +190,7 @@ class PeerSnapshotsTest {
           .hasMessageContainingAll("temporarily unavailable", lacks);
       assertThatThrownBy(() -> upsert(100, 200, null))
           .hasMessageContainingAll("temporarily unavailable", lacks);
+      assertThatThrownBy(this::scan).hasMessageContainingAll("temporarily unavailable", lacks);
       assertThatThrownBy(() -> BackupsTest.backup(peer(2))).hasMessageContaining(lacks);
       assertThatThrownBy(() -> get(peer(2).fork("fork"))).hasMessageContaining(lacks);
       int holder = entry(1).stateAt(peer(1).id(), new ShardId(absent)).isPresent() ? 1 : 2;
@@ -199,6 +204,7 @@ class PeerSnapshotsTest {
 
       restore(3 - holder, "c", files.getLast(), priority);
       assertHas("c", 100);
+      assertThat(scan().changes()).isNotEmpty();
       assertThat(snapshots.restores().list()).isEmpty();
     }
 
@@ -343,6 +349,19 @@ class PeerSnapshotsTest {
       assertThat(get(peer(1).node().points().read(collection, read, ReadOptions.DEFAULT)))
           .isEqualTo(count);
     }
+  }
+
+  private ChangesApi.Page scan() {
+    var request =
+        new ChangesApi.Request(
+            null,
+            ChangesApi.Start.SCAN,
+            null,
+            TestNode.PATIENCE,
+            PayloadSelector.NONE,
+            VectorSelector.NONE,
+            null);
+    return get(peer(1).node().changes().read("c", request, ReadOptions.DEFAULT.context()));
   }
 
   private void upsert(long from, long to, @Nullable ShardKey key) {

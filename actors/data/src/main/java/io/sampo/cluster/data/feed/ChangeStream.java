@@ -163,6 +163,7 @@ public final class ChangeStream implements ChangesApi {
     while (true) {
       var round = feed.begin(cursor.feed(), cursor::required);
       checkContinuous(round, cursor);
+      feed.requireReadable(round.plan());
       var result = new PageBuilder(feed, round, cursor, request, memory).build();
       boolean hasAdvanced =
           !result.next().feed().positions().equals(round.plan().cursor().positions())

@@ -3,6 +3,7 @@ package io.sampo.cluster.data.feed;
 import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
@@ -318,6 +319,22 @@ public final class ClusterFeed implements OperationFeed {
       plan = latest;
     }
     throw LocalFeed.unavailable("the shards of the collection are changing");
+  }
+
+  /**
+   * Throws if a client could not read the round's points by any other request either. Archives and
+   * standbys still get what a peer has that is cut off, since it may be the last one.
+   */
+  void requireReadable(FeedPlan plan) {
+    if (peers.membership().isCutOff(peers.self())) {
+      throw LocalFeed.unavailable("this peer is cut off from the majority of its cluster");
+    }
+    for (var log : plan.live()) {
+      var unfilled = RestoreRules.unfilled(plan.entry(), log.shard());
+      if (unfilled.isPresent()) {
+        throw new RejectedException(unfilled.get());
+      }
+    }
   }
 
   /**

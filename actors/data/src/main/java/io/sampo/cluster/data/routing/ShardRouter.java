@@ -25,7 +25,6 @@ import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.Fitness;
 import io.sampo.shard.model.PeerHealth;
 import io.sampo.shard.model.PeerUse;
-import io.sampo.shard.model.Reach;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.model.ReplicaState;
@@ -259,32 +258,37 @@ public final class ShardRouter {
   }
 
   private ShardReader clientView(ReadOptions options, Supplier<ShardReader> required) {
-    if (closure != null && options.missing() != null) {
-      return BestEffortShardReader.skip(id.shard(), options.missing());
+    var missing = options.missing();
+    if (closure != null && missing != null) {
+      return BestEffortShardReader.skip(id.shard(), missing);
     }
     requireInService();
     if (options.local() != null) {
       return localView();
     }
-    var peers = dependencies.peers();
-    if (options.missing() == null
-        && peers.health(dependencies.sets().self()).contact() != PeerHealth.Contact.HEARD
-        && !peers.reach().actsAlone()) {
-      // Just after a start, the first heartbeats or an election are pending, so the read repeats.
-      throw peers.reach() == Reach.MINORITY && !peers.mayHaveMissedMetadata()
-          ? new RejectedException(CUT_OFF)
-          : new ViewLostException("this peer has not yet received the metadata");
+    if (missing == null) {
+      requireContact();
     }
     if (options.byId() && dependencies.sets().of(id).settings().isLinearizable()) {
       return new LinearizableReader(id, this, dependencies);
     }
-    var missing = options.missing();
     if (missing == null) {
       return required.get();
     }
     return readers().isEmpty()
         ? BestEffortShardReader.skip(id.shard(), missing)
         : BestEffortShardReader.open(id.shard(), required, missing, dependencies.scheduler());
+  }
+
+  private void requireContact() {
+    var peers = dependencies.peers();
+    var self = dependencies.sets().self();
+    if (peers.health(self).contact() != PeerHealth.Contact.HEARD && !peers.reach().actsAlone()) {
+      // Just after a start, the first heartbeats or an election are pending, so the read repeats.
+      throw peers.isCutOff(self)
+          ? new RejectedException(CUT_OFF)
+          : new ViewLostException("this peer has not yet received the metadata");
+    }
   }
 
   private void requireInService() {
