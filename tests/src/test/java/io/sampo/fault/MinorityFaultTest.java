@@ -8,6 +8,7 @@ import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,8 @@ class MinorityFaultTest {
   @Test
   void aPeerThatIsCutOffServesOnlyReadsThatAllowPartialResults() {
     var cluster = clusters.sharedCuttable();
-    var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
+    var metadata = "{\"sampo_changes\": {\"retain_sec\": 3600}}";
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1, metadata);
     var alone = cluster.followers().getFirst();
     cluster.awaitTrue("a write", LIMIT, () -> collection.upsert(alone, 1, 1, "weak").isOk());
 
@@ -34,6 +36,9 @@ class MinorityFaultTest {
 
     assertThat(status(collection.retrieve(alone, 1))).isEqualTo(503);
     assertThat(status(write(collection, alone, Kind.UPSERT, 2, 0))).isEqualTo(503);
+    var changes = "/collections/%s/changes".formatted(collection.name());
+    var scan = Optional.of("{\"start\": \"scan\"}");
+    assertThat(status(alone.send("POST", changes, scan, LIMIT))).isEqualTo(503);
     var count = "/collections/%s/points/count?allow_partial=true".formatted(collection.name());
     assertThat(alone.call("POST", count, "{}", LIMIT).path("count").asInt()).isEqualTo(1);
     cluster.network().heal();
@@ -90,6 +95,29 @@ class MinorityFaultTest {
     collection.awaitActive();
     collection.awaitEqual();
     assertThat(collection.number(other, 1)).contains(4L);
+  }
+
+  @Test
+  @Tag("long")
+  void oneOfTwoPeersTakesNoCompareAndSetIfTheStoppedOneHasWritesThatItLacks() {
+    var cluster = clusters.cuttable(2);
+    cluster.start();
+    var collection = ReplicatedCollection.createUnset(cluster);
+    var staying = cluster.peer(0);
+    var other = cluster.peer(1);
+    cluster.awaitTrue("a write", LIMIT, () -> write(collection, other, Kind.UPSERT, 1, 0).isOk());
+
+    cluster.network().isolateOut(staying.number());
+    cluster.awaitTrue(
+        "a write that one replica lacks",
+        LIMIT,
+        () ->
+            write(collection, other, Kind.UPSERT, 2, 0).isOk()
+                && other.logs("Marking the replica"));
+    other.terminate();
+
+    cluster.awaitTrue("a write", LIMIT, () -> write(collection, staying, Kind.UPSERT, 4, 0).isOk());
+    assertThat(status(write(collection, staying, Kind.SET_N_IF, 5, 4))).isEqualTo(503);
   }
 
   private static RequestOutcome write(

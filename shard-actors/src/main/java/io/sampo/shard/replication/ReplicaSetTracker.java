@@ -303,6 +303,13 @@ public final class ReplicaSetTracker {
         .map(state -> set.isEnabled(peer) ? state : ReplicaState.DEAD);
   }
 
+  /** Returns true if another peer's replica has missed a write, and is not Dead yet. */
+  public boolean hasDisabledOthers() {
+    return disabled.values().stream()
+        .flatMap(failed -> failed.keySet().stream())
+        .anyMatch(peer -> !peer.equals(self));
+  }
+
   /** Returns a live view of the disabled replicas by shard, with the state in which each failed. */
   public Map<ReplicaId, Map<PeerId, ReplicaState>> disabled() {
     return Collections.unmodifiableMap(disabled);

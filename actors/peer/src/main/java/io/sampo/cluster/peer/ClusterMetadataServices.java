@@ -47,6 +47,7 @@ import io.sampo.cluster.raft.RaftGroup;
 import io.sampo.cluster.raft.RaftMemberStatus;
 import io.sampo.cluster.wire.PeerClient;
 import io.sampo.cluster.wire.PeerNetwork;
+import io.sampo.runtime.Futures;
 import io.sampo.shard.hosting.ReplicaRegistry;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
@@ -63,6 +64,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -78,6 +80,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterMetadataServices.class);
 
   private static final Duration PROPOSAL_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration FAREWELL_TIMEOUT = Duration.ofSeconds(2);
 
   private final MemberParts parts;
   private final LocalNodeSettings settings;
@@ -100,6 +103,7 @@ final class ClusterMetadataServices implements MetadataServices {
   private final CompletionStage<Void> superseded;
   private final CompletableFuture<Void> forked = new CompletableFuture<>();
   private volatile boolean removed;
+  private volatile BooleanSupplier hasUnsharedWrites = () -> false;
 
   /** Starts heartbeats and membership on a running Raft group. */
   ClusterMetadataServices(MemberParts parts) {
@@ -123,7 +127,7 @@ final class ClusterMetadataServices implements MetadataServices {
     status = newStatusService();
     demand =
         RecoveryDemand.start(others.controlCalls(), control::controlPeers, settings.nanoTime());
-    placement = new RecoveryAndBalancerWiring(parts, peers, control.commands(), status, demand);
+    placement = new RecoveryAndBalancerWiring(parts, others, control.commands(), status, demand);
     move = newMoveAnnouncer();
     heartbeats = new HeartbeatLoop(parts, others, control.controlPlane(), status, move);
 
@@ -328,6 +332,7 @@ final class ClusterMetadataServices implements MetadataServices {
             parts, remote, client(parts.self(), parts.executors().gathers()), throttle)
         .start(data, updates, feed, issues);
     var replication = data.replication();
+    hasUnsharedWrites = replication.sets()::hasDisabledOthers;
     parts.liveness().onStall(ownThread("sampo-resume"), replication.caughtUp()::markAllStale);
     parts.liveness().onBeat(replication.partitionHealing()::check);
     group.listen(view -> {
@@ -503,9 +508,30 @@ final class ClusterMetadataServices implements MetadataServices {
   public CompletionStage<Void> stop() {
     membership.close();
     heartbeats.close();
-    return stopControlPlane(ControlPlane::close)
+    return maySayFarewell()
+        .thenAccept(may -> {
+          if (may) {
+            heartbeats.sayFarewell();
+          }
+        })
+        .thenCompose(_ -> stopControlPlane(ControlPlane::close))
         .thenCompose(_ -> group.stop())
         .thenRun(network::close);
+  }
+
+  /**
+   * After a farewell, the other of two voters decides conditions alone, so it must have this peer's
+   * writes. It may lack some if it has missed one, or if either peer is still catching up after its
+   * start.
+   */
+  private CompletionStage<Boolean> maySayFarewell() {
+    var voters = peers.voters();
+    if (voters.size() != 2) {
+      return CompletableFuture.completedStage(true);
+    }
+    return Futures.results(
+            voters.stream().map(voter -> status.hasStarted(voter, FAREWELL_TIMEOUT)).toList())
+        .thenApply(started -> !started.contains(false) && !hasUnsharedWrites.getAsBoolean());
   }
 
   /**

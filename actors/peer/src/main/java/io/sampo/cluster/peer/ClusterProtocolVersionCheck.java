@@ -57,6 +57,12 @@ final class ClusterProtocolVersionCheck implements ProtocolVersionCheck {
     return others().allMatch(peer -> protocolOf(peer) >= protocol);
   }
 
+  boolean supports(PeerId peer, int protocol) {
+    return others()
+        .filter(other -> other.memberId().peer().equals(peer))
+        .allMatch(other -> protocolOf(other) >= protocol);
+  }
+
   /** Writes the file if a version has changed. Blocks, and only warns of a failure. */
   synchronized void store() {
     var versions =

@@ -140,9 +140,13 @@ final class HeartbeatLoop implements AutoCloseable {
     return monitor.transferLeadership();
   }
 
+  /** See {@link HeartbeatExchange#sayFarewell}. */
+  void sayFarewell() {
+    exchange.sayFarewell(parts.group().view());
+  }
+
   @Override
   public void close() {
     sender.close();
-    exchange.sayFarewell(parts.group().view());
   }
 }

@@ -37,13 +37,13 @@ final class RecoveryAndBalancerWiring {
 
   RecoveryAndBalancerWiring(
       MemberParts parts,
-      ClusterMembershipView peers,
+      OtherPeers others,
       MetadataCommandClient commands,
       PeerStatusService status,
       RecoveryDemand demand) {
     this.parts = parts;
     this.settings = parts.settings();
-    this.peers = peers;
+    this.peers = others.view();
     this.commands = commands;
     this.demand = demand;
     this.balancer =
@@ -57,7 +57,7 @@ final class RecoveryAndBalancerWiring {
                 peer -> status.hasStarted(peer, TIMEOUT),
                 this::voters,
                 peers::isRemoved,
-                () -> commands.allPeersSupport(PeerProtocolVersions.RELEASE_0_7),
+                peer -> others.versions().supports(peer, PeerProtocolVersions.RELEASE_0_7),
                 new CommandBatcher(this::propose)::submit,
                 () -> status.replicaLoads(TIMEOUT),
                 status::disks,

@@ -86,7 +86,7 @@ final class SimCatalog {
                 _ -> CompletableFuture.completedStage(true),
                 () -> new RaftVoterLiveness(Set.of(), Set.of()),
                 () -> false,
-                () -> false,
+                _ -> false,
                 command -> CompletableFuture.completedStage(proposed.add(command)),
                 () -> CompletableFuture.completedStage(List.of()),
                 Map::of,

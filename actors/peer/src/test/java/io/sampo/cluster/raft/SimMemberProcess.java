@@ -148,7 +148,7 @@ final class SimMemberProcess {
             _ -> CompletableFuture.completedStage(true),
             this::voters,
             () -> hasLeft,
-            () -> false,
+            _ -> false,
             this::execute,
             () -> CompletableFuture.completedStage(List.of()),
             Map::of,

@@ -129,7 +129,7 @@ public final class Balancer {
    * @param hasStarted asks a peer whether it has been ready since its last start
    * @param removed true once this peer has left the cluster, even if its metadata does not show
    *     that
-   * @param reportStores true if all peers run a release that reports a {@link StoreHandover}
+   * @param reportsStore tests whether a peer runs a release that reports a {@link StoreHandover}
    * @param propose submits a command to the coordinator; completes once the local catalog has
    *     applied it
    * @param uses fetches replica sizes and search load from all peers
@@ -145,7 +145,7 @@ public final class Balancer {
       Function<PeerId, CompletionStage<Boolean>> hasStarted,
       Supplier<RaftVoterLiveness> voters,
       BooleanSupplier removed,
-      BooleanSupplier reportStores,
+      Predicate<PeerId> reportsStore,
       Function<CatalogCommand, CompletionStage<Boolean>> propose,
       Supplier<CompletionStage<List<ReplicaLoadReport>>> uses,
       Supplier<Map<PeerId, DiskSpaceReport>> disks,
@@ -358,8 +358,7 @@ public final class Balancer {
         && StoreHandover.of(now.catalog(), peer)
             .map(handover -> !handover.done())
             .orElseGet(() ->
-                dependencies.isAvailable().test(peer)
-                    && dependencies.reportStores().getAsBoolean());
+                dependencies.isAvailable().test(peer) && dependencies.reportsStore().test(peer));
   }
 
   /** Returns why the drain cannot end, if that is because of the peer's backups. */

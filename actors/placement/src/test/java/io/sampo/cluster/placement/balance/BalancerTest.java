@@ -20,6 +20,7 @@ import io.sampo.cluster.control.job.ClockedScheduler;
 import io.sampo.cluster.control.membership.BalancerState;
 import io.sampo.cluster.control.membership.DiskSpaceReport;
 import io.sampo.cluster.control.membership.ReplicaLoadReport;
+import io.sampo.cluster.control.membership.StoreHandover;
 import io.sampo.cluster.control.metadata.ClusterState;
 import io.sampo.cluster.control.metadata.ClusterStateHolder;
 import io.sampo.cluster.control.metadata.MemoryStore;
@@ -89,6 +90,7 @@ class BalancerTest {
   private final MetadataStateMachine state = new MetadataStateMachine(new MemoryStore(), metadata);
   private final Set<PeerId> here = new HashSet<>();
   private final Set<PeerId> starting = new HashSet<>();
+  private final Set<PeerId> reporting = new HashSet<>();
   private final Set<PeerId> full = new HashSet<>();
   private final Map<PeerId, DiskSpaceReport> disks = new HashMap<>();
   private final List<CatalogCommand> done = new ArrayList<>();
@@ -169,7 +171,7 @@ class BalancerTest {
             peer -> CompletableFuture.completedStage(!starting.contains(peer)),
             () -> new RaftVoterLiveness(members(), here),
             () -> false,
-            () -> false,
+            reporting::contains,
             this::execute,
             () -> CompletableFuture.completedStage(uses()),
             () -> Map.copyOf(disks),
@@ -846,6 +848,20 @@ class BalancerTest {
 
     assertThat(replicas()).allMatch(peers -> peers.size() == 2 && !peers.contains(2L));
     assertThat(metadata.catalog().state().keys()).isEmpty();
+  }
+
+  @Test
+  void aDrainAwaitsTheBackupsOfAPeerThatHandsThemOverAlthoughOthersAreOlder() {
+    reporting.add(SECOND);
+    var balancer = balancer(BalanceMode.OFF);
+    execute(BalancerState.drain(SECOND, true));
+    execute(BalancerState.drain(new PeerId(3), true));
+    look(balancer, 10);
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 2L, 4L);
+
+    execute(StoreHandover.set(SECOND, StoreHandover.DONE));
+    look(balancer, 10);
+    assertThat(metadata.state().peers().known()).containsOnlyKeys(1L, 4L);
   }
 
   @Test
