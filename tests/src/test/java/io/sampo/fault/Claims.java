@@ -39,7 +39,7 @@ final class Claims implements AutoCloseable {
   private final CountDownLatch over = new CountDownLatch(1);
 
   /** A claim and its HTTP status, which is 0 without a response. */
-  private record Claim(long job, long number, int status, Peer peer) {
+  record Claim(long job, long number, int status, int peer) {
     Map<String, Long> payload() {
       return Map.of("n", number, "by" + number, number);
     }
@@ -92,7 +92,7 @@ final class Claims implements AutoCloseable {
             .requiringChange()
             .send(peer.process().url(), LIMIT);
     int status = outcome instanceof RequestOutcome.Responded given ? given.status() : 0;
-    return new Claim(job, number, status, peer);
+    return new Claim(job, number, status, peer.number());
   }
 
   int won() {
@@ -125,7 +125,7 @@ final class Claims implements AutoCloseable {
   }
 
   /** Without a winner, one claim whose result is unknown may have taken the job. */
-  private static boolean isExplained(Map<String, Long> payload, List<Claim> claims) {
+  static boolean isExplained(Map<String, Long> payload, List<Claim> claims) {
     var winners = claims.stream().filter(claim -> claim.status() == 200).toList();
     if (!winners.isEmpty()) {
       return winners.size() == 1 && payload.equals(winners.getFirst().payload());

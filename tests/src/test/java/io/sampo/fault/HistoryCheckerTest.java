@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.sampo.fault.ConsistencyViolation.Kind;
 import io.sampo.fault.RecordedWrite.ObservedOutcome;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -101,6 +102,38 @@ class HistoryCheckerTest {
     read(point(1), 31, 40);
 
     assertThat(found()).containsExactly(Kind.STALE);
+  }
+
+  @Test
+  void findsAReadThatIsStalerThanAPartitionAllows() {
+    long bound = 30 + Duration.ofSeconds(7).toNanos();
+    write(RecordedWrite.Kind.UPSERT, 1, 0, 10, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 2, 20, 30, ObservedOutcome.APPLIED);
+    write(RecordedWrite.Kind.UPSERT, 3, bound - 20, bound - 10, ObservedOutcome.APPLIED);
+    read(point(1), bound, bound + 10);
+    read(point(2), bound + 1, bound + 10);
+    read(point(1), bound + 1, bound + 10);
+
+    assertThat(found()).containsExactlyInAnyOrder(Kind.STALE, Kind.STALE, Kind.OUTDATED);
+  }
+
+  @Test
+  void findsASecondWinnerAndALoserThatHasChangedItsJob() {
+    var open = Map.of("n", 0L);
+    var won = new Claims.Claim(1, 1, 200, 0);
+    var lost = new Claims.Claim(1, 2, 409, 0);
+    var unknown = new Claims.Claim(1, 3, 503, 0);
+    var mixed = Map.of("n", 1L, "by1", 1L, "by3", 3L);
+
+    assertThat(Claims.isExplained(won.payload(), List.of(won, lost, unknown))).isTrue();
+    assertThat(Claims.isExplained(unknown.payload(), List.of(lost, unknown))).isTrue();
+    assertThat(Claims.isExplained(open, List.of(unknown))).isTrue();
+    assertThat(Claims.isExplained(won.payload(), List.of(won, new Claims.Claim(1, 4, 200, 1))))
+        .isFalse();
+    assertThat(Claims.isExplained(mixed, List.of(won, unknown))).isFalse();
+    assertThat(Claims.isExplained(unknown.payload(), List.of(won, unknown))).isFalse();
+    assertThat(Claims.isExplained(lost.payload(), List.of(lost, unknown))).isFalse();
+    assertThat(Claims.isExplained(open, List.of(lost))).isFalse();
   }
 
   @Test
