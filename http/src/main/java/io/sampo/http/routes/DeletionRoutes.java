@@ -25,8 +25,7 @@ public final class DeletionRoutes {
             MANAGE,
             "DELETE",
             "/deleted/{deletion_id}",
-            call ->
-                bool(deletions.purge(List.of(RequestParamParser.deletion(call)), timeout(call)))));
+            call -> bool(deletions.purge(RequestParamParser.deletion(call), timeout(call)))));
   }
 
   private static CompletionStage<RestResponse> restore(DeletionsApi deletions, RestCall call) {

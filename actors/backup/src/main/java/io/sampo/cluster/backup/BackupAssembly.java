@@ -274,17 +274,15 @@ public final class BackupAssembly {
             services.catalog(), services.commands(), foundation.peers(), folder, local, archives);
     repeat(Duration.ofSeconds(1), "hand over the backups", drainer::advance);
     var monitor = new LastBackupMonitor(backups.schedules(), local::exists);
-    repeat(
-        LastBackupMonitor.INTERVAL,
-        "look for the schedules' backups",
-        () -> {
-          if (services
-              .self()
-              .equals(
-                  foundation.peers().candidates().stream().min(ReplicaSet.BY_ID).orElse(null))) {
-            monitor.check();
-          }
-        });
+    repeat(LastBackupMonitor.INTERVAL, "look for the schedules' backups", () -> check(monitor));
+  }
+
+  /** One peer checks for all: the one with the lowest id. */
+  private void check(LastBackupMonitor monitor) {
+    var lowest = foundation.peers().candidates().stream().min(ReplicaSet.BY_ID);
+    if (lowest.equals(Optional.of(services.self()))) {
+      monitor.check();
+    }
   }
 
   private void repeat(Duration interval, String action, Runnable work) {

@@ -101,7 +101,7 @@ class UndoTest {
     restore(deletion, null);
     assertThat(count(1, "live", null)).isEqualTo(100);
     assertThat(deletions().list()).map(DeletionsApi.Deleted::id).containsExactly(empty);
-    assertThat(get(deletions().purge(List.of(empty), PATIENCE))).isTrue();
+    assertThat(get(deletions().purge(empty, PATIENCE))).isTrue();
     awaitNothingKept();
     stopAll();
     start(1);

@@ -32,6 +32,6 @@ public interface DeletionsApi {
    */
   CompletionStage<Boolean> restore(long id, @Nullable String copy, @Nullable Duration timeout);
 
-  /** Makes deletions final. Yields false if none of them could be undone. */
-  CompletionStage<Boolean> purge(List<Long> ids, @Nullable Duration timeout);
+  /** Makes a deletion final. Yields false if it could not be undone anyway. */
+  CompletionStage<Boolean> purge(long id, @Nullable Duration timeout);
 }

@@ -42,7 +42,6 @@ public record StoreCopier(Path root, TemporaryFiles temporary, PeerTasks peers) 
 
   /** Lists the files that are worth keeping, each after those that it refers to. */
   public Stream<Path> files() {
-
     var snapshotFolders =
         children(root)
             .filter(folder -> !folder.endsWith("lost+found")) // only root may read it

@@ -7,7 +7,6 @@ import io.sampo.shard.model.ReplicaState;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -79,13 +78,9 @@ public final class UndoRules {
             List.copyOf(deleted.replicasByPeer().keySet()));
     var definition = new KeptDeletion.Definition(settled(deleted), aliases, placements);
     return state
-        .withKey(kept.ownKey(), json(kept, KeptDeletion.class))
-        .withKey(kept.definitionKey(), json(definition, KeptDeletion.Definition.class))
+        .withKey(kept.ownKey(), CatalogCodec.text(kept))
+        .withKey(kept.definitionKey(), CatalogCodec.text(definition))
         .withIndex(event.index());
-  }
-
-  private static <T> String json(T value, Class<T> type) {
-    return new String(CatalogCodec.write(value, type), StandardCharsets.UTF_8);
   }
 
   private static CollectionEntry only(CollectionEntry entry, ShardKeyEntry key) {
@@ -166,18 +161,10 @@ public final class UndoRules {
             ? List.<RestoreEntry.ShardRange>of()
             : List.of(
                 new RestoreEntry.ShardRange(kept.shards().getFirst(), kept.shards().getFirst()));
+    boolean creates = into == null;
+    var missing = RestoreRules.missing(source);
     var restore =
-        new RestoreEntry(
-            job,
-            step,
-            since,
-            since,
-            into == null,
-            true,
-            null,
-            added,
-            into == null,
-            RestoreRules.missing(source));
+        new RestoreEntry(job, step, since, since, creates, true, null, added, creates, missing);
     return CatalogCommandDecision.accept(
         true,
         new DeletionUndone(since - 1, kept.id(), start.name(), start.uuid(), start.peers()),

@@ -130,20 +130,18 @@ public record DeletionService(
   }
 
   @Override
-  public CompletionStage<Boolean> purge(List<Long> ids, @Nullable Duration timeout) {
-    return purge(ids, "a client has asked for it", timeout);
+  public CompletionStage<Boolean> purge(long id, @Nullable Duration timeout) {
+    var kept = KeptDeletion.find(dependencies.catalog().state(), id);
+    return purge(kept.stream().toList(), "a client has asked for it", timeout);
   }
 
   private CompletionStage<Boolean> purge(
-      List<Long> ids, String reason, @Nullable Duration timeout) {
-    var names =
-        list().stream()
-            .filter(one -> ids.contains(one.id()))
-            .map(one -> describe(one.collection(), one.shardKey()))
-            .toList();
-    if (names.isEmpty()) {
+      List<KeptDeletion> deletions, String reason, @Nullable Duration timeout) {
+    if (deletions.isEmpty()) {
       return CompletableFuture.completedStage(false);
     }
+    var ids = deletions.stream().map(KeptDeletion::id).toList();
+    var names = deletions.stream().map(kept -> describe(kept.collection(), kept.key())).toList();
     return execute(new CatalogCommand.PurgeDeleted(ids), timeout)
         .thenApply(found -> {
           if (found) {
@@ -166,7 +164,6 @@ public record DeletionService(
             .filter(kept ->
                 !now().isBefore(expiry(kept))
                     || (isLow && kept.peers().contains(dependencies.self().value())))
-            .map(KeptDeletion::id)
             .toList();
     var _ = purge(due, isLow ? "the disk is low" : "its time is over", null);
   }
