@@ -8,6 +8,7 @@ import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Filter;
 import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.ShardKey;
+import io.sampo.storage.schema.KeySuggester;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +46,8 @@ sealed interface JwtAccessClaims {
 
   /**
    * Parses a token's claims. A token without an {@code access} claim has full access, unless it has
-   * an unknown claim, which may be a misspelling.
+   * an unknown claim, which may be a misspelling. Beside {@code access}, an unknown claim is
+   * refused only if it resembles a restriction that the token lacks.
    */
   static JwtAccessClaims of(DecodedJWT token) {
     JsonNode claims;
@@ -61,6 +64,13 @@ sealed interface JwtAccessClaims {
       return Invalid.SHAPE;
     }
     var access = claims.path("access");
+    if (access.isNull()) { // probably an unset variable in the issuer
+      return new Invalid("The token's 'access' claim is null: \"m\" permits everything");
+    }
+    var misspelled = findMisspelled(claims);
+    if (misspelled.isPresent()) {
+      return misspelled.get();
+    }
     if (access.isArray()) {
       return chosen(access, point.orElse(null));
     }
@@ -74,6 +84,40 @@ sealed interface JwtAccessClaims {
       return new Valid(Rights.ALL, point.orElse(null));
     }
     return access.asText().equals("r") ? new Valid(Rights.READ, point.orElse(null)) : Invalid.SHAPE;
+  }
+
+  private static Optional<Invalid> findMisspelled(JsonNode claims) {
+    for (var claim : claims.properties()) {
+      var name = claim.getKey();
+      var lacking = restrictionLike(name).filter(meant -> !hasRestriction(claims, meant));
+      if (lacking.isPresent() && isGiven(claim.getValue())) {
+        var place = lacking.get().equals("shard_keys") ? " in an entry of 'access'" : "";
+        return Optional.of(
+            new Invalid(
+                "The token's claim '%s' would have no effect; did you mean '%s'%s?"
+                    .formatted(name, lacking.get(), place)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * The short names get no tolerance for typos, since other claims, like {@code ext}, are close.
+   */
+  private static Optional<String> restrictionLike(String name) {
+    var word = name.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
+    return switch (word) {
+      case "exp", "expire", "expires", "expiresat", "expiresin", "expiry", "expiration" ->
+          Optional.of("exp");
+      case "nbf", "notbefore" -> Optional.of("nbf");
+      case "shardkey", "shardkeys" -> Optional.of("shard_keys");
+      default -> KeySuggester.nearest(word, List.of("valueexists")).map(_ -> "value_exists");
+    };
+  }
+
+  private static boolean hasRestriction(JsonNode claims, String name) {
+    return isGiven(
+        name.equals("shard_keys") ? claims.path("access").findPath(name) : claims.path(name));
   }
 
   private static Optional<String> findUnknown(JsonNode object, Set<String> known) {

@@ -116,7 +116,7 @@ class JwtAuthenticatorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"acess", "Access", "scope", "value_exist"})
+  @ValueSource(strings = {"acess", "Access", "scope"})
   void unknownClaimNeedsAnAccessClaimBesideIt(String name) {
     assertThat(judge(token("full", "{\"%s\": \"r\"}".formatted(name))))
         .isInstanceOfSatisfying(
@@ -126,6 +126,49 @@ class JwtAuthenticatorTest {
         .isInstanceOf(AuthResult.Unauthenticated.class);
     assertThat(judge(token("full", "{\"%s\": \"m\", \"access\": \"r\"}".formatted(name))))
         .isEqualTo(new AuthResult.Authenticated(Rights.READ));
+  }
+
+  @Test
+  void anAccessOfNullGrantsNothing() {
+    assertThat(judge(token("full", "{\"access\": null}")))
+        .isInstanceOfSatisfying(
+            AuthResult.Unauthenticated.class,
+            result -> assertThat(result.text()).contains("'access'", "null"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "value_exist, value_exists",
+    "valueExists, value_exists",
+    "values_exits, value_exists",
+    "EXP, exp",
+    "expires, exp",
+    "expires_at, exp",
+    "notBefore, nbf",
+    "shard_keys, shard_keys",
+    "shardKey, shard_keys"
+  })
+  void aMisspelledRestrictionIsRefusedBesideAnyAccess(String name, String meant) {
+    for (var access : List.of("'m'", "'r'", "[{'collection': 'a', 'access': 'r'}]")) {
+      var claims = "{'access': %s, '%s': 1}".formatted(access, name);
+      assertThat(judge(token("full", claims.replace('\'', '"'))))
+          .isInstanceOfSatisfying(
+              AuthResult.Unauthenticated.class,
+              result -> assertThat(result.text()).contains("'" + name + "'", "'" + meant + "'"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'r', 'ext': {}, 'cnf': {}, 'value': 1, 'value_list': [], 'shared': true, 'experiment': 1",
+        "'r', 'exp': 99999999999, 'expires_at': 'never'",
+        "'r', 'exp': null, 'value_exists': null, 'value_exist': null",
+        "[{'collection': 'a', 'access': 'kr', 'shard_keys': ['t']}], 'shard_key': 't'"
+      })
+  void otherClaimsAreAcceptedBesideAnAccess(String rest) {
+    assertThat(judge(token("full", ("{'access': " + rest + "}").replace('\'', '"'))))
+        .isInstanceOf(AuthResult.Authenticated.class);
   }
 
   @Test
