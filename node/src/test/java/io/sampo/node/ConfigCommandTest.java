@@ -24,7 +24,16 @@ class ConfigCommandTest {
       value = {
         "service: {http_prot: 1}         | 0 | warning: ",
         "service: {http_port: many}      | 2 | service.http_port",
-        "service: {apikey: secret}       | 2 | service.apikey",
+        "service: {apikey: hidden}       | 2 | service.apikey",
+        "service: {key: hidden}          | 2 | service.key",
+        "service: {token: hidden}        | 2 | service.token",
+        "service: {secret: hidden}       | 2 | service.secret",
+        "service: {master_key_file: a}   | 2 | service.master_key_file",
+        "cluster: {p2p: {token: hidden}} | 2 | cluster.p2p.token",
+        "token: hidden                   | 2 | token",
+        "{key: &k hidden, service: {api_key: *k}} | 0 | warning: ",
+        "service: {keep_alive: 1}        | 0 | warning: ",
+        "storage: {default_shard_key: a} | 0 | warning: ",
         "service: {enable_tls: true}     | 2 | tls.cert",
         "service: {grpc_port: 6333}      | 2 | service.grpc_port are both 6333",
         "service: [                      | 2 | c.yaml"
@@ -32,7 +41,7 @@ class ConfigCommandTest {
   void reportsWhatAStartWould(String yaml, int exit, String text) throws Exception {
     var line = "config check --config-path " + Files.writeString(folder.resolve("c.yaml"), yaml);
 
-    assertThat(run(line).assertExit(exit, text).err()).doesNotContain("secret");
+    assertThat(run(line).assertExit(exit, text).err()).doesNotContain("hidden");
     assertThat(run(line + " --json").assertExit(exit).json().path("valid").asBoolean())
         .isEqualTo(exit == 0);
   }

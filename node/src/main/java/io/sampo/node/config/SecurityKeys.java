@@ -15,6 +15,15 @@ final class SecurityKeys {
                   + "|cert|encrypt|sse_|sse$|kms|audit|url_recovery|erase)")
           .asPredicate();
 
+  /**
+   * Names that an operator may guess for the API key. In other sections, they mean other things.
+   */
+  private static final Predicate<String> CREDENTIAL =
+      Pattern.compile(
+              "(?i)((service|cluster)\\..*)?(key|token|secret|credential|passwd|passphrase)s?"
+                  + "(.?(file|path))?")
+          .asMatchPredicate();
+
   private SecurityKeys() {}
 
   /**
@@ -25,9 +34,11 @@ final class SecurityKeys {
     var path = unknown.path();
     var name = "." + path.substring(path.lastIndexOf('.') + 1);
     return !(unknown.value() instanceof ConfigEntry.RawValue.Null)
-        && (PROTECTS.test(path) || ConfigKeyRegistry.nearest(path).filter(PROTECTS).isPresent())
+        && (PROTECTS.or(CREDENTIAL).test(path)
+            || ConfigKeyRegistry.nearest(path).filter(PROTECTS).isPresent())
         && layer.entries().stream()
-            .filter(other -> other.path().endsWith(name) && other.value().equals(unknown.value()))
+            .filter(other -> other.path().endsWith(name) || other.path().endsWith(".api_key"))
+            .filter(other -> other.value().equals(unknown.value()))
             .noneMatch(other -> ConfigKeyRegistry.find(other.path()).isPresent());
   }
 
