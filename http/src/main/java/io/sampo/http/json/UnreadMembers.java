@@ -104,6 +104,9 @@ public enum UnreadMembers {
     return switch (word) {
       case "ids", "pointids", "hasid", "points", "pointsselector" -> Optional.of(IDS);
       case "id", "point", "pointid" -> this == IN_EDIT ? Optional.of(IDS) : Optional.empty();
+      case "match", "range", "valuescount", "nested", "slice", "hasvector" ->
+          isCompound(value) || value instanceof Json.Text ? Optional.of(FILTER) : Optional.empty();
+      case "isempty", "isnull", "georadius", "geoboundingbox", "geopolygon" -> Optional.of(FILTER);
       case "threshold", "minscore" -> Optional.of(THRESHOLD);
       case "limit", "offset", "key", "keys", "vector", "vectors" ->
           this == IN_EDIT ? Optional.of(List.of()) : Optional.empty();

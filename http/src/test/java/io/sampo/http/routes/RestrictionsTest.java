@@ -69,6 +69,16 @@ class RestrictionsTest {
           POST /points/scroll | {'scroll_filter': FILTER} | did you mean `filter`?
           POST /points/scroll | {'ids': [1]} | `ids`; it looks like
           POST /points/count | {'count_filter': FILTER} | did you mean `filter`?
+          POST /points/count | {'key': 'a', 'match': {'value': 1}} | `match`; did you mean `filter`?
+          POST /points/count | {'key': 'a', 'is_empty': true} | did you mean `filter`?
+          POST /points/count | {'has_vector': 'v'} | did you mean `filter`?
+          POST /points/scroll | {'key': 'a', 'range': {'lt': 1}} | did you mean `filter`?
+          POST /points/scroll | {'is_null': {'key': 'a'}} | did you mean `filter`?
+          POST /points/scroll | {'slice': {'index': 0, 'total': 2}} | did you mean `filter`?
+          POST /points/query | {'key': 'a', 'geo_radius': {'radius': 1}} | did you mean `filter`?
+          POST /points/query | {'prefetch': {'key': 'a', 'values_count': {'gt': 1}}} | at `prefetch`
+          POST /facet | {'key': 'a', 'match': 'ann'} | did you mean `filter`?
+          PUT /points | {'points': [], 'key': 'a', 'match': {'value': 1}} | did you mean `update_filter`?
           POST /facet | {'key': 'a', 'facet_filter': FILTER} | did you mean `filter`?
           POST /points | {'ids': [1], 'filter': FILTER} | `filter`; it looks like
           GET /points/1?shard_key=a | "" | unknown field `shard_key`
@@ -137,6 +147,8 @@ class RestrictionsTest {
           PUT /points | {'points': [{'id': 1, 'vector': {}, 'shard_key': 'a', 'payload': {'filter': FILTER}}]}
           PUT /points/payload | {'points': [1], 'payload': {'filter': FILTER, 'a': 1, 'a': 2}, 'key': null}
           POST /points/vectors/delete | {'points': [1], 'vectors': ['v']}
+          POST /points/query | {'range': true, 'match': null}
+          PUT /points | {'points': [{'id': 1, 'vector': {}, 'range': [1, 2]}]}
           PUT / | {'vectors': {'filter': {'size': 1, 'distance': 'Dot'}}, 'metadata': {'filter': FILTER}, 'strict_mode_config': {'max_filter_depth': 3}}
           DELETE / | no JSON
           DELETE /vectors/v | ""
