@@ -69,6 +69,14 @@ public interface ClusterMembershipView {
   }
 
   /**
+   * Returns true if the voters can split into two halves that both acknowledge writes. Any replica,
+   * even a Dead one, may then be the only one with some of them.
+   */
+  default boolean hasHalves() {
+    return voters().size() % 2 == 0;
+  }
+
+  /**
    * Completes when all peers that allow {@link PeerUse#APPLY} have the metadata up to the index.
    */
   default CompletionStage<Void> awaitCatalog(long index, Duration limit) {

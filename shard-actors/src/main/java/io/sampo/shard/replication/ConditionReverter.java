@@ -94,7 +94,7 @@ public final class ConditionReverter {
   CompletionStage<?> revertIn(
       ReplicaId id, ReplicaHandle local, List<Stamp> conditions, List<ReplicatedPoint> points) {
     CompletionStage<?> done = CompletableFuture.completedFuture(null);
-    if (peers.voters().size() % 2 == 0 || !sets.fences()) {
+    if (peers.hasHalves() || !sets.fences()) {
       return done;
     }
     var known = local.log().versionVector();

@@ -97,7 +97,7 @@ record ReplicaExchange(
    */
   CompletionStage<?> collectEpoch(ReplicaId id, PeerId leader, long epoch) {
     var set = sets.of(id);
-    boolean hasHalves = view.voters().size() % 2 == 0;
+    boolean hasHalves = view.hasHalves();
     var fetches =
         Stream.concat(Stream.of(leader), set.states().keySet().stream())
             .distinct()

@@ -37,6 +37,7 @@ import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.model.ReplicaSet;
 import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicaPointCopier;
 import io.sampo.shard.replication.WalCatchUp;
 import io.sampo.storage.memory.MemoryBudget;
 import io.sampo.transfer.files.LocalReplicaFileStore;
@@ -76,6 +77,7 @@ public final class BackupAssembly {
       Optional<RemoteFileDownloader> others,
       ReplicaClient otherReplicas,
       WalCatchUp catchUp,
+      ReplicaPointCopier pointCopier,
       OperationFeed feed,
       StampedWriter stamped,
       MemoryBudget memory,
@@ -245,7 +247,12 @@ public final class BackupAssembly {
     restores.serve(
         foundation.peers().client(),
         new LocalForkReplicas(
-            services, replicaFiles, dependencies.custody(), dependencies.otherReplicas(), tasks));
+            services,
+            replicaFiles,
+            dependencies.custody(),
+            dependencies.otherReplicas(),
+            dependencies.pointCopier(),
+            tasks));
     backups.serve();
   }
 

@@ -276,6 +276,7 @@ final class NodeAssembly {
             services.files(),
             services.client(self, executors.gathers()),
             data.replication().catchUp(),
+            data.replication().pointCopy(),
             feed,
             apis.stamped(),
             settings.memory(),

@@ -16,11 +16,13 @@ import io.sampo.cluster.api.points.ReadOptions;
 import io.sampo.cluster.api.points.UpdateFixtures;
 import io.sampo.cluster.api.settings.StorageKeys;
 import io.sampo.cluster.api.upkeep.QuotaConfig;
+import io.sampo.cluster.control.catalog.CatalogCommand;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ReshardingStage;
 import io.sampo.cluster.data.hosting.ShardFolders;
 import io.sampo.cluster.wire.FreePortAllocator;
 import io.sampo.shard.model.PeerUse;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.WriteOptions;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.model.Filter;
@@ -239,6 +241,62 @@ class UndoTest {
 
   @Test
   @Tag("extended")
+  void theWritesThatEachOfTwoPeersHasTakenAloneComeBack() throws IOException {
+    start(1, 2);
+    peer(1).awaitVoters();
+    peer(1).create(2, 2, null);
+    upsert("c", null, 0, 10);
+    stop(2);
+    upsert("c", null, 100, 140);
+    stop(1);
+    BackupsTest.copy(storage(1).resolve("collections/c"), folder.resolve("alone-1"));
+    launch(2);
+    Polling.await(() -> peer(2).node().metadataPlane().peers().reach().actsAlone());
+    upsert(2, "c", null, 200, 240, "", 2);
+    stop(2);
+    BackupsTest.copy(storage(2).resolve("collections/c"), folder.resolve("alone-2"));
+    start(1, 2);
+    Polling.await(() -> count(1, "c", null) == 90 && entry().unsettledShards().isEmpty());
+
+    // The deletion finds one replica Dead and three Active, all as they were before the merge.
+    var markDead =
+        new CatalogCommand.SetReplicaStates(
+            entry().uuid(),
+            List.of(new ShardId(0)),
+            peer(1).id(),
+            ReplicaState.ACTIVE,
+            ReplicaState.DEAD);
+    get(peer(1).node().metadataPlane().commands().execute(markDead, PATIENCE));
+    long deletion = delete(null);
+    for (int id : List.of(1, 2)) {
+      for (var shard : List.of("0", "1")) {
+        Polling.await(
+            () -> kept(id).stream().anyMatch(files -> Files.exists(files.resolve(shard))));
+        var files = kept(id).getFirst().resolve(shard);
+        LocalDisk.INSTANCE.delete(files);
+        BackupsTest.copy(folder.resolve("alone-" + id).resolve(shard), files);
+      }
+    }
+
+    restore(deletion, "copy");
+    restore(deletion, null);
+
+    for (var collection : List.of("copy", "c")) {
+      assertThat(count(1, collection, null)).isEqualTo(90);
+      assertThat(count(2, collection, null)).isEqualTo(90);
+    }
+    Polling.await(() -> entry().unsettledShards().isEmpty());
+    assertThat(count(1, "c", null)).isEqualTo(90);
+
+    long again = delete(null);
+    stop(2);
+    Polling.await(
+        () -> !peer(1).node().metadataPlane().peers().allows(PeerUse.WORK, new PeerId(2)));
+    assertThatThrownBy(() -> restore(again, null)).hasMessageContaining("peers [2] are down");
+  }
+
+  @Test
+  @Tag("extended")
   void aReplicaThatHasJustMovedComesBackWithTheStreamedPoints() {
     startCluster();
     peer(1).create(1, 1, ShardingMethod.CUSTOM);
@@ -305,6 +363,15 @@ class UndoTest {
   }
 
   private void start(int... ids) {
+    launch(ids);
+    awaitPeers();
+  }
+
+  private void stop(int id) {
+    Objects.requireNonNull(running.remove(id)).close();
+  }
+
+  private void launch(int... ids) {
     for (int id : ids) {
       int port = ports.computeIfAbsent(id, _ -> FreePortAllocator.next());
       var bootstrap = Optional.of("http://127.0.0.1:" + ports.get(1)).filter(_ -> id != 1);
@@ -322,7 +389,6 @@ class UndoTest {
                       .clock(() -> Instant.now().plus(ahead.get())),
               TestNode.DiskLimits.DEFAULTS));
     }
-    awaitPeers();
   }
 
   private void awaitPeers() {
@@ -339,7 +405,7 @@ class UndoTest {
     for (var part : parts) {
       BackupsTest.copy(storage(id).resolve(part), folder.resolve(part));
     }
-    Objects.requireNonNull(running.remove(id)).close();
+    stop(id);
     for (var part : parts) {
       LocalDisk.INSTANCE.delete(storage(id).resolve(part));
       Files.move(folder.resolve(part), storage(id).resolve(part));
@@ -393,13 +459,24 @@ class UndoTest {
 
   private void upsert(
       String collection, @Nullable ShardKey key, int from, int to, String vector, int size) {
+    upsert(1, collection, key, from, to, vector, size);
+  }
+
+  private void upsert(
+      int via,
+      String collection,
+      @Nullable ShardKey key,
+      int from,
+      int to,
+      String vector,
+      int size) {
     var vectors = Map.<String, VectorValue>of(vector, new VectorValue.Dense(new float[size]));
     var points =
         LongStream.range(from, to)
             .mapToObj(id -> new Point(PointId.num(id), vectors, Payload.EMPTY))
             .toList();
     var upsert = new UpdateRequest.Upsert(points, UpdateRequest.UpdateMode.UPSERT, null, only(key));
-    get(peer(1).node().points().update(collection, upsert, UpdateFixtures.WAIT));
+    get(peer(via).node().points().update(collection, upsert, UpdateFixtures.WAIT));
   }
 
   private long count(int id, String collection, @Nullable ShardKey key) {

@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.IncarnationRules;
 import io.sampo.cluster.control.catalog.RestoreEntry;
 import io.sampo.cluster.control.catalog.RestoreStage;
 import io.sampo.cluster.control.catalog.ShardKeyProperties;
+import io.sampo.cluster.control.catalog.UndoRules;
 import io.sampo.shard.handle.DamagedReplicaException;
 import io.sampo.shard.model.PeerUse;
 import io.sampo.shard.model.ReplicaState;
@@ -22,10 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Fills some shards of a fork on all their peers. A replica that fails is left to recovery, as long
  * as another one succeeds. Every step can be repeated after a crash. Methods block.
+ *
+ * <p>A deleted shard has no source left in which the writes of two halves could meet. If the
+ * cluster has halves, its restore therefore merges the files of all replicas, and waits for each.
  */
 record ForkStepRunner(
     Catalog catalog, RestoreClient client, CollectionEntry entry, RestoreEntry restore) {
@@ -42,7 +47,7 @@ record ForkStepRunner(
         .limit(SHARDS_PER_STEP)
         .forEach(shard -> wanted.put(shard, holders(shard)));
     requireUnchangedSource(wanted);
-    var filled = align(link(wanted));
+    var filled = merges() ? merge(wanted) : align(link(wanted));
     requireUnchangedSource(Map.of());
 
     var failed = new LinkedHashMap<ShardId, List<PeerId>>();
@@ -58,22 +63,63 @@ record ForkStepRunner(
         entry.uuid(), restore.since(), next, null, failed, null);
   }
 
+  private boolean merges() {
+    return restore.fork().orElseThrow().deletion() != 0
+        && !entry.config().settings().isLinearizable()
+        && client.members().hasHalves();
+  }
+
+  /**
+   * Returns the wanted peers that have the writes of all replicas, or throws if a shard has none.
+   */
+  private Map<ShardId, List<PeerId>> merge(Map<ShardId, List<PeerId>> wanted) {
+    var all = new LinkedHashMap<ShardId, List<PeerId>>();
+    wanted.forEach((shard, peers) -> {
+      var writers = UndoRules.loneWriters(catalog.state(), entry, shard);
+      all.put(shard, Stream.concat(peers.stream(), writers.stream()).distinct().toList());
+    });
+    var unlinked = run(ForkTask.Phase.LINK, all);
+    unlinked.values().stream()
+        .flatMap(errors -> errors.values().stream())
+        .filter(error -> !isLost(error))
+        .findFirst()
+        .ifPresent(error -> {
+          throw new RejectedException(error);
+        });
+    var linked = survivors(wanted, unlinked);
+    all.replaceAll(
+        (shard, peers) -> without(peers, unlinked.getOrDefault(shard, Map.of()).keySet()));
+    all.values().removeIf(peers -> peers.size() == 1);
+    return survivors(linked, run(ForkTask.Phase.MERGE, all));
+  }
+
+  /** Returns true if a peer's files are gone or damaged, so that no repetition gets them. */
+  private static boolean isLost(Rejection error) {
+    return error instanceof Rejection.NotFound
+        || DamagedReplicaException.descriptionIn(new RejectedException(error)).isPresent();
+  }
+
   /** Returns the peers that have linked each shard, or throws if some shard has none. */
   private Map<ShardId, List<PeerId>> link(Map<ShardId, List<PeerId>> wanted) {
-    var errors = run(ForkTask.Phase.LINK, wanted);
-    var linked = new LinkedHashMap<ShardId, List<PeerId>>();
-    wanted.forEach((shard, peers) -> {
+    return survivors(wanted, run(ForkTask.Phase.LINK, wanted));
+  }
+
+  /** Returns the peers that have no error, or throws if some shard has none. */
+  private Map<ShardId, List<PeerId>> survivors(
+      Map<ShardId, List<PeerId>> shards, Map<ShardId, Map<PeerId, Rejection>> errors) {
+    var left = new LinkedHashMap<ShardId, List<PeerId>>();
+    shards.forEach((shard, peers) -> {
       var failed = errors.getOrDefault(shard, Map.of());
-      if (failed.size() == peers.size()) {
-        throw linkError(failed.values());
+      if (failed.keySet().containsAll(peers)) {
+        throw errorOf(failed.values());
       }
-      linked.put(shard, without(peers, failed.keySet()));
+      left.put(shard, without(peers, failed.keySet()));
     });
-    return linked;
+    return left;
   }
 
   /** Returns an error that a repeated step may overcome, unless every replica is damaged. */
-  private RejectedException linkError(Collection<Rejection> errors) {
+  private RejectedException errorOf(Collection<Rejection> errors) {
     var all = errors.stream().map(RejectedException::new).toList();
     return all.stream()
         .filter(error -> DamagedReplicaException.descriptionIn(error).isEmpty())

@@ -20,7 +20,12 @@ public record ForkTask(
     /** Each replica takes the files of the source's replica on its peer. */
     LINK,
     /** Each replica adds the writes that were in flight, and that another one has got. */
-    ALIGN
+    ALIGN,
+    /**
+     * Instead of {@link #ALIGN}: each replica that is not Dead adds all writes of the others, from
+     * their points if their WALs do not suffice.
+     */
+    MERGE
   }
 
   /** The errors of the shards for which the task has failed. */

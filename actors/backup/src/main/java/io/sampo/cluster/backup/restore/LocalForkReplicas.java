@@ -15,6 +15,7 @@ import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaEvent;
 import io.sampo.shard.model.ReplicaId;
+import io.sampo.shard.model.ReplicaState;
 import io.sampo.shard.model.ReplicaWriteRequest;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.shard.model.WalDelta;
@@ -22,6 +23,7 @@ import io.sampo.shard.model.WriteTag;
 import io.sampo.shard.model.WriteTerms;
 import io.sampo.shard.replication.PerKeyTaskQueue;
 import io.sampo.shard.replication.ReplicaClient;
+import io.sampo.shard.replication.ReplicaPointCopier;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.PeerId;
@@ -37,6 +39,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Fills this peer's replicas of forks from its replicas of their sources, whose sealed files are
@@ -54,7 +57,14 @@ public final class LocalForkReplicas {
   private final SoleReplicaFiles files;
   private final Custody custody;
   private final ReplicaClient others;
+  private final ReplicaPointCopier copier;
   private final Executor waits;
+
+  /**
+   * Numbers the merges of points. A repeated step has linked the files again, and must not resume
+   * an earlier merge. The numbers are negative, unlike those of transfers.
+   */
+  private final AtomicLong merges = new AtomicLong();
 
   /** A repeated step may reach a replica while the earlier attempt is still at work. */
   private final PerKeyTaskQueue<ReplicaId> turns = new PerKeyTaskQueue<>();
@@ -65,11 +75,13 @@ public final class LocalForkReplicas {
       SoleReplicaFiles files,
       Custody custody,
       ReplicaClient others,
+      ReplicaPointCopier copier,
       Executor waits) {
     this.dependencies = dependencies;
     this.files = files;
     this.custody = custody;
     this.others = others;
+    this.copier = copier;
     this.waits = waits;
   }
 
@@ -118,13 +130,18 @@ public final class LocalForkReplicas {
                         link(task, source, id);
                       }
                     }
-                    case ALIGN ->
+                    case ALIGN, MERGE ->
                         task.shards().getOrDefault(id.shard(), List.of()).stream()
-                            .filter(peer -> !peer.equals(dependencies.self()))
+                            .filter(peer -> !peer.equals(dependencies.self()) && !isDead(id))
                             .forEach(peer -> align(task, source, id, peer));
                   }
                 },
                 waits));
+  }
+
+  private boolean isDead(ReplicaId id) {
+    var state = dependencies.catalog().state().stateAt(dependencies.self(), id);
+    return state.equals(Optional.of(ReplicaState.DEAD));
   }
 
   private Optional<RestoreEntry.Source.Fork> current(ForkTask task) {
@@ -216,6 +233,12 @@ public final class LocalForkReplicas {
                   ? operations
                   : List.<ReplicaEvent.OperationLogged>of())
               .stream().filter(operation -> wanted.has(operation.stamp())).toList();
+      if (logged.isEmpty() && task.phase() == ForkTask.Phase.MERGE) {
+        mergePoints(task, id, peer);
+        if (versionOf(replica.log()).covers(wanted)) {
+          break;
+        }
+      }
       if (logged.isEmpty()) {
         throw new RejectedException(
             new Rejection.Precondition(
@@ -224,6 +247,15 @@ public final class LocalForkReplicas {
       append(task, replica, logged);
     }
     Futures.join(replica.log().settled());
+  }
+
+  /** Merges the points of the replica on {@code peer}, unless the step ends first. */
+  private void mergePoints(ForkTask task, ReplicaId id, PeerId peer) {
+    long number = merges.decrementAndGet();
+    boolean isDone = false;
+    while (!isDone && current(task).isPresent()) {
+      isDone = ask(peer, copier.join(peer, id, number));
+    }
   }
 
   /** Logs operations under their own stamps, and without their idempotency keys. */

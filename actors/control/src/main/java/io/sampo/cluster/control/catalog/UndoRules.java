@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.CatalogCommand.RestoreDeleted;
 import io.sampo.cluster.control.catalog.CatalogEvent.DeletionKept;
 import io.sampo.cluster.control.catalog.CatalogEvent.DeletionUndone;
 import io.sampo.shard.model.ReplicaState;
+import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardId;
 import io.sampo.storage.model.ShardKey;
@@ -180,6 +181,19 @@ public final class UndoRules {
             new Rejection.BadRequest(
                 "No peer of the cluster had shard %s of %s in sync when it was deleted. If one that has left had it, let that peer join again with its data"
                     .formatted(shard, source.name())));
+  }
+
+  /**
+   * Returns the peers whose replicas of a shard may have acknowledged writes that no other one has,
+   * if the cluster can split into halves. A linearizable shard takes no write in a half.
+   */
+  public static List<PeerId> loneWriters(CatalogState state, CollectionEntry entry, ShardId shard) {
+    return entry.config().settings().isLinearizable()
+        ? List.of()
+        : entry
+            .holders(shard, _ -> true)
+            .filter(peer -> !state.listeners().contains(peer))
+            .toList();
   }
 
   /**

@@ -8,8 +8,10 @@ import io.sampo.cluster.control.catalog.ReshardingRules;
 import io.sampo.cluster.control.catalog.UndoRules;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.shard.model.PeerHealth;
+import io.sampo.shard.model.PeerUse;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.ShardKey;
 import java.time.Duration;
 import java.time.Instant;
@@ -121,12 +123,31 @@ public record DeletionService(
     return RejectedException.catching(
             () -> {
               forker.check(source);
+              requireLoneWriters(source);
               return forker.run(start, start.job(), name, timeout);
             })
         .thenApply(done -> {
           LOG.info("Restored the deleted {} as {}", describe(kept.collection(), kept.key()), name);
           return done;
         });
+  }
+
+  /** Rejects a restore that could only wait for the files of a peer that is down. */
+  private void requireLoneWriters(CollectionEntry source) {
+    var peers = dependencies.peers();
+    var state = dependencies.catalog().state();
+    var down =
+        source.shardIds().stream()
+            .flatMap(shard -> UndoRules.loneWriters(state, source, shard).stream())
+            .distinct()
+            .filter(peer -> peers.staying().contains(peer) && !peers.allows(PeerUse.WORK, peer))
+            .toList();
+    if (peers.hasHalves() && !down.isEmpty()) {
+      throw new RejectedException(
+          new Rejection.ShardUnavailable(
+              "peers %s are down, and may have writes to %s that no other has. Start them, or remove them if they are gone for good"
+                  .formatted(down, source.name())));
+    }
   }
 
   @Override
