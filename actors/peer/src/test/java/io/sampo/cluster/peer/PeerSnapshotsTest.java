@@ -127,6 +127,11 @@ class PeerSnapshotsTest {
     markDead(1, SECOND, ReplicaState.ACTIVE);
     assertThatThrownBy(() -> create(1))
         .hasMessageContainingAll("temporarily unavailable", "is Dead");
+    var shard = new SnapshotScope.OfShard("c", FIRST);
+    assertThatThrownBy(() -> get(peer(1).node().snapshots().createTemporary(shard)))
+        .hasMessageContainingAll("temporarily unavailable", "is Dead");
+    assertThatThrownBy(() -> get(peer(1).node().snapshots().manifest(shard)))
+        .hasMessageContaining("temporarily unavailable");
     markDead(3, SECOND, ReplicaState.LISTENER);
     assertThatThrownBy(() -> create(3))
         .hasMessageContainingAll("temporarily unavailable", "shard 1 of c");

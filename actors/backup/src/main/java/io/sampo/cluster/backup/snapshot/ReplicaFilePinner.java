@@ -130,14 +130,23 @@ public record ReplicaFilePinner(
 
   /** Makes a point-in-time copy of this peer's replica, which must be whole. Blocks. */
   public PinnedReplicaFiles own(CollectionEntry entry, ShardId shard) {
-    return Futures.join(
-        hold(
-            entry.replica(shard),
-            here(entry, shard)
-                .orElseThrow(() ->
-                    new RejectedException(
-                        new Rejection.BadInput(
-                            "Shard " + shard + " is not a local or queue proxy shard")))));
+    var replica = here(entry, shard);
+    if (replica.isPresent()) {
+      return Futures.join(hold(entry.replica(shard), replica.get()));
+    }
+    if (entry.stateAt(self, shard).isEmpty()) {
+      throw notLocal(shard);
+    }
+    throw new RejectedException(
+        new Rejection.ShardUnavailable(
+            "this peer's replica of shard %s of %s is not whole; try again when it has recovered"
+                .formatted(shard, entry.name())));
+  }
+
+  /** Returns Qdrant's error for a shard of which this peer has no replica in any state. */
+  static RejectedException notLocal(ShardId shard) {
+    return new RejectedException(
+        new Rejection.BadInput("Shard " + shard + " is not a local or queue proxy shard"));
   }
 
   private Optional<ReplicaHandle> here(CollectionEntry entry, ShardId shard) {

@@ -85,11 +85,8 @@ public record SnapshotSelector(
             new Rejection.BadInput(
                 "Shard " + shard + " is being added or removed; the other shards have its points"));
       }
-      var entry = parts.getFirst().entry();
-      if ((!isListener && RestoreRules.unfilled(entry, shard).isEmpty())
-          || entry.stateAt(self, shard).isEmpty()) {
-        throw new RejectedException(
-            new Rejection.BadInput("Shard " + shard + " is not a local or queue proxy shard"));
+      if (parts.getFirst().entry().stateAt(self, shard).isEmpty()) {
+        throw ReplicaFilePinner.notLocal(shard);
       }
     }
     if (isListener || isEmpty) {
