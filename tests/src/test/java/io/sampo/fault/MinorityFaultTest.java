@@ -7,6 +7,7 @@ import io.sampo.peers.Clusters;
 import io.sampo.peers.Peer;
 import io.sampo.peers.RequestOutcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,15 +53,25 @@ class MinorityFaultTest {
   void aPeerThatStartsAloneIsReadyAndServesNoPoints() {
     var cluster = clusters.direct(3);
     cluster.start();
-    var collection = ReplicatedCollection.create(cluster, 1, 3, 1);
+    var metadata = "{\"sampo_changes\": {\"retain_sec\": 3600}}";
+    var collection = ReplicatedCollection.create(cluster, 1, 3, 1, metadata);
     cluster.peers().forEach(Peer::kill);
 
     var first = cluster.peer(0);
     first.start(LIMIT);
 
+    var changes = "/collections/%s/changes".formatted(collection.name());
+    var scan = Optional.of("{\"start\": \"scan\"}");
+    assertThat(status(first.send("POST", changes, scan, LIMIT))).isEqualTo(503);
+    assertThat(copies(collection, first)).allSatisfy(MinorityFaultTest::assertCutOff);
     assertThat(status(collection.retrieve(first, 1))).isEqualTo(503);
     assertThat(status(write(collection, first, Kind.UPSERT, 1, 0))).isEqualTo(503);
     assertThat(first.isReady()).isTrue();
+
+    first.kill();
+    first.set("cluster.serve_in_minority", "true");
+    first.start(LIMIT);
+    assertThat(copies(collection, first)).allMatch(RequestOutcome::isOk);
   }
 
   @Test
@@ -83,6 +94,7 @@ class MinorityFaultTest {
     cluster.awaitTrue("a deletion", LIMIT, () -> deletion.send(url, LIMIT).isOk());
     assertThat(status(deletion.requiringChange().send(url, LIMIT))).isEqualTo(503);
     assertThat(staying.isReady()).isTrue();
+    assertThat(copies(collection, staying)).allMatch(RequestOutcome::isOk);
 
     other.start(LIMIT);
     cluster.awaitHealth();
@@ -125,6 +137,23 @@ class MinorityFaultTest {
     return new PointWrite(kind, Set.of(1L), value, expected)
         .request(collection.name(), "wait=true&timeout=2")
         .send(peer.process().url(), LIMIT);
+  }
+
+  /** Asks a peer for each kind of snapshot, and for a backup. */
+  private static List<RequestOutcome> copies(ReplicatedCollection collection, Peer peer) {
+    var path = "/collections/" + collection.name();
+    var backup = "{\"collections\": [\"%s\"]}".formatted(collection.name());
+    return List.of(
+        peer.send("POST", path + "/snapshots", Optional.empty(), LIMIT),
+        peer.send("POST", path + "/shards/0/snapshots", Optional.empty(), LIMIT),
+        peer.send("GET", path + "/shards/0/snapshot", Optional.empty(), LIMIT),
+        peer.send("POST", "/snapshots", Optional.empty(), LIMIT),
+        peer.send("POST", "/backups", Optional.of(backup), LIMIT));
+  }
+
+  private static void assertCutOff(RequestOutcome outcome) {
+    assertThat(status(outcome)).isEqualTo(503);
+    assertThat(outcome.toString()).contains("cut off", "cluster.serve_in_minority");
   }
 
   private static int status(RequestOutcome outcome) {

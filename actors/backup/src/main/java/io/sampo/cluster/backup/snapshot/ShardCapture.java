@@ -7,6 +7,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.data.routing.CatalogGate;
 import io.sampo.runtime.Backoff;
 import io.sampo.runtime.Futures;
 import io.sampo.shard.handle.DamagedReplicaException;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /// Gives a snapshot or a backup the files of its shards. Methods block.
 ///
-/// 1. It selects the shards, and has the {@link ReplicaFilePinner} pin a replica of each.
+/// 1. Unless this peer's points may be stale, it selects the shards, and has the {@link
+///    ReplicaFilePinner} pin a replica of each.
 /// 2. It waits for the metadata of the peers that have supplied files or writes.
 /// 3. If a collection has changed meanwhile, or a shard is unavailable, it starts over.
 /// 4. A *writer* reads the files. If it meets damage, the capture starts over with another replica.
@@ -141,6 +143,7 @@ public record ShardCapture(
    */
   private Capture pin(Supplier<Selection> selection, Map<ReplicaId, List<PeerId>> suspects) {
     for (int attempt = 1; ; attempt++) {
+      requireCurrent();
       var selected = selection.get();
       var sources =
           selected.isLocal() ? listener.run(selected.parts()) : Map.<PeerId, ReplicaId>of();
@@ -153,6 +156,16 @@ public record ShardCapture(
       }
       peers.scheduler().pause(PIN_BACKOFF.after(attempt)).join();
     }
+  }
+
+  /** A copy must be as current as a read, since it is restored without any further check. */
+  private void requireCurrent() {
+    var gate = new CatalogGate(peers.members(), peers.scheduler());
+    var error = gate.outOfService(peers.self());
+    if (error.isPresent()) {
+      throw new RejectedException(error.get());
+    }
+    gate.awaitContact(peers.self());
   }
 
   private Capture pinOnce(

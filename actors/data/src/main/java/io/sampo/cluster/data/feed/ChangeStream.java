@@ -161,6 +161,7 @@ public final class ChangeStream implements ChangesApi {
     var cursor = start;
     boolean waited = false;
     while (true) {
+      feed.awaitContact();
       var round = feed.begin(cursor.feed(), cursor::required);
       checkContinuous(round, cursor);
       feed.requireReadable(round.plan());

@@ -4,6 +4,7 @@ import io.sampo.cluster.control.catalog.Catalog;
 import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreRules;
+import io.sampo.cluster.data.routing.CatalogGate;
 import io.sampo.runtime.Scheduler;
 import io.sampo.shard.model.VersionVector;
 import io.sampo.storage.model.RejectedException;
@@ -84,6 +85,7 @@ public final class ClusterFeed implements OperationFeed {
 
   private final Catalog catalog;
   private final CatalogBarrier barrier;
+  private final CatalogGate gate;
   private final FeedPeers peers;
   private final HistoryFetcher fetcher;
   private final FeedWaiter waiter;
@@ -100,6 +102,7 @@ public final class ClusterFeed implements OperationFeed {
       Executor executor) {
     this.catalog = catalog;
     this.barrier = barrier;
+    this.gate = new CatalogGate(peers.membership(), scheduler);
     this.peers = peers;
     this.fetcher = new HistoryFetcher(peers, archive, clock);
     this.waiter = new FeedWaiter(peers, scheduler);
@@ -322,13 +325,15 @@ public final class ClusterFeed implements OperationFeed {
   }
 
   /**
-   * Throws if a client could not read the round's points by any other request either. Archives and
-   * standbys still get what a peer has that is cut off, since it may be the last one.
+   * Throws if this peer's points may be stale. Archives and standbys still get what a peer has that
+   * is cut off, since it may be the last one.
    */
+  void awaitContact() {
+    gate.awaitContact(peers.self());
+  }
+
+  /** Throws if a client could not read the round's points by any other request either. */
   void requireReadable(FeedPlan plan) {
-    if (peers.membership().isCutOff(peers.self())) {
-      throw LocalFeed.unavailable("this peer is cut off from the majority of its cluster");
-    }
     for (var log : plan.live()) {
       var unfilled = RestoreRules.unfilled(plan.entry(), log.shard());
       if (unfilled.isPresent()) {

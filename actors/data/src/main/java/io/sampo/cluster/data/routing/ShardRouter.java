@@ -40,7 +40,6 @@ import io.sampo.storage.model.Rejection;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.shard.LocalShardReader;
 import io.sampo.storage.shard.ShardReader;
-import io.sampo.storage.shard.ViewLostException;
 import io.sampo.storage.shard.WriteVisibilityWatermark;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,29 +92,9 @@ public final class ShardRouter {
 
     /** Returns the error of every request if this peer knows that its metadata are outdated. */
     Optional<Rejection> outOfService() {
-      if (peers.isRemoved()) {
-        return Optional.of(REMOVED);
-      }
-      if (peers.allows(PeerUse.APPLY, sets.self())) {
-        return Optional.empty();
-      }
-      // The error names this peer, because another one may pass it on to its client.
-      return Optional.of(
-          peers.hasHungDisk(sets.self())
-              ? Rejection.ShardUnavailable.hungDisk(sets.self())
-              : new Rejection.ShardUnavailable(
-                  "peer %s is behind the cluster's metadata; 'sampo status' shows why"
-                      .formatted(sets.self())));
+      return new CatalogGate(peers, scheduler).outOfService(sets.self());
     }
   }
-
-  private static final Rejection REMOVED =
-      new Rejection.Unavailable("this peer was removed from its cluster");
-
-  private static final Rejection CUT_OFF =
-      new Rejection.Unavailable(
-          "this peer is cut off from the majority of its cluster, so its points may be stale."
-              + " Ask another peer, or pass allow_partial=true");
 
   private final ReplicaId id;
   private final Dependencies dependencies;
@@ -267,7 +246,8 @@ public final class ShardRouter {
       return localView();
     }
     if (missing == null) {
-      requireContact();
+      new CatalogGate(dependencies.peers(), dependencies.scheduler())
+          .requireContact(dependencies.sets().self());
     }
     if (options.byId() && dependencies.sets().of(id).settings().isLinearizable()) {
       return new LinearizableReader(id, this, dependencies);
@@ -278,17 +258,6 @@ public final class ShardRouter {
     return readers().isEmpty()
         ? BestEffortShardReader.skip(id.shard(), missing)
         : BestEffortShardReader.open(id.shard(), required, missing, dependencies.scheduler());
-  }
-
-  private void requireContact() {
-    var peers = dependencies.peers();
-    var self = dependencies.sets().self();
-    if (peers.health(self).contact() != PeerHealth.Contact.HEARD && !peers.reach().actsAlone()) {
-      // Just after a start, the first heartbeats or an election are pending, so the read repeats.
-      throw peers.isCutOff(self)
-          ? new RejectedException(CUT_OFF)
-          : new ViewLostException("this peer has not yet received the metadata");
-    }
   }
 
   private void requireInService() {
