@@ -26,6 +26,12 @@ public final class QuantizedQuery {
   public static final int MIN_RANKED = 12;
 
   /**
+   * The hits by which a search without rescoring judges its estimates, whatever its limit. A point
+   * must have the same score on every page, and that of the fallback differs from the estimate.
+   */
+  public static final int FIRST_PAGE = 10;
+
+  /**
    * Minimum spread of the top hits' scores at which quantized ranking reaches 0.95 recall. The unit
    * is the standard error of a quantized score.
    */

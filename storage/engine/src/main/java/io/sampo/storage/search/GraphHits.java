@@ -8,11 +8,22 @@ import java.util.function.IntUnaryOperator;
 final class GraphHits implements GraphIndex.Collector {
   private final TopHits best;
   private final int segment;
+  private final boolean keepsEstimates;
   private boolean hasExactScores;
 
   GraphHits(TopHits best, int segment) {
+    this(best, segment, false);
+  }
+
+  GraphHits(TopHits best, int segment, boolean keepsEstimates) {
     this.best = best;
     this.segment = segment;
+    this.keepsEstimates = keepsEstimates;
+  }
+
+  @Override
+  public boolean keepsEstimates() {
+    return keepsEstimates;
   }
 
   @Override

@@ -52,7 +52,7 @@ public sealed interface GraphScoringMode {
   }
 
   /** Scores rows approximately, by their quantized vectors. */
-  record Quantized() implements GraphScoringMode {
+  record Quantized(boolean isRescored) implements GraphScoringMode {
     @Override
     public long costNanos(NearestQuery query, GraphIndex graph, int ef) {
       return graph.estimateNanos(ef);

@@ -143,7 +143,9 @@ public final class GraphSearch implements SegmentSearchStrategy {
     int wanted = params.wanted();
     var scope = scope(new FilterMatchingRows(view, plan, tally));
     var found = hits.another(wanted);
-    var collector = new GraphHits(found, segment);
+    boolean keepsEstimates =
+        params.scoringMode() instanceof GraphScoringMode.Quantized(var isRescored) && !isRescored;
+    var collector = new GraphHits(found, segment, keepsEstimates);
     var form = fastestForm();
     boolean isReliable = params.scoringMode().walk(query, form, ef(), scope, wanted, collector);
     tally.vectorsCompared(params.scoringMode().comparedBytes(query, graph, expectedWidth()));

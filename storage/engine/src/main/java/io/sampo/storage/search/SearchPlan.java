@@ -69,6 +69,8 @@ import org.roaringbitmap.RoaringBitmap;
 ///   shard's share. Their errors can put a hit far behind the shard's limit, and the coordinator
 ///   cannot notice a hit that was never rescored. Only the response is cut to that limit, and only
 ///   its hits decide on the fallback.
+/// - Without rescoring, the best hits of a segment decide whether its scores are estimates or
+///   exact. That depends on neither the limit nor the strategy, so all pages have one order.
 /// - An exact search has no cold segment, and uses no graph.
 /// - The score of a hit comes from verified bytes, and an exact search reads no others ({@link
 ///   SearchVerifier}).
@@ -377,8 +379,8 @@ public final class SearchPlan {
             ? countRescored(quantized) * (quantized.bits() == 1 ? COARSE_RESCORING_FACTOR : 1)
             : QuantizationPolicy.oversampled(isRescored ? countRescored() : limit, params);
     int wanted = (int) Math.min(view.bound(), candidates);
-    var estimating =
-        cheapest(dense, wanted, new GraphScoringMode.Quantized(), scan(dense, quantized, wanted));
+    var scan = scan(dense, quantized, wanted, isRescored);
+    var estimating = cheapest(dense, wanted, new GraphScoringMode.Quantized(isRescored), scan);
     var fallback =
         aimsAtRecall && wanted < view.bound() ? new UnquantizedFallback(unquantized) : null;
     return isRescored
@@ -429,7 +431,8 @@ public final class SearchPlan {
   }
 
   /** Returns a scan of the quantized vectors of all matching rows. */
-  private SegmentSearchStrategy scan(DenseFieldStorage dense, QuantizedRows quantized, int wanted) {
+  private SegmentSearchStrategy scan(
+      DenseFieldStorage dense, QuantizedRows quantized, int wanted, boolean isRescored) {
     var codes = new LazyQuantizedQuery(quantized, query.dense());
     long bytes = quantized.strideBytes();
     var estimating =
@@ -450,7 +453,7 @@ public final class SearchPlan {
             slot,
             filter,
             SearchCostModel.rows(1, dense.averageBytes(), false));
-    return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment);
+    return new QuantizedScanWithFallback(estimating, exact, codes, wanted, segment, isRescored);
   }
 
   /**
@@ -467,7 +470,8 @@ public final class SearchPlan {
             () -> new QuantizedQueryScorer(ranking, codes.get())::scores);
     var exact =
         candidateScan(candidates, dense.averageBytes(), () -> dense.blockScorer(query.dense()));
-    return new QuantizedScanWithFallback(estimating, exact, codes, countRescored(ranking), segment);
+    return new QuantizedScanWithFallback(
+        estimating, exact, codes, countRescored(ranking), segment, true);
   }
 
   private PrefilteredVectorScan candidateScan(

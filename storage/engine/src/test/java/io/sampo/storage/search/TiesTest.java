@@ -12,6 +12,7 @@ import io.sampo.storage.search.StrategySearch.Result;
 import io.sampo.storage.search.StrategyShard.Probe;
 import io.sampo.storage.search.StrategyShard.Selection;
 import io.sampo.storage.search.StrategyShard.Trait;
+import io.sampo.storage.segment.ShardIoUsageMeter;
 import io.sampo.storage.shard.RecommendQueryVectors;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardRecommendRequest;
@@ -168,6 +169,68 @@ class TiesTest {
       }
     }
     assertTiesContinue();
+  }
+
+  /**
+   * If one page has estimates and the next has exact scores, then copies in other segments or
+   * shards change places between them.
+   */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "REPEATED COSINE 450 SCALAR",
+        "DUPLICATES DOT 500 SCALAR",
+        "NEAR_DUPLICATES EUCLID 600 PRODUCT",
+        "REPEATED COSINE 450 PRODUCT",
+        "REPEATED COSINE 450 TURBO",
+        "REPEATED DOT 450 BINARY"
+      })
+  void aQuantizedPointHasOneScoreAtEveryLimit(String description) {
+    try (var shard = open(description)) {
+      for (var probe : shard.probes(Integer.getInteger("queries", 4))) {
+        for (var selection : List.of(Selection.ALL, Selection.UNINDEXED_HALF)) {
+          var scores = new HashMap<Integer, Float>();
+          for (var plan : List.of(ForcedPlan.QUANTIZED_SCAN, ForcedPlan.GRAPH)) {
+            var search = new StrategySearch(shard, selection, plan.params(null), plan.policy());
+            for (int limit : List.of(3, 10, 20, LONGEST, 400)) {
+              var page = search.run(new Probe(probe.vector(), limit, new double[0]), null);
+              for (int i = 0; i < page.ids().size(); i++) {
+                var first = scores.putIfAbsent(page.ids().get(i), page.scores().get(i));
+                if (first != null && !first.equals(page.scores().get(i))) {
+                  failures.add("%s, %s at limit %d".formatted(plan, selection, limit));
+                }
+              }
+            }
+          }
+        }
+      }
+    }
+    assertThat(failures).isEmpty();
+  }
+
+  /** A graph, which another page may use, judges the segment as a whole. */
+  @Test
+  void aQuantizedScanGivesTheSameHitsInAnyNumberOfTasks() {
+    try (var shard = open("REPEATED COSINE 450 SCALAR")) {
+      var plan = ForcedPlan.QUANTIZED_SCAN;
+      var search = new StrategySearch(shard, Selection.ALL, plan.params(null), plan.policy());
+      for (var probe : shard.probes(4)) {
+        var scan = search.plan(probe);
+        var hits =
+            new TopHits(
+                shard.view().seen(), probe.limit(), Distance.COSINE, Float.NEGATIVE_INFINITY);
+        try (var tally = new ShardIoUsageMeter().tally()) {
+          for (int from = 0; from < scan.size(); from += 150) {
+            scan.search(from, Math.min(scan.size(), from + 150), hits, tally);
+          }
+          scan.finish(hits, tally);
+        }
+        hits.sort();
+
+        assertThat(IntStream.range(0, hits.size()).mapToObj(hits::score))
+            .isEqualTo(search.run(probe, null).scores());
+      }
+    }
   }
 
   private static List<SearchParams.@Nullable Quantization> quantizations(StrategyShard shard) {

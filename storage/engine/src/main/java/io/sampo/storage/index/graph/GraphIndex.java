@@ -74,6 +74,11 @@ public final class GraphIndex {
 
     /** Called if the codes rank too badly, so that the scores come from the original vectors. */
     default void onExactScores() {}
+
+    /** Returns true if estimates will be returned to the client, rather than be rescored. */
+    default boolean keepsEstimates() {
+      return false;
+    }
   }
 
   /**

@@ -3,6 +3,7 @@ package io.sampo.storage.index.graph;
 import io.sampo.storage.index.graph.ColdGraph.Estimates;
 import io.sampo.storage.index.graph.GraphIndex.Collector;
 import io.sampo.storage.index.graph.GraphIndex.Hits;
+import io.sampo.storage.quantization.QuantizedQuery;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntPredicate;
 import java.util.function.IntUnaryOperator;
@@ -154,7 +155,7 @@ final class PooledGraphSearcher {
         int count,
         Hits hits) {
       var outcome = traverse(query, reach, ofOriginals(scope), count);
-      if (outcome == SearchOutcome.COMPLETE && !walk.scorer().canRank(found, count)) {
+      if (outcome == SearchOutcome.COMPLETE && !canRank(scope, count, hits)) {
         return SearchOutcome.TOO_COARSE;
       }
       if (isRescored) {
@@ -174,6 +175,15 @@ final class PooledGraphSearcher {
         hits.take(BeamCandidateList.row(best.get(i)), BeamCandidateList.score(best.get(i)));
       }
       return outcome;
+    }
+
+    /** Judges final estimates by the same rows as a scan does, which include copies. */
+    private boolean canRank(GraphSearchFilter scope, int count, Hits hits) {
+      int page = QuantizedQuery.FIRST_PAGE;
+      assert count >= page;
+      return hits.keepsEstimates()
+          ? walk.scorer().canRank(addCopies(scope, page), page)
+          : walk.scorer().canRank(found, count);
     }
 
     /** Returns true if rows that tie with the last hit take half of the spare candidates. */
