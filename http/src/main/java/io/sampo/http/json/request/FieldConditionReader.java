@@ -14,6 +14,7 @@ import io.sampo.storage.model.Condition.Match;
 import io.sampo.storage.model.Condition.Range;
 import io.sampo.storage.model.Condition.ValuesCount;
 import io.sampo.storage.payload.Datetimes;
+import io.sampo.storage.payload.NumberRange;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -150,11 +151,19 @@ final class FieldConditionReader {
             json,
             _ ->
                 new AnyRange.Numbers(
-                    new Range(
-                        fields.optional("lt", JsonValueConverters::f64),
-                        fields.optional("gt", JsonValueConverters::f64),
-                        fields.optional("gte", JsonValueConverters::f64),
-                        fields.optional("lte", JsonValueConverters::f64))));
+                    NumberRange.exactly(
+                        fields.optional("lt", FieldConditionReader::number),
+                        fields.optional("gt", FieldConditionReader::number),
+                        fields.optional("gte", FieldConditionReader::number),
+                        fields.optional("lte", FieldConditionReader::number))));
+  }
+
+  /** Reads a number without rounding an integer. */
+  private static Number number(Json json) {
+    if (json.toJava() instanceof Number number) {
+      return number;
+    }
+    throw json.typeMismatch("f64");
   }
 
   /** Reads a datetime as microseconds since the Unix epoch. */

@@ -55,6 +55,21 @@ class QueryReaderTest {
         .isEqualTo(new Query.Nearest(new VectorInput.OfPoint(PointId.num(5)), null));
   }
 
+  @Test
+  void aRangeKeepsIntegersThatNoDoubleHolds() {
+    var range = "{\"filter\":{\"must\":{\"key\":\"k\",\"range\":{\"gt\":%s,\"lte\":%s}}}}";
+    var remainders = new Condition.Range.Remainders(0, 3, 0, -1);
+
+    assertThat(query(range.formatted("1800000000000000003", "18446744073709551615")).filter())
+        .isEqualTo(
+            Filter.must(
+                Condition.Field.range(
+                    "k", new Condition.Range(null, 1.8e18, null, 0x1p64, remainders))));
+    assertThat(query(range.formatted("0.5", "1800000000000000000")).filter())
+        .isEqualTo(
+            Filter.must(Condition.Field.range("k", new Condition.Range(null, 0.5, null, 1.8e18))));
+  }
+
   private static Object input(String json) {
     var query = query("{\"query\":" + json + "}").query();
     return query instanceof Query.Nearest(VectorInput.Raw(var value), _) ? value : "no vector";

@@ -3,11 +3,11 @@ package io.sampo.storage.filter;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
-import io.sampo.storage.model.Condition.Range;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.CborReader;
 import io.sampo.storage.payload.Datetimes;
 import io.sampo.storage.payload.GeoPredicates;
+import io.sampo.storage.payload.NumberRange;
 import io.sampo.storage.payload.SequenceSearch;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ final class ValuePredicates {
       tests.add(match(field.match()));
     }
     if (field.range() != null) {
-      tests.add(range(field.range()));
+      tests.add(NumberRange.of(field.range())::contains);
     }
     if (field.datetimeRange() != null) {
       tests.add(datetimeRange(field.datetimeRange()));
@@ -93,17 +93,6 @@ final class ValuePredicates {
         Cbor.type(bytes, at) == CborReader.Type.INTEGER
             ? !values.contains(Cbor.integer(bytes, at))
             : !Cbor.isNull(bytes, at);
-  }
-
-  private static ValuePredicate range(Range range) {
-    double lt = range.lt() == null ? Double.POSITIVE_INFINITY : range.lt();
-    double lte = range.lte() == null ? Double.POSITIVE_INFINITY : range.lte();
-    double gt = range.gt() == null ? Double.NEGATIVE_INFINITY : range.gt();
-    double gte = range.gte() == null ? Double.NEGATIVE_INFINITY : range.gte();
-    return (bytes, at) -> {
-      double value = Cbor.number(bytes, at);
-      return value < lt && value <= lte && value > gt && value >= gte;
-    };
   }
 
   private static ValuePredicate datetimeRange(DatetimeRange range) {

@@ -15,6 +15,7 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.Payload;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.payload.Datetimes;
+import io.sampo.storage.payload.NumberRange;
 import io.sampo.storage.payload.Payloads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -115,11 +116,11 @@ final class FilterJson {
                 moment(bounds.get("lte")));
       } else {
         range =
-            new Range(
-                real(bounds.get("lt")),
-                real(bounds.get("gt")),
-                real(bounds.get("gte")),
-                real(bounds.get("lte")));
+            NumberRange.exactly(
+                (Number) bounds.get("lt"),
+                (Number) bounds.get("gt"),
+                (Number) bounds.get("gte"),
+                (Number) bounds.get("lte"));
       }
     }
     return new Field(
@@ -211,10 +212,6 @@ final class FilterJson {
 
   private static @Nullable Long moment(@Nullable Object json) {
     return json == null ? null : Datetimes.parseMicros((String) json).getAsLong();
-  }
-
-  private static @Nullable Double real(@Nullable Object json) {
-    return json == null ? null : number(json);
   }
 
   private static double number(@Nullable Object json) {

@@ -2,13 +2,32 @@ package io.sampo.storage.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sampo.storage.model.Condition;
+import io.sampo.storage.model.Condition.Range;
+import io.sampo.storage.model.Filter;
+import io.sampo.storage.model.GeoPoint;
+import io.sampo.storage.model.JsonPath;
+import io.sampo.storage.model.OrderBy.Direction;
+import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.model.PointId;
 import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.schema.FieldSchema.FieldType;
 import io.sampo.storage.schema.FieldSchema.Params;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests where payload indexes change filter results and where they must not. */
 final class IndexedFilterTest {
@@ -86,6 +105,129 @@ final class IndexedFilterTest {
     exactly(rows, "{'must':{'key':'v','range':{'lt':1}}}", 4);
     exactly(rows, "{'must':{'key':'v','range':{'gt':3,'lt':1}}}");
     exactly(rows, "{'must':{'key':'v','range':{'gte':1e300}}}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "integer", "float"})
+  void rangesCompareLargeNumbersExactly(String index) {
+    long seed = Long.getLong("seed", 20_261L);
+    var random = new Random(seed);
+    for (int round = 0; round < 10; round++) {
+      var values =
+          Stream.generate(() -> largeNumber(random))
+              // An integer index omits the others.
+              .filter(value -> !index.equals("integer") || value.abs().bitLength() < Long.SIZE - 1)
+              .limit(40)
+              .collect(Collectors.toCollection(ArrayList::new));
+      for (long end : List.of(Long.MIN_VALUE, Long.MAX_VALUE)) {
+        values.add(BigInteger.valueOf(end));
+        values.add(BigInteger.valueOf(end - Long.signum(end) * random.nextLong(600)));
+      }
+      var rows =
+          TestRows.of(values.stream().map("{'o':[{'v':%s}]}"::formatted).toArray(String[]::new));
+      if (!index.equals("none")) {
+        var type = FieldType.valueOf(index.toUpperCase(Locale.ROOT));
+        rows.index("o[].v", round % 2 == 0 ? FieldSchema.of(type) : FieldSchema.of(type, "o[]"));
+      }
+      for (int i = 0; i < 50; i++) {
+        var members = new StringJoiner(",", "'range':{", "}");
+        var expected = IntStream.rangeClosed(1, values.size());
+        for (var name : List.of("lt", "lte", "gt", "gte")) {
+          if (random.nextInt(3) == 0) {
+            var integer =
+                random.nextBoolean()
+                    ? largeNumber(random)
+                    : values.get(random.nextInt(values.size()));
+            Number bound = random.nextInt(3) == 0 ? (Number) integer.doubleValue() : integer;
+            var exact =
+                bound instanceof Double real ? new BigDecimal(real).toBigInteger() : integer;
+            members.add("'%s':%s".formatted(name, bound));
+            expected = expected.filter(id -> holds(name, values.get(id - 1).compareTo(exact)));
+          }
+        }
+        var ids = expected.boxed().toList();
+        for (var condition :
+            List.of(
+                "{'key':'o[].v',%s}", "{'nested':{'key':'o','filter':{'must':{'key':'v',%s}}}}")) {
+          var filter = ("{'must':" + condition.formatted(members) + "}").replace('\'', '"');
+          assertThat(rows.numbers(filter)).as("seed %d: %s", seed, filter).isEqualTo(ids);
+          assertThat(rows.unloaded().numbers(filter)).as("unloaded: %s", filter).isEqualTo(ids);
+        }
+      }
+    }
+  }
+
+  /** Returns an integer that a payload can hold, near a place where doubles become coarser. */
+  private static BigInteger largeNumber(Random random) {
+    var center = BigInteger.TWO.pow(List.of(0, 53, 54, 60, 63, 64).get(random.nextInt(6)));
+    int reach = random.nextBoolean() ? 3 : 1100;
+    return (random.nextBoolean() ? center : center.negate())
+        .add(BigInteger.valueOf(random.nextInt(-reach, reach + 1)))
+        .max(BigInteger.valueOf(Long.MIN_VALUE))
+        .min(new BigInteger(Long.toUnsignedString(-1)));
+  }
+
+  private static boolean holds(String bound, int comparison) {
+    return comparison == 0 ? bound.endsWith("e") : bound.startsWith("l") == (comparison < 0);
+  }
+
+  /** gRPC carries infinities, and a peer of 0.6.0 also passes on NaN. */
+  @ParameterizedTest
+  @ValueSource(strings = {"keyword", "integer", "float"})
+  void anInfiniteBoundAcceptsAllOrNoneAndNanAcceptsNone(String index) {
+    var rows =
+        TestRows.of("{'v':-9223372036854775808}", "{'v':0}", "{'v':9223372036854775807}")
+            .index("v", index);
+    for (double bound : List.of(Double.NaN, Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY)) {
+      Map.of(
+              new Range(bound, null, null, null),
+              bound > 0,
+              new Range(null, bound, null, null),
+              bound < 0,
+              new Range(null, null, bound, null),
+              bound < 0,
+              new Range(null, null, null, bound),
+              bound > 0)
+          .forEach((range, acceptsAll) ->
+              assertThat(countMatches(rows, Condition.Field.range("v", range)))
+                  .as("%s", range)
+                  .isEqualTo(acceptsAll ? 3 : 0));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"keyword", "geo"})
+  void anInfiniteRadiusAcceptsAllOrNone(String index) {
+    var rows =
+        TestRows.of("{'v':{'lon':-170,'lat':-20}}", "{'v':{'lon':0,'lat':90}}").index("v", index);
+    for (double metres : List.of(Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY)) {
+      var circle = new Condition.GeoRadius(new GeoPoint(10, 20), metres);
+      var field =
+          new Condition.Field(
+              JsonPath.of("v"), null, null, null, null, circle, null, null, null, null);
+
+      assertThat(countMatches(rows, field)).isEqualTo(metres > 0 ? 2 : 0);
+    }
+  }
+
+  private static long countMatches(TestRows rows, Condition condition) {
+    var plan = FilterPlan.of(Filter.must(condition), rows, TestRows.NO_TIMEOUT);
+    return IntStream.range(0, rows.rows()).filter(plan.newTest(rows::payload)::test).count();
+  }
+
+  @Test
+  void anOrderFromBeyondAllIntegersIsEmpty() {
+    var rows =
+        TestRows.of("{'v':-9223372036854775808}", "{'v':9223372036854775807}")
+            .index("v", "integer");
+    for (var direction : Direction.values()) {
+      double end = direction == Direction.ASC ? Double.POSITIVE_INFINITY : Double.NEGATIVE_INFINITY;
+      for (double from : List.of(end, -end)) {
+        var cursor =
+            rows.indexes().ordered(JsonPath.of("v"), direction, new OrderValue.Real(from), 2);
+        assertThat(Objects.requireNonNull(cursor).next()).isEqualTo(from != end);
+      }
+    }
   }
 
   @Test

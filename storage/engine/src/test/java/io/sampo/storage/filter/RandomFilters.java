@@ -110,7 +110,9 @@ final class RandomFilters {
   }
 
   private static String integer(Random random) {
-    return String.valueOf(random.nextInt(20) - 10);
+    return random.nextInt(4) == 0
+        ? String.valueOf(1_800_000_000_000_000_000L + 50L * random.nextInt(8))
+        : String.valueOf(random.nextInt(20) - 10);
   }
 
   private static String number(Random random) {

@@ -117,9 +117,25 @@ public sealed interface Condition {
     record ExceptInt(Set<Long> values) implements Match {}
   }
 
-  /** A numeric range. All given bounds must hold. */
+  /**
+   * A numeric range. All given bounds must hold. Each is the double nearest to the client's number.
+   *
+   * @param remainders {@code null} if the doubles are exact. A peer of 0.6.0 ignores them.
+   */
   record Range(
-      @Nullable Double lt, @Nullable Double gt, @Nullable Double gte, @Nullable Double lte) {}
+      @Nullable Double lt,
+      @Nullable Double gt,
+      @Nullable Double gte,
+      @Nullable Double lte,
+      @Nullable Remainders remainders) {
+    public Range(
+        @Nullable Double lt, @Nullable Double gt, @Nullable Double gte, @Nullable Double lte) {
+      this(lt, gt, gte, lte, null);
+    }
+
+    /** The amounts by which integer bounds beyond 2⁵³ exceed their doubles. */
+    public record Remainders(int lt, int gt, int gte, int lte) {}
+  }
 
   /** A datetime range in epoch microseconds. All given bounds must hold. */
   record DatetimeRange(

@@ -114,6 +114,7 @@ class RecordedFingerprintsTest {
 
   private static List<Object> fieldConditions() {
     var range = new Condition.Range(1.0, 2.0, 3.0, 4.0);
+    var remainders = new Condition.Range.Remainders(1, 2, 3, 4);
     var dates = new Condition.DatetimeRange(1L, 2L, 3L, 4L);
     var count = new Condition.ValuesCount(1L, 2L, 3L, 4L);
     var place = new GeoPoint(1, 2);
@@ -124,6 +125,8 @@ class RecordedFingerprintsTest {
         new Condition.Field(
             PATH, new Match.Int(1), range, dates, box, circle, polygon, count, true, false),
         range,
+        new Condition.Range(1e18, 2e18, 3e18, 4e18, remainders),
+        remainders,
         dates,
         count,
         place,

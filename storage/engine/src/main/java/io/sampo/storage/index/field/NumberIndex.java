@@ -7,12 +7,12 @@ import io.sampo.storage.index.column.Longs;
 import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.Condition.DatetimeRange;
 import io.sampo.storage.model.Condition.Match;
-import io.sampo.storage.model.Condition.Range;
 import io.sampo.storage.model.FacetHit;
 import io.sampo.storage.model.FacetValue;
 import io.sampo.storage.model.OrderValue;
 import io.sampo.storage.payload.Cbor;
 import io.sampo.storage.payload.Datetimes;
+import io.sampo.storage.payload.NumberRange;
 import io.sampo.storage.payload.PayloadPathEvaluator;
 import io.sampo.storage.schema.FieldSchema;
 import java.util.List;
@@ -135,6 +135,9 @@ record NumberIndex(
     if (ranges == null) {
       return null;
     }
+    if (kind == Kind.FLOAT && condition.range() != null) {
+      return NumberRange.of(condition.range())::contains; // a key may be rounded
+    }
     return (bytes, at) -> {
       var key = kind.keyOf(bytes, at);
       return key.isPresent() && ranges.contains(key.getAsLong());
@@ -152,8 +155,8 @@ record NumberIndex(
     var bounds = condition.range();
     if (bounds != null) {
       return switch (kind) {
-        case INTEGER -> KeyRanges.between(lowInteger(bounds), highInteger(bounds));
-        case FLOAT -> KeyRanges.between(lowFloat(bounds), highFloat(bounds));
+        case INTEGER -> integerKeys(NumberRange.of(bounds));
+        case FLOAT -> floatKeys(NumberRange.of(bounds));
         case DATETIME -> null;
       };
     }
@@ -180,14 +183,27 @@ record NumberIndex(
     };
   }
 
-  private static long lowInteger(Range range) {
-    long low = range.gte() == null ? Long.MIN_VALUE : (long) Math.ceil(range.gte());
-    return range.gt() == null ? low : Math.max(low, successor((long) Math.floor(range.gt())));
+  private static KeyRanges integerKeys(NumberRange numbers) {
+    return numbers.contains(numbers.lowestInteger())
+        ? KeyRanges.between(numbers.lowestInteger(), numbers.highestInteger())
+        : KeyRanges.of(Set.of());
   }
 
-  private static long highInteger(Range range) {
-    long high = range.lte() == null ? Long.MAX_VALUE : (long) Math.floor(range.lte());
-    return range.lt() == null ? high : Math.min(high, predecessor((long) Math.ceil(range.lt())));
+  /** Returns {@code null} if only the payload can tell on which side of a bound a value is. */
+  private @Nullable KeyRanges floatKeys(NumberRange numbers) {
+    if (!(numbers.low() <= numbers.high())) {
+      return KeyRanges.of(Set.of());
+    }
+    if (mayHaveRoundedTo(numbers.low()) || mayHaveRoundedTo(numbers.high())) {
+      return null;
+    }
+    return KeyRanges.between(
+        key(numbers.low()) + (numbers.lowRemainder() > 0 ? 1 : 0),
+        key(numbers.high()) - (numbers.highRemainder() < 0 ? 1 : 0));
+  }
+
+  private boolean mayHaveRoundedTo(double bound) {
+    return NumberRange.mayBeRounded(bound) && pairs.count(key(bound), key(bound)) > 0;
   }
 
   private static long successor(long value) {
@@ -196,16 +212,6 @@ record NumberIndex(
 
   private static long predecessor(long value) {
     return value == Long.MIN_VALUE ? value : value - 1;
-  }
-
-  private static long lowFloat(Range range) {
-    long low = range.gte() == null ? Long.MIN_VALUE : key(range.gte());
-    return range.gt() == null ? low : Math.max(low, successor(key(range.gt())));
-  }
-
-  private static long highFloat(Range range) {
-    long high = range.lte() == null ? Long.MAX_VALUE : key(range.lte());
-    return range.lt() == null ? high : Math.min(high, predecessor(key(range.lt())));
   }
 
   private static KeyRanges datetimeKeys(DatetimeRange range) {
@@ -240,8 +246,17 @@ record NumberIndex(
                     : (long) (ascending ? Math.ceil(value) : Math.floor(value));
           };
     }
+    boolean isPastAllKeys =
+        kind != Kind.FLOAT
+            && from instanceof OrderValue.Real(var value)
+            && (ascending ? value >= 0x1p63 : value < -0x1p63);
     return new RangeIndexCursor(
-        pairs.runs(), elements, ascending, start, bound, kind == Kind.FLOAT);
+        isPastAllKeys ? List.of() : pairs.runs(),
+        elements,
+        ascending,
+        start,
+        bound,
+        kind == Kind.FLOAT);
   }
 
   @Override

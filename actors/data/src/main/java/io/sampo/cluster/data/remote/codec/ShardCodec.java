@@ -14,6 +14,7 @@ import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import io.sampo.cluster.control.catalog.CatalogCodec;
 import io.sampo.runtime.JsonMappers;
+import io.sampo.storage.model.Condition;
 import io.sampo.storage.model.FacetPage;
 import io.sampo.storage.model.Point;
 import io.sampo.storage.model.PointRecord;
@@ -46,6 +47,13 @@ public final class ShardCodec {
     FacetPage page();
   }
 
+  /** Keeps the bytes of a range whose doubles are exact as 0.6.0 writes them. */
+  @SuppressWarnings("unused") // Jackson reads the annotations
+  private interface RangeMixin {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    Condition.Range.Remainders remainders();
+  }
+
   private ShardCodec() {}
 
   private static ObjectMapper mapper() {
@@ -56,6 +64,7 @@ public final class ShardCodec {
             .addModule(new CompactCborModule())
             .addMixIn(ScoredPoint.class, HitMixin.class)
             .addMixIn(ShardReadRequest.class, ReadMixin.class)
+            .addMixIn(Condition.Range.class, RangeMixin.class)
             .build();
     for (var type : List.of(Point.class, PointRecord.class, ScoredPoint.class)) {
       mapper.configOverride(type).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.ARRAY));

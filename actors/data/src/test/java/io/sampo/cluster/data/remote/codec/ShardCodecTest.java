@@ -37,6 +37,7 @@ import io.sampo.storage.model.UpdateRequest;
 import io.sampo.storage.model.UpdateResult;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
+import io.sampo.storage.payload.NumberRange;
 import io.sampo.storage.shard.ShardReadRequest;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.time.Duration;
@@ -69,6 +70,7 @@ class ShardCodecTest {
           Condition.Field.match("a.b[]", new Condition.Match.AnyInt(Set.of(1L, -5L))),
           Condition.Field.match("k", new Condition.Match.ExceptKeyword(Set.of("x", "ü"))),
           Condition.Field.range("r", new Condition.Range(null, 0.5, null, 1e300)),
+          Condition.Field.range("t", NumberRange.exactly(Long.MAX_VALUE, null, -3L, null)),
           new Condition.HasId(Set.of(NUMBER, NAME)),
           new Condition.Nested(JsonPath.of("n"), Filter.mustNot(new Condition.HasVector("v"))),
           new Condition.Field(
