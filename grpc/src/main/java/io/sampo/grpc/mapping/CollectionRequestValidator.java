@@ -129,6 +129,9 @@ public final class CollectionRequestValidator {
   private static void strictMode(ValidationErrors v, Collections.StrictModeConfig strict) {
     String path = "strict_mode_config.";
     bounded(v, "strict_mode_config", strict, StrictModeConfig.class);
+    if (!Float.isFinite(strict.getSearchMaxOversampling())) {
+      v.add(path + "search_max_oversampling", "must be finite");
+    }
     for (var multi : strict.getMultivectorConfig().getMultivectorConfigMap().values()) {
       positive(v, path + "multivector_config.multivector_config.?.", multi, "max_vectors");
     }

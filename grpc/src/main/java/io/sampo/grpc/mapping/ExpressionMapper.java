@@ -13,7 +13,8 @@ final class ExpressionMapper {
 
   static Expression expression(Points.Expression expression) {
     return switch (expression.getVariantCase()) {
-      case CONSTANT -> new Expression.Constant(expression.getConstant());
+      case CONSTANT ->
+          new Expression.Constant(ProtoFields.notNan("constant", expression.getConstant()));
       case VARIABLE -> new Expression.Variable(expression.getVariable());
       case CONDITION -> {
         var condition = FilterMapper.condition(expression.getCondition());
@@ -36,7 +37,9 @@ final class ExpressionMapper {
         yield new Expression.Div(
             expression(div.getLeft()),
             expression(div.getRight()),
-            div.hasByZeroDefault() ? div.getByZeroDefault() : null);
+            div.hasByZeroDefault()
+                ? ProtoFields.notNan("by_zero_default", div.getByZeroDefault())
+                : null);
       }
       case POW ->
           new Expression.Pow(

@@ -144,10 +144,10 @@ final class FilterMapper {
 
   private static Range range(Common.Range range) {
     return new Range(
-        range.hasLt() ? range.getLt() : null,
-        range.hasGt() ? range.getGt() : null,
-        range.hasGte() ? range.getGte() : null,
-        range.hasLte() ? range.getLte() : null);
+        range.hasLt() ? ProtoFields.notNan("lt", range.getLt()) : null,
+        range.hasGt() ? ProtoFields.notNan("gt", range.getGt()) : null,
+        range.hasGte() ? ProtoFields.notNan("gte", range.getGte()) : null,
+        range.hasLte() ? ProtoFields.notNan("lte", range.getLte()) : null);
   }
 
   private static DatetimeRange datetimeRange(Common.DatetimeRange range) {
@@ -188,7 +188,8 @@ final class FilterMapper {
     if (!radius.hasCenter()) {
       throw new InvalidArgumentException("Malformed GeoRadius type");
     }
-    return new Condition.GeoRadius(point(radius.getCenter()), radius.getRadius());
+    return new Condition.GeoRadius(
+        point(radius.getCenter()), ProtoFields.notNan("radius", radius.getRadius()));
   }
 
   private static Condition.GeoPolygon polygon(Common.GeoPolygon polygon) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import io.sampo.grpc.error.InvalidArgumentException;
 import io.sampo.storage.schema.RecordFields;
 import java.util.List;
 import java.util.Map;
@@ -100,6 +101,18 @@ public final class ProtoFields {
       case Message nested when !type.isInstance(nested) -> IrregularMessages.read(nested, type);
       case Object same -> same;
     };
+  }
+
+  /** Returns a number that may be infinite. Rejects NaN, because it fails every comparison. */
+  static double notNan(String name, double number) {
+    if (Double.isNaN(number)) {
+      throw new InvalidArgumentException("`" + name + "` must be a number, not NaN");
+    }
+    return number;
+  }
+
+  static float notNan(String name, float number) {
+    return (float) notNan(name, (double) number);
   }
 
   /** Returns the value of a uint32 or uint64 field as an unsigned {@code long}. */

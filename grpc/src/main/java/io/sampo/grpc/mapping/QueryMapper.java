@@ -47,7 +47,7 @@ public final class QueryMapper {
         FilterMapper.of(m),
         Objects.requireNonNullElse(
             ProtoFields.get(m, "params", SearchParams.class), SearchParams.DEFAULT),
-        ProtoFields.getIfDeclared(m, "score_threshold", Float.class),
+        threshold(m),
         ProtoFields.count(m, "limit", RequestValidationLimits.DEFAULT_LIMIT),
         ProtoFields.count(m, "offset", 0),
         PointAndFieldSelectorMapper.payloadOf(m, PayloadSelector.NONE),
@@ -55,6 +55,11 @@ public final class QueryMapper {
         ProtoFields.getIfDeclared(m, "lookup_from", LookupLocation.class),
         ShardKeyMapper.of(m),
         withPrefetchScores);
+  }
+
+  private static @Nullable Float threshold(Message request) {
+    var threshold = ProtoFields.getIfDeclared(request, "score_threshold", Float.class);
+    return threshold == null ? null : ProtoFields.notNan("score_threshold", threshold);
   }
 
   public static QueryBatchRequest batch(Points.QueryBatchPoints batch) {
@@ -125,7 +130,7 @@ public final class QueryMapper {
         prefetch.getUsing(),
         FilterMapper.of(prefetch),
         params(prefetch.getParams()),
-        prefetch.hasScoreThreshold() ? prefetch.getScoreThreshold() : null,
+        threshold(prefetch),
         ProtoFields.count(prefetch, "limit", RequestValidationLimits.DEFAULT_LIMIT),
         prefetch.hasLookupFrom() ? lookup(prefetch.getLookupFrom()) : null);
   }
@@ -276,7 +281,7 @@ public final class QueryMapper {
 
   private static OrderValue startFrom(Points.StartFrom from) {
     return switch (from.getValueCase()) {
-      case FLOAT -> new OrderValue.Real(from.getFloat());
+      case FLOAT -> new OrderValue.Real(ProtoFields.notNan("start_from", from.getFloat()));
       case INTEGER -> new OrderValue.Int(from.getInteger());
       case TIMESTAMP -> new OrderValue.Int(FilterMapper.micros(from.getTimestamp()));
       case DATETIME ->

@@ -115,6 +115,46 @@ class RequestMappingTest {
             InvalidArgumentException.class, e -> assertThat(e.text()).contains(error));
   }
 
+  /** The numbers that are not here have limits, or are checked for both protocols later on. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          lt              | filter { must { field { key: 'k' range { lt: %s } } } }
+          gt              | filter { must_not { field { key: 'k' range { gt: %s } } } }
+          gte             | params { idf { corpus { must { field { key: 'k' range { gte: %s } } } } } }
+          lte             | query { formula { expression { condition { field { key: 'k' range { lte: %s } } } } } }
+          radius          | filter { must { field { key: 'k' geo_radius { center {} radius: %s } } } }
+          score_threshold | score_threshold: %s
+          score_threshold | prefetch { score_threshold: %s }
+          start_from      | query { order_by { key: 'k' start_from { float: %s } } }
+          constant        | query { formula { expression { constant: %s } } }
+          by_zero_default | query { formula { expression { div { left { constant: 1 } right { constant: 1 } by_zero_default: %s } } } }
+          """)
+  void rejectsNanWhereAnInfinityHasAMeaning(String name, String request) throws Exception {
+    for (var infinity : List.of("inf", "-inf")) {
+      var _ =
+          QueryMapper.query(
+              TextFormat.parse(request.formatted(infinity), Points.QueryPoints.class));
+    }
+    var query = TextFormat.parse(request.formatted("nan"), Points.QueryPoints.class);
+
+    assertThatThrownBy(() -> QueryMapper.query(query))
+        .isInstanceOfSatisfying(
+            InvalidArgumentException.class,
+            e -> assertThat(e.text()).isEqualTo("`%s` must be a number, not NaN", name));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"nan", "inf", "-inf"})
+  void rejectsALimitOfOversamplingThatJsonCannotShow(String number) throws Exception {
+    var create = create("strict_mode_config { search_max_oversampling: " + number + " }");
+
+    assertThatThrownBy(() -> CollectionRequestValidator.create(create))
+        .hasMessageContaining("search_max_oversampling: must be finite");
+  }
+
   @Test
   void readsTextQueriesAndExtremes() throws Exception {
     var text =

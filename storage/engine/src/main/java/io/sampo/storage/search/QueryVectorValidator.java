@@ -20,13 +20,14 @@ public final class QueryVectorValidator {
   /**
    * Validates a query vector.
    *
+   * @param subject names the vector in an error about its numbers
    * @throws RejectedException for an unknown name, a wrong vector type or dimension, or a number
    *     that is not finite
    */
-  public void check(String using, VectorValue value) {
+  public void check(String using, VectorValue value, String subject) {
     var field = schema.require(using);
     field.checkQueried(value);
-    field.checkFinite(value, () -> "The query vector");
+    field.checkFinite(value, () -> subject);
   }
 
   /** Returns the named vector's metric, or the dot product for sparse vectors and unknown names. */

@@ -290,7 +290,10 @@ public final class QueryPlan {
               new Rejection.BadInput(
                   "Positive vectors should not be empty with `average` strategy"));
         }
-        yield nearest(asked, AverageVector.of(positive, negative), filter);
+        var average = AverageVector.of(positive, negative);
+        vectors.check(
+            asked.using(), average, "The vector that `average_vector` makes of the examples");
+        yield nearest(asked, average, filter);
       }
       case BEST_SCORE ->
           byExamples(asked, new RecommendQueryVectors.BestScore(positive, negative), filter);
@@ -350,7 +353,7 @@ public final class QueryPlan {
           case VectorInput.OfPoint(var id) ->
               throw new IllegalArgumentException("the vector of " + id + " was not looked up");
         };
-    vectors.check(asked.using(), value);
+    vectors.check(asked.using(), value, "The query vector");
     return value;
   }
 

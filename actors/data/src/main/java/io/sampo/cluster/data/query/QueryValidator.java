@@ -57,6 +57,9 @@ public final class QueryValidator {
       case Query.Rrf(_, var weights) -> {
         fusion(prefetch, using);
         oneWeightPerPrefetch("RRF", weights, prefetch);
+        if (weights != null) {
+          weights.forEach(weight -> finite("RRF weights", weight));
+        }
       }
       case Query.Dbsf(var weights) -> {
         fusion(prefetch, using);
@@ -75,16 +78,26 @@ public final class QueryValidator {
           throw badInput("Validation failed: cannot rerank without prefetches");
         }
       }
-      case Query.Text _ -> {
+      case Query.Text(_, var k, _) -> {
+        if (k != null) {
+          finite("BM25 k", k);
+        }
         if (using.isEmpty() || JsonPath.parse(using).isEmpty()) {
           throw badInput("Validation failed: a text query needs the path of a field in `using`");
         }
       }
-      case Query.Nearest _,
-          Query.Recommend _,
-          Query.Discover _,
-          Query.Context _,
-          Query.RelevanceFeedback _ -> {}
+      case Query.RelevanceFeedback(_, var feedback, var a, var b, var c) -> {
+        feedback.forEach(item -> finite("feedback scores", item.score()));
+        List.of(a, b, c).forEach(factor -> finite("feedback coefficients", factor.floatValue()));
+      }
+      case Query.Nearest _, Query.Recommend _, Query.Discover _, Query.Context _ -> {}
+    }
+  }
+
+  /** Rejects a factor that would spoil the scores of all points. */
+  private static void finite(String what, float factor) {
+    if (!Float.isFinite(factor)) {
+      throw badInput("Validation failed: " + what + " must be finite as float32");
     }
   }
 

@@ -18,6 +18,7 @@ import io.sampo.storage.model.SearchParams;
 import io.sampo.storage.model.VectorSelector;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.CollectionParams;
+import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.schema.VectorParams;
 import io.sampo.storage.schema.VectorsConfig;
@@ -27,23 +28,29 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class QueryPlanTest {
-  private static final QueryVectorValidator VECTORS =
-      new QueryVectorValidator(
-          new CollectionParams(
-              VectorsConfig.unnamed(VectorParams.of(2, Distance.DOT)),
-              Map.of(),
-              1,
-              null,
-              1,
-              1,
-              null,
-              null,
-              true,
-              null,
-              null,
-              null));
+  private static final QueryVectorValidator VECTORS = validator(VectorParams.of(2, Distance.DOT));
+
+  private static QueryVectorValidator validator(VectorParams vectors) {
+    return new QueryVectorValidator(
+        new CollectionParams(
+            VectorsConfig.unnamed(vectors),
+            Map.of(),
+            1,
+            null,
+            1,
+            1,
+            null,
+            null,
+            true,
+            null,
+            null,
+            null));
+  }
 
   private static Query nearest(float... vector) {
     return new Query.Nearest(new VectorInput.Raw(new VectorValue.Dense(vector)), null);
@@ -103,6 +110,45 @@ class QueryPlanTest {
 
     assertThatThrownBy(() -> QueryValidator.check(request(nearest(1, 0), Filter.ALL, sample)))
         .hasMessageContaining("Can't use score_threshold with a sample query");
+  }
+
+  /** REST has no such numbers, but 1e39 is infinite as a float. */
+  @ParameterizedTest
+  @ValueSource(floats = {Float.NaN, Float.POSITIVE_INFINITY, Float.NEGATIVE_INFINITY})
+  void aFactorOfScoresMustBeFinite(float number) {
+    var input = new VectorInput.OfPoint(PointId.num(1));
+    var rated = List.of(new Query.Feedback(input, 1));
+    for (var query :
+        List.of(
+            new Query.Rrf(null, List.of(number)),
+            new Query.Dbsf(List.of(number)),
+            new Query.Text("a", number, null),
+            new Query.RelevanceFeedback(input, List.of(new Query.Feedback(input, number)), 1, 1, 1),
+            new Query.RelevanceFeedback(input, rated, number, 1, 1),
+            new Query.RelevanceFeedback(input, rated, 1, number, 1),
+            new Query.RelevanceFeedback(input, rated, 1, 1, number))) {
+      var request = request(query, Filter.ALL, prefetch(nearest(1, 0), Filter.ALL));
+
+      assertThatThrownBy(() -> QueryValidator.check(request), "%s", query)
+          .hasMessageContaining("must be finite");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FLOAT16, 40000", "FLOAT32, 3e38"})
+  void aRecommendationIsRejectedIfItsVectorOverflows(Datatype datatype, float large) {
+    var vectors =
+        validator(new VectorParams(2, Distance.DOT, null, null, null, null, datatype, false));
+    var query =
+        new Query.Recommend(
+            List.of(new VectorInput.Raw(new VectorValue.Dense(new float[] {large, 0}))),
+            List.of(new VectorInput.Raw(new VectorValue.Dense(new float[] {1, 0}))),
+            Query.Strategy.AVERAGE_VECTOR);
+
+    assertThatThrownBy(
+            () -> QueryPlan.of(request(query, Filter.ALL), vectors, ExcludedPoints.NONE, () -> 42))
+        .hasMessageContaining(
+            "The vector that `average_vector` makes of the examples has a number");
   }
 
   @Test

@@ -51,7 +51,7 @@ class RequestVectorValidatorTest {
         params, upsert("", new VectorValue.Dense(new float[] {1, fitting})));
     assertThatThrownBy(() -> RequestVectorValidator.writable(params, upsert("", value)))
         .hasMessageContaining("Vector of point 7 has a number that is NaN, infinite or too large");
-    assertThatThrownBy(() -> new QueryVectorValidator(params).check("", value))
+    assertThatThrownBy(() -> new QueryVectorValidator(params).check("", value, "The query vector"))
         .hasMessageContaining("The query vector has a number");
   }
 
