@@ -24,6 +24,29 @@ class JsonRequestLogAbbreviatorTest {
   }
 
   @Test
+  void omitsWhatAnUpdateEmbedsOrComparesWith() {
+    for (var input : List.of("'text':'private'", "'image':'private'", "'object':{'private':1}")) {
+      for (var update :
+          List.of(
+              "{'points':[{'id':1,'vector':{%s,'model':'m'}}]}",
+              "{'batch':{'ids':[1],'vectors':{'v':[{%s,'model':'m'}]}}}",
+              "{'operations':[{'update_vectors':{'points':[{'vector':{%s,'model':'m'}}]}}]}")) {
+        assertThat(summary(update.formatted(input)))
+            .contains("'model':'m'")
+            .doesNotContain("private");
+      }
+    }
+    assertThat(summary("{'update_filter':{'must':{'key':'k','match':{'value':'private'}}}}"))
+        .doesNotContain("private");
+  }
+
+  @Test
+  void keepsTheTextsOfQueriesAndFilters() {
+    var body = "{'points':['a'],'query':{'text':'q'},'filter':{'must':{'match':{'text':'f'}}}}";
+    assertThat(summary(body)).isEqualTo(body);
+  }
+
+  @Test
   void keepsTheStartOfALargeBody() {
     assertThat(summary("{'limit':1,'a':[" + "{},".repeat(200_000) + "{}]}"))
         .isEqualTo("{'limit':1,'a':[{},{},{},{},{},{},{},{}],'<truncated>':true}");

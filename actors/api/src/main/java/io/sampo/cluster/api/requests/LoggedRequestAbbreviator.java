@@ -7,8 +7,9 @@ import java.util.Set;
 
 /**
  * Shortens a REST or gRPC request body for the slow request log. Filters and parameters are kept,
- * vectors and payloads are omitted, and long lists and strings are truncated. Use one instance per
- * request, because it tracks the size of the output.
+ * vectors, payloads and what an update embeds are omitted, and long lists and strings are
+ * truncated. Use one instance per request, because it tracks the size of the output and its place
+ * in the body.
  */
 public final class LoggedRequestAbbreviator {
   /**
@@ -32,18 +33,36 @@ public final class LoggedRequestAbbreviator {
    */
   private static final int VALUE_CHARACTERS = 8;
 
-  /** Fields that are never logged: payloads, and inference options, which may hold an API key. */
-  private static final Set<String> PRIVATE_FIELDS = Set.of("payload", "payloads", "options");
+  /**
+   * Fields that are never logged: payloads, the condition of a compare-and-set, which repeats a
+   * stored payload, and inference options, which may hold an API key.
+   */
+  private static final Set<String> PRIVATE_FIELDS =
+      Set.of("payload", "payloads", "update_filter", "options");
+
+  /** The fields that hold the points of an update. */
+  private static final Set<String> POINTS_FIELDS = Set.of("points", "batch");
+
+  /** The fields that hold a model's input. In a query or filter, they are logged. */
+  private static final Set<String> INPUT_FIELDS = Set.of("text", "image", "object");
 
   private int remaining = MAX_CHARACTERS;
 
+  /** The depth of the field of points that contains the current value; the maximum if none does. */
+  private int pointsDepth = Integer.MAX_VALUE;
+
   /**
    * Returns true if the field's value may appear in the slow request log, and counts the value
-   * toward the size limit.
+   * toward the size limit. Call it for each value before those inside it.
    */
   public boolean admits(String field, int depth) {
     remaining -= VALUE_CHARACTERS;
-    return hasRoom() && depth < MAX_DEPTH && !PRIVATE_FIELDS.contains(field);
+    if (depth <= pointsDepth) {
+      pointsDepth = POINTS_FIELDS.contains(field) ? depth : Integer.MAX_VALUE;
+    }
+    boolean isPrivate =
+        PRIVATE_FIELDS.contains(field) || (depth > pointsDepth && INPUT_FIELDS.contains(field));
+    return hasRoom() && depth < MAX_DEPTH && !isPrivate;
   }
 
   public boolean hasRoom() {
