@@ -61,7 +61,8 @@ final class ConfigCommand {
               new Result(
                   false, faults.stream().map(ConfigError::text).toList(), List.of(), List.of());
           case ConfigLoadResult.Valid(var settings, var notes, var warnings, var logged) -> {
-            // A start only logs these errors, but they mean that the node is open by mistake.
+            // A start only logs these errors, but the node is then open by mistake, or lacks a
+            // folder.
             var errors = new ArrayList<>(logged);
             errors.addAll(PortAvailabilityCheck.clashes(settings));
             yield new Result(errors.isEmpty(), errors, warnings, notes);

@@ -46,6 +46,22 @@ class ConfigCommandTest {
         .isEqualTo(exit == 0);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "storage: {storage_path: '%s'}       | storage.storage_path",
+        "storage: {storage_path: '%s/below'} | storage.storage_path",
+        "storage: {snapshots_path: '%s'}     | storage.snapshots_path",
+        "audit: {enabled: true, dir: '%s'}   | audit.dir"
+      })
+  void aFileIsNoFolder(String yaml, String key) throws Exception {
+    var file = folder.resolve("c.yaml");
+    Files.writeString(file, yaml.formatted(file));
+
+    run("config check --config-path " + file).assertExit(2, key, file + " is not a folder");
+  }
+
   @Test
   void hasCompletion() throws Exception {
     assertThat(run("completion").assertExit(0).out())

@@ -8,11 +8,14 @@ import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.NodeConfig;
 import io.sampo.storage.io.SourceCheckout;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Loads the configuration in Qdrant's order, where later sources win: defaults, environment {@code
@@ -91,7 +94,7 @@ public final class ConfigLoader {
     var warnings = new ArrayList<>(merged.unknown());
 
     warnings.addAll(ApiKeyConfig.placeholders(merged));
-    var errors = ApiKeyConfig.openedByNull(merged).stream().toList();
+    var errors = new ArrayList<>(ApiKeyConfig.openedByNull(merged).stream().toList());
     warnings.addAll(keepFormerFolders(merged, workingFolder));
     avoidSources(merged, workingFolder).ifPresent(notes::add);
     warnings.addAll(otel.warnings());
@@ -112,8 +115,27 @@ public final class ConfigLoader {
             new OutboundSettings(
                 ProxyVariables.of(environment),
                 TlsConfig.ofOutbound(merged, workingFolder, environment)));
-    checkPaths(settings.config());
+    var config = settings.config();
+    checkPaths(config);
+    var storageFault = folderFault(config, StorageKeys.STORAGE_PATH);
+    if (storageFault.isPresent()) {
+      return new ConfigLoadResult.Invalid(List.of(new ConfigError(storageFault.get())));
+    }
+    folderFault(config, StorageKeys.SNAPSHOTS_PATH).ifPresent(errors::add);
+    if (config.get(AuditKeys.ENABLED)) {
+      folderFault(config, AuditKeys.DIR).ifPresent(errors::add);
+    }
     return new ConfigLoadResult.Valid(settings, notes, warnings, errors);
+  }
+
+  /** Describes a file or broken link that stands in the place of a folder, or of one above it. */
+  private static Optional<String> folderFault(NodeConfig config, ConfigKey<String> key) {
+    return Stream.iterate(config.path(key), Objects::nonNull, Path::getParent)
+        .filter(path -> Files.exists(path, LinkOption.NOFOLLOW_LINKS))
+        .findFirst()
+        .filter(path -> !Files.isDirectory(path))
+        .map(path ->
+            "%s is \"%s\", but %s is not a folder".formatted(key.path(), config.get(key), path));
   }
 
   /** Goes on using the data that an earlier release put into a folder named ~, and warns of it. */
