@@ -168,7 +168,8 @@ class ClusterRoutesTest {
                     "remove_peer", null, null, null, null, null, null, two, "it is empty", true),
                 new BalanceReport.Step(
                     "start_resharding", "c", null, 8, null, null, null, null, "too large", false)),
-            List.of(new BalanceReport.Drain(two, 3, null)));
+            List.of(new BalanceReport.Drain(two, 3, null)),
+            List.of(one));
 
     assertThat(get("/cluster/plan"))
         .isEqualTo(
@@ -181,7 +182,8 @@ class ClusterRoutesTest {
             {"action":"remove_peer","peer_id":4659554574945231,"why":"it is empty",\
             "automatic":true},\
             {"action":"start_resharding","collection":"c","shard_number":8,"why":"too large",\
-            "automatic":false}],"draining":[{"peer_id":4659554574945231,"replicas_left":3}]}\
+            "automatic":false}],"draining":[{"peer_id":4659554574945231,"replicas_left":3}],\
+            "awaited_peers":[2155564854043412]}\
             """);
   }
 

@@ -41,7 +41,8 @@ final class RebalanceCommand extends AdminCommand {
   @Override
   CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
     var client = session.client();
-    if (!Membership.read(client).enabled()) {
+    var cluster = Membership.read(client);
+    if (!cluster.enabled()) {
       throw CommandFailure.failed(
           "A standalone node has nothing to rebalance", "Name a peer of a cluster with --url.");
     }
@@ -52,24 +53,48 @@ final class RebalanceCommand extends AdminCommand {
     var plan = client.bind(json, BalanceReport.class);
     if (!apply) {
       session.result(json, describe(plan));
+      if (!plan.awaitedPeers().isEmpty()) {
+        session.terminal().note(describeWait(plan.awaitedPeers(), cluster) + ".");
+      }
       return CommandExitCode.OK;
     } else if (plan.auto() == BalanceMode.OFF) {
       throw CommandFailure.failed("The balancer is off, so it plans nothing", "Add --mode plan.");
     } else if (Rebalancer.waiting(plan) > 0) {
       confirmation.require(session, steps(plan));
+    } else if (!plan.awaitedPeers().isEmpty()) {
+      confirmation.require(
+          session,
+          List.of(
+              describeWait(plan.awaitedPeers(), cluster) + ".",
+              "The steps that are planned within the next seconds are carried out."));
     }
-    int steps =
+    var outcome =
         operation.await(
             session,
             "Rebalancing",
             "The running step continues. Run the command again for the others.",
             poller -> new Rebalancer(client, poller).run());
+    if (!outcome.awaitedPeers().isEmpty()) {
+      throw CommandFailure.failed(
+          describeWait(outcome.awaitedPeers(), cluster),
+          "Run the command again when 'sampo status' shows every peer as up.");
+    }
+    int steps = outcome.steps();
     return session.succeed(
         Map.of("steps", steps),
         steps == 0
             ? "Nothing is left to do."
             : "Carried out %s. Nothing is left to do."
                 .formatted(TerminalTextFormatter.count(steps, "step")));
+  }
+
+  private static String describeWait(List<Long> peers, Membership cluster) {
+    var names =
+        peers.stream()
+            .map(id -> "peer %d (%s)".formatted(id, cluster.peers().getOrDefault(id, "new")))
+            .toList();
+    return "Moves wait for %s, which %s down or starting"
+        .formatted(TerminalTextFormatter.list(names), names.size() == 1 ? "is" : "are");
   }
 
   private static List<String> describe(BalanceReport plan) {

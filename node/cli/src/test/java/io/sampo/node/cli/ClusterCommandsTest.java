@@ -455,6 +455,25 @@ class ClusterCommandsTest {
   }
 
   @Test
+  void rebalancingNamesThePeerThatMovesWaitFor() throws Exception {
+    cluster("12", "1:Active 2:Active");
+    server.replace("GET /cluster/plan", "{'auto': 'plan', 'awaited_peers': [3]}");
+
+    run("rebalance").assertExit(0, "Moves wait for peer 3 (http://db-3.db:6335)");
+    run("rebalance --apply --yes").assertExit(1, "Moves wait for peer 3 (http://db-3.db:6335)");
+  }
+
+  @Test
+  void rebalancingWaitsForAPeerThatHasJustStarted() throws Exception {
+    var starting = "{'auto': 'plan', 'awaited_peers': [3]}";
+    server.results("GET /cluster/plan", starting, starting, plan(0, 4), plan(0));
+    server.results("GET /cluster", "{'status': 'enabled'}");
+    server.results("POST /collections/c/cluster", "true");
+
+    assertThat(run("rebalance --apply --yes").assertExit(0).out()).startsWith("Carried out 1 step");
+  }
+
+  @Test
   void rebalancingGivesUpOnAStepThatKeepsReturning() throws Exception {
     server.results("GET /cluster/plan", plan(0, 4));
     server.results("GET /cluster", "{'status': 'enabled'}");

@@ -9,9 +9,15 @@ import org.jspecify.annotations.Nullable;
  * The balancer's status and planned steps, as reported to operators.
  *
  * @param transfers the number of running transfers
+ * @param awaitedPeers the peers that are down or have just started. Until they are back or lost,
+ *     the plan may lack moves.
  */
 public record BalanceReport(
-    BalanceMode auto, int transfers, List<Step> steps, List<Drain> draining) {
+    BalanceMode auto,
+    int transfers,
+    List<Step> steps,
+    List<Drain> draining,
+    List<Long> awaitedPeers) {
 
   /**
    * A planned step, with the arguments that its action takes.

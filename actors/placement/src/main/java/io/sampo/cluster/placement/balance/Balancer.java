@@ -541,7 +541,7 @@ public final class Balancer {
                 new BalanceReport.Drain(
                     peer.value(), now.countReplicas(peer), describeHandover(now.catalog(), peer)))
             .toList();
-    return new BalanceReport(auto, now.transfers().size(), steps, draining);
+    return new BalanceReport(auto, now.transfers().size(), steps, draining, now.awaitedPeers());
   }
 
   /** Sets the cluster-wide balancing mode; {@code null} restores each peer's configured mode. */

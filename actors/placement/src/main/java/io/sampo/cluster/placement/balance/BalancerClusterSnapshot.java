@@ -100,6 +100,17 @@ record BalancerClusterSnapshot(
             other.weights));
   }
 
+  /** Returns the peers that are down or not yet steady, and whose return may change the plan. */
+  List<Long> awaitedPeers() {
+    return known.stream()
+        .filter(peer ->
+            placementPeer(peer).acceptsReplicasLater()
+                || (!reachable.contains(peer) && !lost.contains(peer) && hasReplicas(peer)))
+        .map(PeerId::value)
+        .sorted()
+        .toList();
+  }
+
   int countReplicas(PeerId peer) {
     return catalog.collections().values().stream()
         .mapToInt(entry -> entry.replicasByPeer().getOrDefault(peer.value(), 0))

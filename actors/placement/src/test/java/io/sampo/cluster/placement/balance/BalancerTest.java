@@ -666,6 +666,31 @@ class BalancerTest {
     assertThat(metadata.catalog().state().keys()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {2, 4})
+  void theReportNamesAPeerThatIsDownUntilItIsSteadyOrLost(long peer) {
+    collection(4);
+    var balancer = balancer(BalanceMode.PLAN);
+    look(balancer, 20);
+    assertThat(awaitedPeers(balancer)).isEmpty();
+
+    here.remove(new PeerId(peer));
+    look(balancer, 20);
+    assertThat(awaitedPeers(balancer)).containsExactly(peer);
+    here.add(new PeerId(peer));
+    assertThat(awaitedPeers(balancer)).containsExactly(peer);
+    look(balancer, 20);
+    assertThat(awaitedPeers(balancer)).isEmpty();
+
+    here.remove(new PeerId(peer));
+    look(balancer, (int) GRACE.toSeconds() + 20);
+    assertThat(awaitedPeers(balancer)).isEmpty();
+  }
+
+  private static List<Long> awaitedPeers(Balancer balancer) {
+    return balancer.report().toCompletableFuture().join().awaitedPeers();
+  }
+
   @Test
   void replicasLeaveAPeerThatIsLowOnSpaceOnlyInModeOn() {
     collection(2);

@@ -3,6 +3,7 @@ package io.sampo.node.cli.admin;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.cluster.api.cluster.BalanceReport;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -15,24 +16,37 @@ public record Rebalancer(RestClient client, Poller poller) {
   /** How often the same step is started, since a failed transfer returns to the plan. */
   private static final int MAX_ATTEMPTS = 3;
 
+  /** How many polls an empty plan may wait for peers. One that has just started needs seconds. */
+  private static final int MAX_IDLE_POLLS = 10;
+
+  /**
+   * How a rebalancing has ended.
+   *
+   * @param steps the number of steps that were started
+   * @param awaitedPeers the peers for which further moves may wait
+   */
+  public record Outcome(int steps, List<Long> awaitedPeers) {}
+
   /** Returns the number of steps that wait for an operator. */
   public static long waiting(BalanceReport plan) {
     return plan.steps().stream().filter(step -> !step.automatic()).count();
   }
 
-  /** Waits until the plan is empty, and returns the number of steps that it has started. */
-  public int run() throws AdminException, InterruptedException {
+  /** Waits until the plan is empty. */
+  public Outcome run() throws AdminException, InterruptedException {
     var attempts = new HashMap<BalanceReport.Step, Integer>();
+    int idlePolls = 0;
     while (true) {
       var json = poller.retry(() -> client.get(PLAN));
       var plan = client.bind(json, BalanceReport.class);
       int left = plan.steps().size() + plan.transfers();
-      if (left == 0) {
-        return attempts.size();
+      idlePolls = left == 0 ? idlePolls + 1 : 0;
+      if (left == 0 && (plan.awaitedPeers().isEmpty() || idlePolls > MAX_IDLE_POLLS)) {
+        return new Outcome(attempts.size(), plan.awaitedPeers());
       }
       int done = Math.max(0, attempts.size() - plan.transfers());
       poller.report(new Progress(done, done + left, "Rebalancing, steps left: " + left));
-      if (waiting(plan) == left) {
+      if (left > 0 && waiting(plan) == left) {
         var step = plan.steps().getFirst();
         if (attempts.merge(step, 1, Integer::sum) > MAX_ATTEMPTS) {
           throw new AdminException(
