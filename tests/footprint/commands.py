@@ -98,7 +98,7 @@ def load_command(server: Server, _: Dataset, options: Options) -> Steps:
 
     recreate()
     load(kill_at=f"Loaded {HALFWAY}")
-    yield "killed halfway: resumed at row", int(re.findall(r'"resumed_at"\D+(\d+)', load())[0])
+    yield "killed halfway: rows kept", int(re.findall(r'"unchanged"\D+(\d+)', load())[0])
     run(server, "export", NAME, export := server.folder / "export.parquet")
     if not holds(export, vectors):
         yield Problem("the export differs from the loaded file")

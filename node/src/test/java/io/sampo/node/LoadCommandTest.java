@@ -326,24 +326,20 @@ class LoadCommandTest {
   }
 
   @Test
-  void resumesAfterTheRowsThatAreDone() throws Exception {
+  void aRepeatedLoadStoresEveryRow() throws Exception {
     int bad = 10_001;
     writeRows(
         "a.jsonl",
         bad + 3,
         i -> i == bad ? "{'n': 0}" : "{'id': %d}".formatted(i % 2000 + (i > bad ? 5000 : 0)));
     run("load @a.jsonl --collection c")
-        .assertExit(2, "line 10002, column 'id'", "The first 10,001 rows are done");
+        .assertExit(2, "line 10002, column 'id'", "10,001 rows are done");
     call("POST /c/points/delete", "{'filter': {}}");
 
-    assertThat(
-            run("load @a.jsonl --collection c --rejects @r --json")
-                .assertExit(0)
-                .json()
-                .path("resumed_at")
-                .asInt())
-        .isEqualTo(bad);
-    assertThat(points("c").findValuesAsText("id")).containsExactly("5002", "5003");
+    run("load @a.jsonl --collection c --rejects @r").assertExit(0);
+    assertThat(points("c")).hasSize(2002);
+    run("load @a.jsonl --collection c --rejects @r --restart").assertExit(0, "10,003 unchanged");
+    assertThat(Files.readAllLines(folder.resolve("r"))).hasSize(1);
     assertThat(call("GET /c", "").at("/config/metadata").has("load_checkpoint")).isFalse();
   }
 

@@ -169,6 +169,125 @@ class LoadSyncTest {
         .containsExactly("fixed", "two", "three", "four");
   }
 
+  /** The other client writes while the model embeds the text of another row. */
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--merge"})
+  void aPointThatAnotherClientEditsMeanwhileIsNotMixed(String options) throws Exception {
+    var rows =
+        "id,text,n,vector\n1,%s,1,'[1,1]'\n2,two,%d,'[2,1]'\n3,three,%<d,'[3,1]'\n4,four,4,'[%<d,1]'\n";
+    load(rows.formatted("one", 1), TEXTS).assertExit(0);
+    var vectors = "{'vector': [0, 1], 'dense': [0, 1], 'bm25': {'indices': [7], 'values': [1]}}";
+    races.put(
+        "racing",
+        () -> {
+          call("POST /points/payload", "{'points': [2, 4], 'payload': {'text': 'zebra'}}");
+          for (int id : List.of(2, 4)) {
+            call(
+                "PUT /points/vectors",
+                "{'points': [{'id': %d, 'vector': %s}]}".formatted(id, vectors));
+          }
+          call(
+              "PUT /points",
+              "{'points': [{'id': 3, 'vector': %s, 'payload': {'text': 'zebra'}}]}"
+                  .formatted(vectors));
+        });
+    var edited = rows.formatted("racing", 2);
+
+    assertCounts(edited, options, 0, 4, 0, 0);
+
+    var synced = site.points("c");
+    reset();
+    load(edited, TEXTS).assertExit(0);
+    assertThat(synced).isEqualTo(site.points("c"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"float32", "float16", "uint8", "turbo4"})
+  void theVectorOfAnUnchangedTextKeepsItsBits(String datatype) throws Exception {
+    call(
+        "PUT ",
+        "{'vectors': {'dense': {'size': 2, 'distance': 'Cosine', 'datatype': '%s'}}}"
+            .formatted(datatype));
+    var rows =
+        IntStream.range(1, 70)
+            .mapToObj(id -> id + "," + "x".repeat(id) + ",old\n")
+            .collect(Collectors.joining("", "id,text,state\n", ""));
+    load(rows, TEXTS).assertExit(0);
+    var before = site.points("c").findValues("vector");
+
+    assertCounts(rows.replace("old", "new"), "", 0, 69, 0, 0);
+
+    assertThat(embedded).isEmpty();
+    assertThat(site.points("c").findValues("vector")).isEqualTo(before);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--merge"})
+  void rowsThatShareAnIdAreUnchangedHoweverFarApart(String options) throws Exception {
+    var rows =
+        IntStream.range(0, 70)
+            .mapToObj(id -> id + ",text" + id + ",1\n")
+            .collect(Collectors.joining("", "id,text,n\n", "0,last,\n"));
+    load(rows, TEXTS + " " + options).assertExit(0);
+    long before = nextOperation();
+
+    assertCounts(rows, options + " --dry-run", 0, 0, 71, 0);
+    assertCounts(rows, options, 0, 0, 71, 0);
+
+    assertThat(embedded).isEmpty();
+    assertThat(nextOperation()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void aRowCountsIfTheLaterOneWithItsIdIsRejected() throws Exception {
+    load(PAGES, TEXTS).assertExit(0);
+    refused.add("bad");
+
+    load(
+            "{'id': 1, 'text': 'a'}\n{'id': 2, 'text': 'b'}\n{'id': 1, 'text': 'bad'}\n{'id': 2, 'text': {}}",
+            "--rejects @r")
+        .assertExit(0);
+
+    assertThat(Files.readAllLines(folder.resolve("r"))).hasSize(2);
+    assertThat(site.points("c").findValuesAsText("text")).startsWith("a", "b");
+  }
+
+  @Test
+  void laterLoadsTakeTheIdsFromTheSameColumn() throws Exception {
+    var rows = "sku,id,text\nA-1,1,one\nB-2,2,two\n";
+    load(rows, TEXTS + " --id sku").assertExit(0);
+
+    assertCounts(rows, "--prune --yes", 0, 0, 2, 0);
+    load("text\none\n", "--yes").assertExit(2, "from the column 'sku'", "--first-id");
+    load("id,text\n1,one\n", "--prune --yes").assertExit(2, "from the column 'sku'");
+    assertCounts("id,text\n1,one\n", "", 1, 0, 0, 0);
+
+    assertCounts("sku,text\nA-1,one\n", "--first-id 0 --prune --yes", 1, 0, 0, 3);
+    assertCounts("sku,text\nA-1,one\n", "--prune --yes", 0, 0, 1, 0);
+  }
+
+  @Test
+  void aNestedIdIsRemembered() throws Exception {
+    var row = "{'doc': {'key': 'a'}, 'n': 1}";
+    load(row, "--id doc.key").assertExit(0);
+
+    assertCounts(row, "--prune --yes", 0, 0, 1, 0);
+  }
+
+  /** Earlier releases recorded no column, and no release records the first id. */
+  @ParameterizedTest
+  @ValueSource(strings = {"--id sku", "--first-id 1"})
+  void pruningDoesNotRenumberThePointsUnasked(String options) throws Exception {
+    var rows = "sku,n\n0,1\n5,2\n";
+    load(rows, options).assertExit(0);
+    call("PATCH ", "{'metadata': {'load_id_column': null}}");
+    var before = site.points("c");
+
+    load(rows, "--prune --yes").assertExit(2, "--id COLUMN", "--first-id");
+
+    assertThat(site.points("c")).isEqualTo(before);
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"--skip text", "--merge", "--first-id 0", "--shard-key n"})
   void anUnchangedFileIsUnchangedWithAnyOptions(String options) throws Exception {
@@ -428,7 +547,7 @@ class LoadSyncTest {
             .mapToObj(id -> id + ",text" + id + "\n")
             .collect(Collectors.joining("", "id,text\n", "")));
     refused.add("text39");
-    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(2, "first 32 rows are done");
+    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(2, "32 rows are done");
     refused.clear();
   }
 
@@ -437,13 +556,25 @@ class LoadSyncTest {
     interruptALoad();
     call("PUT /points", "{'points': [{'id': 99, 'vector': {}}]}");
 
-    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(0, "Resuming", "1 removed");
+    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(0, "1 removed");
 
     assertThat(ids()).hasSize(40).doesNotContain("99");
   }
 
   @Test
-  void aLoadDoesNotResumeAfterThatOfAnotherInput() throws Exception {
+  void aResumedLoadEmbedsOnlyTheRowsThatAreNotStored() throws Exception {
+    interruptALoad();
+    call("POST /points/delete", "{'points': [3]}");
+    embedded.clear();
+
+    site.sampo(command("@long --prune --yes " + TEXTS)).assertExit(0);
+
+    assertThat(ids()).hasSize(40);
+    assertThat(embedded).contains("text3").doesNotContain("text2", "text31");
+  }
+
+  @Test
+  void aResumedLoadUndoesThatOfAnotherInput() throws Exception {
     interruptALoad();
     load(PAGES, "--prune --yes").assertExit(0);
 

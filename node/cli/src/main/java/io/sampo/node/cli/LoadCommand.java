@@ -84,7 +84,8 @@ final class LoadCommand extends ClientCommand {
       description = "Collect bad rows in this file, and load the others.")
   private @Nullable Path rejects;
 
-  @Option(names = "--restart", description = "Do not resume an interrupted load.")
+  @Option(names = "--restart", description = "Has no effect: every load compares all rows.")
+  @SuppressWarnings("unused") // accepted for the scripts that pass it
   private boolean restart;
 
   @Option(names = "--parallel", paramLabel = "N", description = "Batches in flight. Default: 4")
@@ -139,9 +140,8 @@ final class LoadCommand extends ClientCommand {
                 new Loader(
                     input,
                     options,
-                    new Loader.Settings(
-                        dryRun, restart, parallel, rejects, limit, scope, temporary),
-                    new Loader.Context(session.client(), poller, session.ticker(), warnings));
+                    new Loader.Settings(dryRun, parallel, rejects, limit, scope, temporary),
+                    new Loader.Context(session.client(), poller, warnings));
             return load(loader, session, display);
           } catch (OutOfMemoryError e) {
             throw CommandFailure.failed(
@@ -193,11 +193,7 @@ final class LoadCommand extends ClientCommand {
       lines.add(sum(report.rows(), report.repeated(), report.rejected()));
     }
     if (report.rejected() > 0) {
-      lines.add(
-          "Rejected %s%s."
-              .formatted(
-                  count(report.rejected(), "row"),
-                  rejects == null ? " before the interruption" : "; see " + rejects));
+      lines.add("Rejected %s; see %s.".formatted(count(report.rejected(), "row"), rejects));
     }
     session.result(report, lines);
     if (report.points() == report.rows()) {

@@ -23,7 +23,7 @@ public record ExportHeader(CollectionDefinition collection, Map<String, String> 
         JsonMappers.PLAIN.createObjectNode().put("format", FORMAT).put("name", collection.name());
     ObjectNode config = collection.config().deepCopy();
     if (config.path("metadata") instanceof ObjectNode metadata) {
-      metadata.remove(LoadCheckpoint.METADATA_KEY);
+      metadata.remove(IdRecord.NUMBERED_KEY);
     }
     json.set("config", config);
     json.putObject("indexes").setAll(collection.indexes());

@@ -34,8 +34,8 @@ public record LoadOptions(
   public static final String NO_MODEL = "none";
 
   /**
-   * Returns the options as the text that a checkpoint hashes. Its format must not change, so that a
-   * load which an earlier release began can be resumed.
+   * Returns the options as the text that {@link IdRecord} hashes. Its format must not change, so
+   * that an input which an earlier release has numbered is recognized.
    */
   String identity() {
     return ("LoadOptions[collection=%s, id=%s, firstId=%s, vectors=%s, distance=%s, shardKey=%s, text=%s, "

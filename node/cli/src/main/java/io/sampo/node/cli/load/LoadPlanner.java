@@ -195,15 +195,22 @@ record LoadPlanner(
     if (options.id() != null) {
       return survey.require(options.id(), "--id");
     }
+    if (options.firstId() != null) {
+      return null;
+    }
+    // An export has the ids of its points, whatever they were made from.
+    var recorded = IdRecord.of(present).column().filter(_ -> survey.export().isEmpty());
+    return recorded.flatMap(survey::find).or(() -> findDefaultIdColumn(skipped)).orElse(null);
+  }
+
+  private Optional<String> findDefaultIdColumn(Set<String> skipped) {
     return survey
         .find("id")
         .filter(column ->
-            options.firstId() == null
-                && survey.profile(column).values() > 0
+            survey.profile(column).values() > 0
                 && !skipped.contains(column)
                 && !survey.isInPayload(column)
-                && !wasNumbered(column))
-        .orElse(null);
+                && !wasNumbered(column));
   }
 
   /**
@@ -217,7 +224,7 @@ record LoadPlanner(
             .filter(index -> index.addsColumn() && index.name().equals(column))
             .isPresent()
         && stored.hasPoints()
-        && present.filter(LoadCheckpoint::hasNumberedRows).isPresent();
+        && IdRecord.of(present).hasNumberedRows();
   }
 
   private @Nullable String chooseShardKeyColumn(

@@ -33,8 +33,4 @@ record LoadPoint(
     json.put("payload", payload);
     return json;
   }
-
-  LoadPoint withVectors(Map<String, Object> others) {
-    return new LoadPoint(row, id, shardKey, others, payload, texts);
-  }
 }

@@ -3,14 +3,14 @@ package io.sampo.node.cli.load;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 
 /**
- * The outcome of a load, including the part that an interrupted run had done.
+ * The outcome of a load.
  *
  * @param rows the rows that were read: the sum of {@code points}, {@code repeated} and {@code
  *     rejected}
  * @param points the points of the rows, including those that needed no write
  * @param repeated the rows that were written over an earlier row with the same id
  * @param loaded the sum of {@code points} and {@code repeated}
- * @param resumedAt the rows that this run did not have to send
+ * @param resumedAt always 0, since every row is compared; scripts may still read it
  */
 public record LoadReport(
     String collection,

@@ -2,6 +2,7 @@ package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.TextNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
@@ -12,17 +13,16 @@ import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
 import io.sampo.runtime.JsonMappers;
-import io.sampo.runtime.Ticker;
+import io.sampo.storage.model.PointId;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One run of {@code sampo load}. The constructor surveys the input and makes the plan, and {@link
  * #check} converts the first rows. Neither changes anything. {@link #run} then uploads the rows
- * after the last checkpoint.
+ * that differ from the stored points, which is also how an interrupted load resumes.
  */
 public final class Loader {
   /**
@@ -46,25 +46,17 @@ public final class Loader {
   /** The most rows in a batch that is compared first, and may then need a model for each. */
   private static final int MAX_COMPARED_MODEL_ROWS = 256;
 
-  private static final Duration CHECKPOINT_INTERVAL = Duration.ofSeconds(2);
+  /** What a load needs from its surroundings: the server and the receiver of warnings. */
+  public record Context(RestClient client, Poller poller, Consumer<String> warnings) {}
 
   /**
-   * What a load needs from its surroundings: the server, the clock and the receiver of warnings.
-   */
-  public record Context(
-      RestClient client, Poller poller, Ticker ticker, Consumer<String> warnings) {}
-
-  /**
-   * The options that do not affect how a row becomes a point, and so are not part of a checkpoint's
-   * hash.
+   * The options that do not affect how a row becomes a point.
    *
-   * @param restart ignores the checkpoint
    * @param limit the number of leading rows to load
    * @param prune null to delete no points
    */
   public record Settings(
       boolean dryRun,
-      boolean restart,
       int parallel,
       @Nullable Path rejects,
       long limit,
@@ -78,23 +70,17 @@ public final class Loader {
   private final LoadTarget target;
   private final LoadPlan plan;
   private final PointMapper mapper;
-  private final LoadCheckpoint start;
-  private final Optional<LoadCheckpoint> stored;
+  private final IdRecord recorded;
 
   /** The number of rows to load. */
   private final long total;
 
-  /**
-   * True if only the first rows are loaded. Such a trial ignores any checkpoint, and stores no
-   * progress.
-   */
+  /** True if only the first rows are loaded. */
   private final boolean isTrial;
 
   private final @Nullable Pruner pruner;
-  private LoadCheckpoint reached;
-  private long savedNanos;
-  private boolean saved;
-  private boolean maySave = true;
+  private long doneRows;
+  private long rejectedRows;
 
   /** Surveys the input and makes the plan. */
   public Loader(Input input, LoadOptions options, Settings settings, Context context)
@@ -125,9 +111,42 @@ public final class Loader {
             : new Pruner(plan, settings.prune(), target.client(), context.warnings());
     total = Math.min(survey.rows(), settings.limit());
     isTrial = total < survey.rows();
-    start = LoadCheckpoint.start(input.identity() + options.identity());
-    stored = plan.present().flatMap(start::findIn);
-    reached = stored.filter(_ -> !settings.restart() && !isTrial).orElse(start);
+    recorded = IdRecord.of(plan.present());
+    requireRecordedIds();
+  }
+
+  /**
+   * Refuses an input that lacks the recorded column of ids. One with other ids may still add or
+   * correct points, but must not prune the rest.
+   */
+  private void requireRecordedIds() throws DataException {
+    var missing = recorded.column().filter(column -> plan.survey().find(column).isEmpty());
+    boolean isChosen = options.id() != null || options.firstId() != null;
+    boolean isSafe = plan.idColumn() != null && (pruner == null || plan.survey().points());
+    if (missing.isPresent() && !isChosen && !isSafe) {
+      throw new DataException(
+          "The collection has its ids from the column '%s', which the input lacks"
+              .formatted(missing.get()),
+          "Name another with --id COLUMN, or number the rows with --first-id N.");
+    }
+  }
+
+  /** Refuses to prune by row numbers that nobody asked for, unless the points have such ids. */
+  private void requireNumberedPoints() throws DataException, AdminException, InterruptedException {
+    if (!numbersByDefault() || prunedIds().isEmpty()) {
+      return;
+    }
+    var first = List.of(PointId.num(0));
+    if (!recorded.hasNumberedRows()
+        || target.client().lookUp(NullNode.getInstance(), first, false, false).isEmpty()) {
+      throw new DataException(
+          "The rows would be numbered from 0, unlike the points that --prune would then delete",
+          "Name their ids with --id COLUMN, or pass --first-id N, which may be 0.");
+    }
+  }
+
+  private boolean numbersByDefault() {
+    return plan.idColumn() == null && options.firstId() == null;
   }
 
   /**
@@ -141,9 +160,10 @@ public final class Loader {
     var updater = new PointUpdater(plan, mapper, target, present, true);
     var sample = new ArrayList<JsonNode>();
     var dropped = new DroppedKeys(plan);
+    var repeatedRows = settings.dryRun() ? findRepeatedRows() : new RepeatedRows(0);
     long rejected = 0;
     try (var cursor = input.read();
-        var comparison = newUploader(updater, List.of(), present, (_, _) -> {});
+        var comparison = newUploader(updater, repeatedRows, List.of(), present, (_, _) -> {});
         var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
       for (long position = 0; position < maxRows; position++) {
         try {
@@ -157,7 +177,7 @@ public final class Loader {
             if (plan.hasPoints()
                 && (point.shardKey().isNull()
                     || present.shardKeys().containsKey(point.shardKey()))) {
-              comparison.add(point);
+              comparison.add(point, position);
             }
           }
           if (sample.size() < SAMPLE_POINTS) {
@@ -178,6 +198,7 @@ public final class Loader {
       dropped.report(context.warnings());
       if (pruner != null && rejected == 0) {
         pruner.list();
+        requireNumberedPoints();
       }
       return new LoadPreview(
           options.collection(),
@@ -189,6 +210,25 @@ public final class Loader {
           plan.describe(),
           sample);
     }
+  }
+
+  /** Reads the ids of all rows, if there are stored points to compare the rows with. */
+  private RepeatedRows findRepeatedRows() throws DataException, AdminException {
+    var column = plan.idColumn();
+    if (column == null || !plan.hasPoints()) {
+      return new RepeatedRows(0);
+    }
+    var repeated = new RepeatedRows(total);
+    try (var cursor = input.read()) {
+      for (long position = 0; position < total; position++) {
+        var id = mapper.hashId(next(cursor), column);
+        if (id.isPresent()) {
+          repeated.note(id.getAsLong(), position);
+        }
+        context.poller().checkTimeout();
+      }
+    }
+    return repeated;
   }
 
   /**
@@ -246,10 +286,13 @@ public final class Loader {
    * filled, and so may overwrite unrelated points.
    */
   public boolean mayOverwrite() {
-    return plan.idColumn() == null
-        && options.firstId() == null
-        && stored.isEmpty()
+    return numbersByDefault()
+        && !recorded.hasNumbered(identity())
         && plan.present().filter(collection -> collection.points() > 0).isPresent();
+  }
+
+  private String identity() {
+    return input.identity() + options.identity();
   }
 
   /** Returns the ids that {@link #check} has listed for deletion. */
@@ -258,73 +301,51 @@ public final class Loader {
   }
 
   public LoadReport run() throws DataException, AdminException, InterruptedException {
-    long resumedAt = reached.rows();
-    if (resumedAt > 0) {
-      context
-          .poller()
-          .report(
-              Progress.indeterminate(
-                  String.format(Locale.ROOT, "Resuming after row %,d", resumedAt)));
-    }
-    long loadedBefore = resumedAt - reached.rejected();
+    var repeatedRows = findRepeatedRows();
     PointUpdater updater;
     long repeated;
-    try (var rejects =
-            settings.rejects() == null
-                ? null
-                : new RejectsFile(settings.rejects(), reached.rejectsBytes());
+    try (var rejects = settings.rejects() == null ? null : new RejectsFile(settings.rejects());
         var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
       var collection = target.prepare(plan);
       updater = new PointUpdater(plan, mapper, target, collection, false);
-      savedNanos = context.ticker().nanoTime();
-      saveFirstCheckpoint();
-      maySave &= !isTrial;
+      recordIds();
       try (var uploader =
           newUploader(
               updater,
+              repeatedRows,
               plan.modelTexts(),
               collection,
               (written, rejected) -> {
                 written.forEach(point -> count(point, repeats));
                 advance(written.size() + rejected.size(), rejected, rejects);
-                if (updater.hasWritten()) {
-                  saveIfDue();
-                }
               })) {
-        upload(uploader, resumedAt, repeats);
+        upload(uploader);
       } catch (DataException e) {
-        save(reached.toJson());
         throw new DataException(
             e.getMessage(),
-            String.format(
-                Locale.ROOT, "%s The first %,d rows are done.", e.hint(), reached.rows()));
+            String.format(Locale.ROOT, "%s So far, %,d rows are done.", e.hint(), doneRows));
       }
       repeated = reportRepeats(repeats);
     }
-    // A load that numbered its rows leaves the hash of its input behind. By that, mayOverwrite
-    // recognizes a later load of the same input as harmless.
-    if (saved) {
-      save(plan.idColumn() == null ? start.toJson() : NullNode.getInstance());
-    }
-    long loaded = reached.rows() - reached.rejected();
-    warnOfMissingVectors(updater, loaded - repeated - resumedAt);
+    long loaded = doneRows - rejectedRows;
+    warnOfMissingVectors(updater, loaded - repeated);
     if (!isTrial && pruner == null) {
-      new RemainingPoints(plan, target, context.warnings()).report(reached.rows() - repeated);
+      new RemainingPoints(plan, target, context.warnings()).report(doneRows - repeated);
     }
     return new LoadReport(
         options.collection(),
         plan.present().isEmpty(),
-        reached.rows(),
+        doneRows,
         loaded - repeated,
         repeated,
         loaded,
-        reached.rejected(),
-        resumedAt,
-        updater.counts(loaded - loadedBefore, prune()));
+        rejectedRows,
+        0,
+        updater.counts(loaded, prune()));
   }
 
   private long prune() throws AdminException, InterruptedException {
-    if (pruner == null || reached.rejected() > 0) {
+    if (pruner == null || rejectedRows > 0) {
       return 0;
     }
     long removed = pruner.delete();
@@ -374,6 +395,7 @@ public final class Loader {
 
   private Uploader newUploader(
       PointUpdater updater,
+      RepeatedRows repeatedRows,
       List<LoadPlan.Text> models,
       CollectionDefinition collection,
       Uploader.Listener listener) {
@@ -386,6 +408,7 @@ public final class Loader {
     return new Uploader(
         target,
         updater,
+        repeatedRows,
         models,
         collection.shardKeys().keySet(),
         settings.parallel(),
@@ -394,7 +417,7 @@ public final class Loader {
         listener);
   }
 
-  private void upload(Uploader uploader, long skipped, RepeatCounter repeats)
+  private void upload(Uploader uploader)
       throws DataException, AdminException, InterruptedException {
     var vectors = plan.filledVectors();
     long incomplete = 0;
@@ -406,18 +429,13 @@ public final class Loader {
           var point = mapper.map(row, position);
           if (pruner != null && pruner.isUnexpected(point)) {
             throw changedInput();
-          } else if (position < skipped) {
-            count(point, repeats);
-            continue;
           }
           if (!point.vectors().keySet().containsAll(vectors) && incomplete++ == 0) {
             firstIncomplete = row.location();
           }
-          uploader.add(point);
+          uploader.add(point, position);
         } catch (PointMapper.BadRowException e) {
-          if (position < skipped) {
-            continue;
-          } else if (settings.rejects() == null) {
+          if (settings.rejects() == null) {
             uploader.flush();
             throw e.row().error();
           }
@@ -443,54 +461,36 @@ public final class Loader {
     for (var row : rejected) {
       Objects.requireNonNull(rejects).add(row);
     }
-    reached =
-        new LoadCheckpoint(
-            reached.input(),
-            reached.rows() + rows,
-            reached.rejected() + rejected.size(),
-            rejects == null ? reached.rejectsBytes() : rejects.size());
-    if (reached.rows() < total) {
-      context.poller().report(Progress.percent(reached.rows(), total, "Loaded %d%% of %,d rows"));
-    }
-  }
-
-  private void saveFirstCheckpoint() throws InterruptedException {
-    boolean isNumbered = plan.idColumn() == null;
-    if (stored.isPresent()) {
-      if (!isTrial && !(isNumbered && stored.get().equals(start))) {
-        save(reached.toJson());
-      }
-    } else if (isNumbered) {
-      save(start.toJson()); // for mayOverwrite, if the load is interrupted
-    } else if (plan.present().filter(LoadCheckpoint::isUnfinished).isPresent()) {
-      // Another input must not resume, because this load may change the rows that it would skip.
-      save(NullNode.getInstance());
-    }
-  }
-
-  private void saveIfDue() throws InterruptedException {
-    if (reached.rows() < total
-        && context.ticker().nanoTime() - savedNanos >= CHECKPOINT_INTERVAL.toNanos()) {
-      save(reached.toJson());
+    doneRows += rows;
+    rejectedRows += rejected.size();
+    if (doneRows < total) {
+      context.poller().report(Progress.percent(doneRows, total, "Loaded %d%% of %,d rows"));
     }
   }
 
   /**
-   * Stores the checkpoint. A failure is only a warning, because a resumed load then just writes
-   * some rows again.
+   * Updates the {@link IdRecord}. A failure is only a warning, because a token for points can load
+   * without it.
    */
-  private void save(JsonNode checkpoint) throws InterruptedException {
+  private void recordIds() throws InterruptedException {
+    var changes = new HashMap<String, JsonNode>();
+    var column = plan.idColumn();
+    if (column == null) {
+      if (!recorded.hasNumbered(identity()) || !recorded.hasNumberedRows()) {
+        changes.put(IdRecord.NUMBERED_KEY, IdRecord.numbered(identity()));
+      }
+      if (pruner != null && recorded.column().isPresent()) {
+        changes.put(IdRecord.COLUMN_KEY, NullNode.getInstance()); // its points are pruned
+      }
+    } else if (options.id() != null && recorded.column().filter(column::equals).isEmpty()) {
+      changes.put(IdRecord.COLUMN_KEY, TextNode.valueOf(column));
+    }
     try {
-      if (maySave) {
-        saved = true;
-        target.client().once().putMetadata(Map.of(LoadCheckpoint.METADATA_KEY, checkpoint));
+      if (!changes.isEmpty()) {
+        target.client().putMetadata(changes);
       }
     } catch (AdminException e) {
-      maySave = e.kind().isTransient();
-      context
-          .warnings()
-          .accept("cannot store the progress in the collection's metadata: " + e.getMessage());
+      context.warnings().accept("cannot record where the ids come from: " + e.getMessage());
     }
-    savedNanos = context.ticker().nanoTime();
   }
 }

@@ -15,18 +15,16 @@ import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.vector.CosineNormalizer;
 import java.nio.FloatBuffer;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what a change would alter in its stored point, without reading that point's vectors. A text
- * is compared by its {@link TextHash}, and a column's vector by the server's hash of it. The points
- * of one call share a shard key. Thread-safe.
+ * Finds out whether a change would alter its stored point, without reading that point's vectors. A
+ * text is compared by its {@link TextHash}, and a column's vector by the server's hash of it. The
+ * points of one call share a shard key. Thread-safe.
  *
  * @param vectors the names of the vectors that the collection has now
  */
@@ -54,10 +52,8 @@ record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors
     return found;
   }
 
-  /**
-   * Returns each change without the parts that its point, as {@link #find} read it, has already.
-   */
-  List<Change> reduce(List<Change> changes, Map<String, StoredPoint> stored)
+  /** Returns the changes that would alter their points, as {@link #find} read them. */
+  List<Change> differing(List<Change> changes, Map<String, StoredPoint> stored)
       throws AdminException, InterruptedException {
     var digests = new HashMap<String, Map<String, StoredPoint>>();
     for (var name : vectors) {
@@ -65,24 +61,65 @@ record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors
       digests.put(name, lookUp(client.hashingVectors(), points.toList(), false, List.of(name)));
     }
     return changes.stream()
-        .map(change -> {
-          var point = change.point();
-          var id = point.id().toString();
-          var old = Objects.requireNonNull(stored.get(id));
-          var differing = new LinkedHashMap<>(point.vectors());
-          var emptied = new TreeSet<>(change.emptied());
-          emptied.retainAll(vectors);
-          digests.forEach((name, byId) -> {
-            if (!has(byId.get(id), name)) {
-              emptied.remove(name);
-            }
-            if (differing.containsKey(name) && isCurrent(point, name, old, byId.get(id))) {
-              differing.remove(name);
-            }
-          });
-          return new Change(point.withVectors(differing), emptied, !hasPayload(old, point));
+        .filter(change -> {
+          var id = change.point().id().toString();
+          return alters(change, Objects.requireNonNull(stored.get(id)), digests);
         })
         .toList();
+  }
+
+  /** {@code digests} has the server's hashes of vectors, by their name and then by id. */
+  private boolean alters(
+      Change change, StoredPoint old, Map<String, Map<String, StoredPoint>> digests) {
+    var point = change.point();
+    for (var byId : digests.entrySet()) {
+      var name = byId.getKey();
+      var digest = byId.getValue().get(point.id().toString());
+      if (point.vectors().containsKey(name)
+          ? !isCurrent(point, name, old, digest)
+          : change.emptied().contains(name) && has(digest, name)) {
+        return true;
+      }
+    }
+    return !digests.keySet().containsAll(point.vectors().keySet()) || !hasPayload(old, point);
+  }
+
+  /**
+   * Replaces each unchanged text that a model would embed by its stored vector. Merely leaving the
+   * text out would pair the row's payload with any vector that another client writes meanwhile.
+   *
+   * @param stored what {@link #find} has read
+   */
+  void reuseVectors(List<LoadPoint> points, Map<String, StoredPoint> stored)
+      throws AdminException, InterruptedException {
+    for (var text : plan.texts().stream().filter(LoadPlan.Text::needsModel).toList()) {
+      var name = text.vector();
+      var unchanged =
+          points.stream()
+              .filter(point -> point.vectors().get(name) instanceof Map)
+              .filter(point -> hasText(stored.get(point.id().toString()), point, name))
+              .toList();
+      // The text is compared again, so that it is the one that belongs to the vector.
+      var current = lookUp(client, unchanged, true, List.of(name, text.hashVector()));
+      for (var point : unchanged) {
+        var now = current.get(point.id().toString());
+        if (now != null && now.vectors().get(name) != null && hasText(now, point, name)) {
+          point.vectors().put(name, asInput(name, now.vectors().get(name)));
+        }
+      }
+    }
+  }
+
+  /** Returns what to send for a stored vector, so that it keeps its bits. */
+  private RowVector asInput(String name, @Nullable Object stored) throws AdminException {
+    try {
+      var vector = RowVector.of(stored);
+      var encoding = plan.collection().cosineEncodings().get(name);
+      return encoding == null ? vector : PointMapper.preimage(vector, encoding);
+    } catch (BadValueException e) {
+      throw new AdminException(
+          AdminException.Kind.REJECTED, "its stored vector is invalid: " + e.getMessage());
+    }
   }
 
   private static boolean needsDigest(Change change, String name) {
@@ -107,13 +144,22 @@ record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors
           && PointJsonWriter.vectorHash(Map.of(name, asStored(name, column)))
               .equals(digest.vectorHash());
     }
-    boolean isHash = name.startsWith(TextSearch.HASH_PREFIX);
-    var hashVector = isHash ? name : TextSearch.HASH_PREFIX + name;
-    var hash = TextHash.parse(point.vectors().get(hashVector));
     // A hash outlives the deletion of its vector.
-    return hash.isPresent()
-        && hash.equals(TextHash.parse(old.vectors().get(hashVector)))
-        && (isHash || (has(digest, name) && keepsText(point, name, old)));
+    return name.startsWith(TextSearch.HASH_PREFIX)
+        ? hasHash(old, point, name)
+        : has(digest, name) && hasText(old, point, name);
+  }
+
+  private static boolean hasHash(StoredPoint old, LoadPoint point, String hashVector) {
+    var hash = TextHash.parse(point.vectors().get(hashVector));
+    return hash.isPresent() && hash.equals(TextHash.parse(old.vectors().get(hashVector)));
+  }
+
+  /** Returns true if a stored point has the same text for a vector as the row. */
+  private boolean hasText(@Nullable StoredPoint old, LoadPoint point, String name) {
+    return old != null
+        && hasHash(old, point, TextSearch.HASH_PREFIX + name)
+        && keepsText(point, name, old);
   }
 
   /** A client that has replaced a text and its vector may have left the former hash behind. */

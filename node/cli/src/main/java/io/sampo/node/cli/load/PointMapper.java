@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -116,15 +117,8 @@ final class PointMapper {
       column = plan.idColumn();
       var id =
           column == null ? PointId.num(plan.firstId() + position) : toId(readValue(row, column));
-      JsonNode shardKey = NullNode.getInstance();
-      if (plan.shardKeyColumn() != null) {
-        column = plan.shardKeyColumn();
-        shardKey = toShardKey(convert(row, column));
-        // Use the collection's key with the same text. The server treats 7 and "7" as two keys, but
-        // a file means the same by both.
-        var present = shardKeys.getOrDefault(shardKey.asText(), List.of());
-        shardKey = present.size() == 1 ? present.getFirst() : shardKey;
-      }
+      column = plan.shardKeyColumn();
+      var shardKey = readShardKey(row);
       for (var cell : row.values().entrySet()) {
         column = cell.getKey();
         var vector = plan.vectors().get(column);
@@ -168,6 +162,30 @@ final class PointMapper {
     } catch (BadValueException e) {
       throw new BadRowException(original.withFault(column, e.getMessage()));
     }
+  }
+
+  /** Returns the hash of a row's id and shard key, unless the row has no valid ones. */
+  OptionalLong hashId(Row original, String idColumn) {
+    if (original.fault() != null) {
+      return OptionalLong.empty();
+    }
+    var row = plan.survey().points() ? PointRows.flatten(original) : original;
+    try {
+      return OptionalLong.of(RepeatCounter.hash(toId(readValue(row, idColumn)), readShardKey(row)));
+    } catch (BadValueException _) {
+      return OptionalLong.empty();
+    }
+  }
+
+  private JsonNode readShardKey(Row row) throws BadValueException {
+    if (plan.shardKeyColumn() == null) {
+      return NullNode.getInstance();
+    }
+    var key = toShardKey(convert(row, plan.shardKeyColumn()));
+    // Use the collection's key with the same text. The server treats 7 and "7" as two keys, but a
+    // file means the same by both.
+    var present = shardKeys.getOrDefault(key.asText(), List.of());
+    return present.size() == 1 ? present.getFirst() : key;
   }
 
   /**
@@ -293,7 +311,8 @@ final class PointMapper {
     vectors.put(wanted.name(), encoding == null ? vector : preimage(vector, encoding));
   }
 
-  private static RowVector preimage(RowVector vector, DenseVectorEncoding encoding) {
+  /** Returns an input that a cosine vector stores with the bits of this normalized one. */
+  static RowVector preimage(RowVector vector, DenseVectorEncoding encoding) {
     var parts = vector.parts().stream().map(part -> CosinePreimage.of(part, encoding)).toList();
     return vector instanceof RowVector.Multi
         ? new RowVector.Multi(parts)

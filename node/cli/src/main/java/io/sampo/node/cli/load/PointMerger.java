@@ -30,13 +30,8 @@ record PointMerger(
    *
    * @param point the vectors and payload to write
    * @param emptied the vectors to delete, because their text is now blank
-   * @param setsPayload false if the stored point has the payload already
    */
-  record Change(LoadPoint point, Set<String> emptied, boolean setsPayload) {
-    boolean isEmpty() {
-      return !setsPayload && emptied.isEmpty() && point.vectors().isEmpty();
-    }
-  }
+  record Change(LoadPoint point, Set<String> emptied) {}
 
   /**
    * Combines the rows of one id, in order.
@@ -54,7 +49,7 @@ record PointMerger(
             new LinkedHashMap<>(),
             new LinkedHashMap<>(),
             new HashMap<>());
-    var change = new Change(sum, new TreeSet<>(), true);
+    var change = new Change(sum, new TreeSet<>());
     Map<String, @Nullable Object> kept = stored != null && plan.merge() ? stored : Map.of();
     for (var row : rows) {
       if (!plan.merge()) {

@@ -4,6 +4,7 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.collection.StoredPoint;
 import io.sampo.node.cli.rows.BadValueException;
 import io.sampo.node.cli.rows.ColumnShape;
 import io.sampo.storage.model.PointId;
@@ -22,17 +23,18 @@ import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the points that differ from the stored ones, without erasing what their rows lack. An
+ * Writes the points that differ from the stored ones, without erasing what their rows lack. It
+ * writes all that a row has, since another client may change any part after the comparison. An
  * upsert replaces a whole point. So if a stored point has vectors or payload keys to keep, its
  * vectors and payload are updated instead. Thread-safe, as long as concurrent calls have different
  * ids.
  */
 final class PointUpdater {
   /**
-   * The most operations in one batch request. The server applies them one after the other, so more
-   * would make the request slow.
+   * The most points in one batch request. The server applies its operations one after the other, so
+   * more would lengthen the time between a point's vectors and its payload.
    */
-  private static final int MAX_OPERATIONS = 100;
+  private static final int MAX_UPDATED_POINTS = 32;
 
   /**
    * The attempts to write a batch. One fails if another client deletes one of its points between
@@ -65,7 +67,6 @@ final class PointUpdater {
   /** The vectors that the collection has now. {@code sampo embed} may delete those of hashes. */
   private final Set<String> presentVectors = ConcurrentHashMap.newKeySet();
 
-  private volatile boolean hasWritten;
   private final AtomicLong changedRows = new AtomicLong();
   private final AtomicLong unchangedRows = new AtomicLong();
   private final AtomicLong updated = new AtomicLong();
@@ -89,10 +90,6 @@ final class PointUpdater {
     merger = new PointMerger(plan, mapper, allVectors);
     storedVectors = plan.hasPoints() ? plan.presentVectors() : Set.of();
     seen = new SeenIds(plan.idColumn() == null ? 0 : plan.survey().rows());
-  }
-
-  boolean hasWritten() {
-    return hasWritten;
   }
 
   /** Returns the counts for this number of rows, of which those that were not compared are new. */
@@ -135,7 +132,7 @@ final class PointUpdater {
     for (int attempt = 1; ; attempt++) {
       try {
         if (partial.isEmpty() && !plan.hasPoints()) {
-          upsert(points);
+          upsert(points, Map.of());
         } else {
           update(points, partial, effects);
         }
@@ -171,20 +168,21 @@ final class PointUpdater {
   }
 
   /** Splits what is to be written into the parts that one request may have. */
-  private <T> List<List<T>> split(List<T> items) {
-    int size = plan.modelTexts().isEmpty() ? Math.max(1, items.size()) : MAX_MODEL_ROWS;
+  private <T> List<List<T>> split(List<T> items, int size) {
     return isDryRun ? List.of() : items.stream().gather(Gatherers.windowFixed(size)).toList();
   }
 
   private void send(String method, String resource, Map<String, ?> request)
       throws AdminException, InterruptedException {
-    hasWritten = true;
     target.client().once().update(method, resource, request);
   }
 
-  private void upsert(List<LoadPoint> points) throws AdminException, InterruptedException {
+  private void upsert(List<LoadPoint> points, Map<String, StoredPoint> stored)
+      throws AdminException, InterruptedException {
     points.forEach(point -> dropMissingHashes(point.vectors().keySet()));
-    for (var part : split(points)) {
+    int size = plan.modelTexts().isEmpty() ? Math.max(1, points.size()) : MAX_MODEL_ROWS;
+    for (var part : split(points, size)) {
+      comparer.reuseVectors(part, stored);
       var request = Map.of("points", part.stream().map(LoadPoint::json).toList());
       send("PUT", "/points", CollectionClient.withShardKey(part.getFirst().shardKey(), request));
     }
@@ -217,27 +215,20 @@ final class PointUpdater {
         changes.add(change);
       }
     }
-    var differences = comparer.reduce(changes, stored);
     var updates = new ArrayList<PointMerger.Change>();
-    for (int i = 0; i < changes.size(); i++) {
-      var point = changes.get(i).point();
-      var difference = differences.get(i);
-      effects.putIfAbsent(point.id(), difference.isEmpty() ? Effect.UNCHANGED : Effect.CHANGED);
-      if (difference.isEmpty()) {
-        continue;
-      }
-      if (partial.contains(point.id()) || sparesModel(point, difference)) {
-        updates.add(difference);
+    for (var change : comparer.differing(changes, stored)) {
+      effects.putIfAbsent(change.point().id(), Effect.CHANGED);
+      if (partial.contains(change.point().id())) {
+        updates.add(change);
       } else {
-        whole.add(point);
+        whole.add(change.point());
       }
     }
-    upsert(whole);
-    for (var part : split(updates)) {
-      for (var operations :
-          toOperations(part).stream().gather(Gatherers.windowFixed(MAX_OPERATIONS)).toList()) {
-        send("POST", "/points/batch", Map.of("operations", operations));
-      }
+    changes.forEach(change -> effects.putIfAbsent(change.point().id(), Effect.UNCHANGED));
+    upsert(whole, stored);
+    for (var part : split(updates, MAX_UPDATED_POINTS)) {
+      comparer.reuseVectors(part.stream().map(PointMerger.Change::point).toList(), stored);
+      send("POST", "/points/batch", Map.of("operations", toOperations(part)));
     }
     changes.stream()
         .filter(change -> partial.contains(change.point().id()))
@@ -246,13 +237,6 @@ final class PointUpdater {
         points.stream().filter(row -> effects.get(row.id()) == Effect.CHANGED).count());
     unchangedRows.addAndGet(
         points.stream().filter(row -> effects.get(row.id()) == Effect.UNCHANGED).count());
-  }
-
-  /** Returns true if an upsert of the point would send an unchanged text to a model. */
-  private boolean sparesModel(LoadPoint point, PointMerger.Change difference) {
-    return plan.texts().stream()
-        .filter(text -> text.needsModel() && point.vectors().get(text.vector()) instanceof Map)
-        .anyMatch(text -> !difference.point().vectors().containsKey(text.vector()));
   }
 
   private void noteKeptVectors(PointMerger.Change change) {
@@ -287,12 +271,11 @@ final class PointUpdater {
       if (!point.vectors().isEmpty()) {
         vectors.add(Map.of("id", point.id(), "vector", point.vectors()));
       }
-      if (!change.emptied().isEmpty()) {
-        deletions
-            .computeIfAbsent(List.copyOf(change.emptied()), _ -> new ArrayList<>())
-            .add(point.id());
+      var emptied = change.emptied().stream().filter(presentVectors::contains).toList();
+      if (!emptied.isEmpty()) {
+        deletions.computeIfAbsent(emptied, _ -> new ArrayList<>()).add(point.id());
       }
-      if (change.setsPayload()) {
+      if (!plan.merge() || !point.payload().isEmpty()) {
         payloads.computeIfAbsent(point.payload(), _ -> new ArrayList<>()).add(point.id());
       }
     }

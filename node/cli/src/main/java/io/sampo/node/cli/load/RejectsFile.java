@@ -19,20 +19,16 @@ import org.jspecify.annotations.Nullable;
 final class RejectsFile implements AutoCloseable {
   private final Path path;
   private final FileChannel channel;
-  private long size;
 
-  /**
-   * Opens the file, and truncates it to {@code keptBytes}: the part that belongs to the checkpoint
-   * from which the load resumes.
-   */
-  RejectsFile(Path path, long keptBytes) throws DataException {
+  /** Creates the file, or empties it. */
+  RejectsFile(Path path) throws DataException {
     this.path = path;
     try {
       channel =
           FileChannel.open(
               path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
       if (Files.isRegularFile(path)) {
-        size = channel.truncate(keptBytes).size();
+        channel.truncate(0);
       }
     } catch (IOException e) {
       throw failure(path, e);
@@ -50,15 +46,11 @@ final class RejectsFile implements AutoCloseable {
     var line = ByteBuffer.wrap((JsonValues.toText(entry) + "\n").getBytes(UTF_8));
     try {
       while (line.hasRemaining()) {
-        size += channel.write(line);
+        channel.write(line);
       }
     } catch (IOException e) {
       throw failure(path, e);
     }
-  }
-
-  long size() {
-    return size;
   }
 
   private static DataException failure(Path path, IOException cause) {

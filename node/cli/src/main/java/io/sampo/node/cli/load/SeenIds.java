@@ -24,7 +24,12 @@ final class SeenIds {
 
   /** Adds an id, and returns false only if it is certainly new. */
   boolean add(PointId id) {
-    long hash = SplitMix64.mix(RepeatCounter.hash(id) + 1);
+    return add(RepeatCounter.hash(id));
+  }
+
+  /** Like {@link #add(PointId)}, for the hash of an id. */
+  boolean add(long id) {
+    long hash = SplitMix64.mix(id + 1);
     // Each shift selects one bit by six bits of the hash, because Java ignores the rest of a
     // shift's distance.
     long bits = (1L << hash) | (1L << (hash >>> 6)) | (1L << (hash >>> 12)) | (1L << (hash >>> 18));

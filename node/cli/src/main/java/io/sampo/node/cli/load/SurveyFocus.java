@@ -48,6 +48,7 @@ record SurveyFocus(
     names.addAll(texts);
     names.addAll(options.skip());
     Stream.of(options.id(), options.shardKey()).filter(Objects::nonNull).forEach(names::add);
+    IdRecord.of(present).column().ifPresent(names::add);
     var indexed = new ArrayList<String>();
     options.indexes().forEach(option -> indexed.add(option.replaceFirst("=[^=]*$", "")));
     present.ifPresent(collection -> {

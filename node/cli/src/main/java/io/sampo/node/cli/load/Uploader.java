@@ -23,9 +23,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /**
- * Sends points in parallel batches, and reports the batches as done in the order of their rows. A
- * batch waits for earlier ones that share an id with it, so the last row with an id wins. Only one
- * thread may use it.
+ * Sends points in parallel batches, and reports the batches as done in the order in which they were
+ * filled. A batch waits for earlier ones that share an id with it, so the last row with an id wins.
+ * Only one thread may use it.
  */
 final class Uploader implements AutoCloseable {
   /** The estimated size of a batch, which keeps requests below nginx's default limit of 1 MB. */
@@ -40,8 +40,7 @@ final class Uploader implements AutoCloseable {
   /** Receives each batch when it and all earlier ones are done. */
   @FunctionalInterface
   interface Listener {
-    void onDone(List<LoadPoint> written, List<Row> rejected)
-        throws DataException, InterruptedException;
+    void onDone(List<LoadPoint> written, List<Row> rejected) throws DataException;
   }
 
   private static final class Batch {
@@ -55,6 +54,7 @@ final class Uploader implements AutoCloseable {
 
   private final LoadTarget target;
   private final PointUpdater updater;
+  private final RepeatedRows repeated;
   private final BatchSender<LoadPoint> sender;
   private final int parallel;
   private final int maxRows;
@@ -69,6 +69,7 @@ final class Uploader implements AutoCloseable {
   Uploader(
       LoadTarget target,
       PointUpdater updater,
+      RepeatedRows repeated,
       List<LoadPlan.Text> models,
       Set<JsonNode> shardKeys,
       int parallel,
@@ -77,6 +78,7 @@ final class Uploader implements AutoCloseable {
       Listener listener) {
     this.target = target;
     this.updater = updater;
+    this.repeated = repeated;
     this.sender =
         new BatchSender<>(
             target.client(),
@@ -98,13 +100,23 @@ final class Uploader implements AutoCloseable {
                 model -> model.document().<ObjectNode>deepCopy().put("text", text)));
   }
 
-  void add(LoadPoint point) throws DataException, AdminException, InterruptedException {
+  /** Adds the row that has this position in the input. */
+  void add(LoadPoint point, long position)
+      throws DataException, AdminException, InterruptedException {
     if (!point.shardKey().isNull() && shardKeys.add(point.shardKey())) {
       target.createShardKey(point.shardKey());
     }
-    reserve(JsonValues.estimateBytes(point.json()));
-    batch.points.add(point);
-    batch.ids.add(point.id());
+    addTogether(repeated.release(point, position));
+  }
+
+  /** Adds rows with one id to one batch, in which they count as one. */
+  private void addTogether(List<LoadPoint> rows)
+      throws DataException, AdminException, InterruptedException {
+    if (!rows.isEmpty()) {
+      reserve(RepeatedRows.estimateBytes(rows));
+      batch.points.addAll(rows);
+      batch.ids.add(rows.getFirst().id());
+    }
   }
 
   /** Adds a row with a fault, which the listener gets with its batch. */
@@ -123,6 +135,9 @@ final class Uploader implements AutoCloseable {
 
   /** Returns when all rows are done. */
   void flush() throws DataException, AdminException, InterruptedException {
+    for (var rows : repeated.releaseAll()) {
+      addTogether(rows);
+    }
     submit();
     while (!uploads.isEmpty()) {
       awaitOldest();

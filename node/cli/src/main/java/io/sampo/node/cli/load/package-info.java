@@ -4,7 +4,9 @@
  *
  * <p>A load reads its input twice. The <i>survey</i> collects a <i>profile</i> of each column's
  * values. The <i>plan</i> decides from that what each column becomes, and the <i>upload</i>
- * converts and sends the rows. This package also uses these terms:
+ * converts and sends the rows. A reload reads the ids once more, for {@link RepeatedRows}. No
+ * progress is stored, because the points themselves show what is done. This package also uses these
+ * terms:
  *
  * <ul>
  *   <li>Rows are those of a <i>table</i>, unless they have the form of the API's points. An

@@ -40,7 +40,7 @@ public final class MappingOptions {
   @Option(
       names = "--id",
       paramLabel = "COLUMN",
-      description = "Default: the column 'id', or else row numbers")
+      description = "Default: that of the last --id, else the column 'id', else row numbers")
   private @Nullable String id;
 
   @Option(
