@@ -4,6 +4,7 @@ import static io.sampo.cluster.peer.TestNode.get;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.RestoreOptions;
 import io.sampo.cluster.api.backup.RestoreOptions.Priority;
 import io.sampo.cluster.api.backup.SnapshotEntry;
@@ -251,6 +252,31 @@ class PeerSnapshotsTest {
     BackupsTest.backup(peer(1), "copy");
     get(backups.restore("latest", List.of("c"), "later", _ -> {}));
     assertHas("later", 30);
+
+    BackupsTest.backup(peer(2));
+    stop(2);
+    assertThatThrownBy(() -> get(backups.restore("latest", List.of("c"))))
+        .hasMessageContainingAll("Service unavailable", "Peer 2", "Name the backup");
+  }
+
+  @Test
+  void aPartialRestoreIsAnIssueAndStopsNoScheduledBackupOfOtherCollections() {
+    peer(1).create(2, 1, null);
+    upsert(0, 100, null);
+    restore(1, "part", snapshot(1), Priority.SNAPSHOT);
+    var backups = peer(1).node().snapshots().backups();
+
+    get(backups.schedules().put("all", new BackupSchedule(List.of(), 86_400, 0, 7, false)));
+    Polling.await(() ->
+        backups.schedules().list().stream()
+            .anyMatch(schedule -> schedule.lastBackup() != null || schedule.lastError() != null));
+
+    assertThat(backups.schedules().list().getFirst().lastError()).isNull();
+    assertThat(get(backups.list()).getFirst().collections()).containsExactly("c");
+    assertThat(peer(1).node().upkeep().listIssues().toString())
+        .contains("collection part lacks shards");
+    get(peer(1).node().snapshots().restores().abort("part", null));
+    assertThat(peer(1).node().upkeep().listIssues()).isEmpty();
   }
 
   private TestNode peer(int id) {

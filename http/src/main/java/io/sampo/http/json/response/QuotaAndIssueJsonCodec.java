@@ -130,6 +130,12 @@ public final class QuotaAndIssueJsonCodec {
               "MISSING_POINTS/" + collection + "/" + shard,
               "Shard %s of `%s` may lack points, because %s".formatted(shard, collection, cause),
               "Write them again, or import them from a backup or a folder that 'sampo status' names. Then acknowledge this with DELETE /issues");
+      case Issue.IncompleteRestore(var collection, var reason, _) ->
+          describe(
+              issue,
+              "INCOMPLETE_RESTORE/" + collection,
+              "A restore has left shards that answer 503: " + reason,
+              "Until then, the collection cannot be backed up");
       case Issue.FailedIndex(var collection, var field, var reason, _) ->
           describe(
               issue,

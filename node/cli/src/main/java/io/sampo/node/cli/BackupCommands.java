@@ -42,7 +42,7 @@ final class BackupCommands {
   private static final String IF_UNFINISHED =
       "The server may still finish. Check with 'sampo backup list'.";
 
-  /** Finds a backup, and warns if a peer that may have it, or a later one, is down. */
+  /** Finds a backup, and warns if a peer that may have it is down. */
   static Backup find(Session session, String name, List<String> collections)
       throws CommandFailure, AdminException, InterruptedException {
     return new BackupClient(session.client().withWarnings(session::warn))

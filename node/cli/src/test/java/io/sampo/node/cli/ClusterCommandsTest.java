@@ -37,6 +37,7 @@ class ClusterCommandsTest {
     server.results("GET /cluster/overview", "{}");
     server.results("GET /standby", "{}");
     server.results("GET /archives/status", "[]");
+    server.results("GET /backups/schedules", "[]");
     server.results("GET /issues", "{}");
     server.results("GET /collections", "{'collections': [{'name': 'c'}]}");
     server.results(
@@ -223,6 +224,41 @@ class ClusterCommandsTest {
 
     assertThat(run("status").out()).contains("zeroed", "torn");
     assertThat(run("status c").assertExit(0).out()).doesNotContain("zeroed", "torn");
+  }
+
+  @Test
+  void statusCallsACollectionUnavailableThatARestoreHasLeftIncomplete() throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.replace(
+        "GET /issues",
+        "{'issues': [{'id': 'INCOMPLETE_RESTORE/c', 'description': 'It lacks shards', 'related_collection': 'c'}]}");
+
+    assertThat(run("status").assertExit(8).out())
+        .containsPattern("\\nc +unavailable")
+        .containsOnlyOnce("It lacks shards");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0", "true, 7"})
+  void statusNamesAScheduleThatFails(boolean isOverdue, int exit) throws Exception {
+    cluster("123", "1:Active 2:Active");
+    server.replace(
+        "GET /backups/schedules",
+        "[{'name': 's', 'collections': ['d'], 'overdue': %s, 'last_error': 'no bucket'}]"
+            .formatted(isOverdue));
+
+    assertThat(run("status").assertExit(exit).out()).contains("schedule 's'", "no bucket");
+    assertThat(run("status c").assertExit(0).out()).doesNotContain("no bucket");
+  }
+
+  @Test
+  void statusAdvisesNoRemovalThatNeedsAMissingMajority() throws Exception {
+    cluster("1", "2:Active");
+    server.replace(
+        "GET /cluster",
+        "{'status': 'enabled', 'peer_id': 1, 'peers': {'1': {'uri': 'a'}, '2': {'uri': 'b'}}}");
+
+    assertThat(run("status").out()).contains("--reinit").doesNotContain("force=true");
   }
 
   @Test

@@ -36,6 +36,20 @@ class PeerWarningTest {
         .doesNotContain(none);
   }
 
+  @ParameterizedTest
+  @CsvSource({"restore latest c --yes", "backup verify latest", "backup delete latest --yes"})
+  void anIncompleteListHasNoLatestBackup(String command) throws Exception {
+    server.results("GET /cluster", "{}");
+    server.results("GET /collections", "{}");
+    server.raw(
+        "GET /backups",
+        200,
+        "{'result': [{'name': 'old', 'collections': ['c']}], 'warnings': ['Peer 3 is down']}");
+
+    assertThat(list(command).assertExit(1).err()).contains("Peer 3 is down", "Name the backup");
+    assertThat(server.writes()).isEmpty();
+  }
+
   @Test
   void aNameWithoutAnArchiveSaysNothingAboutOthers() throws Exception {
     list("restore nosuch --ranges").assertExit(0, "No archives of 'nosuch'");

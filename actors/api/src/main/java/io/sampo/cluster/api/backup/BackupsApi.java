@@ -1,6 +1,8 @@
 package io.sampo.cluster.api.backup;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.sampo.storage.model.RejectedException;
+import io.sampo.storage.model.Rejection;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Incremental, cluster-wide backups of collections. Backups share the snapshot store, and a file
  * that an earlier backup contains is not stored again. Any peer serves the backups of all reachable
- * peers. Futures fail with {@link io.sampo.storage.model.RejectedException}. Thread-safe.
+ * peers. Futures fail with {@link RejectedException}. Thread-safe.
  */
 public interface BackupsApi {
 
@@ -43,8 +45,18 @@ public interface BackupsApi {
   /**
    * Selects the last of the backups that has all the collections. The bases of archives do not
    * count, since each has one collection and would hide the backups of all others.
+   *
+   * @param warnings those of the {@linkplain #list(Consumer) list}
+   * @throws RejectedException if there are any, because the list may then lack the latest backup
    */
-  static Optional<Backup> latest(List<Backup> oldestFirst, List<String> collections) {
+  static Optional<Backup> latest(
+      List<Backup> oldestFirst, List<String> warnings, List<String> collections) {
+    if (!warnings.isEmpty()) {
+      throw new RejectedException(
+          new Rejection.Unavailable(
+              "the latest backup is unknown. %s. Name the backup that you mean"
+                  .formatted(String.join(". ", warnings))));
+    }
     return oldestFirst.reversed().stream()
         .filter(backup -> backup.archive() == null && backup.collections().containsAll(collections))
         .findFirst();
@@ -65,9 +77,7 @@ public interface BackupsApi {
     return list(_ -> {});
   }
 
-  /**
-   * Does the same, and warns of missing peers, and of the damaged descriptors in this peer's store.
-   */
+  /** Does the same, and warns of missing peers, and of damaged descriptors. */
   CompletionStage<List<Backup>> list(Consumer<String> warnings);
 
   /**

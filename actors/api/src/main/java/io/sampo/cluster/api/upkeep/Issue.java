@@ -47,6 +47,9 @@ public sealed interface Issue {
   /** A shard serves files that may lack acknowledged writes. */
   record MissingPoints(String collection, int shard, String cause, Instant seen) implements Issue {}
 
+  /** A restore has ended, and has left shards that reject requests. */
+  record IncompleteRestore(String collection, String reason, Instant seen) implements Issue {}
+
   /** A payload index could not be loaded or built on this peer. */
   record FailedIndex(String collection, JsonPath field, String reason, Instant seen)
       implements Issue {}
@@ -95,6 +98,7 @@ public sealed interface Issue {
       case DivergedReplicas replicas -> replicas.collection();
       case UnopenableShard shard -> shard.collection();
       case MissingPoints points -> points.collection();
+      case IncompleteRestore restore -> restore.collection();
       case FailedIndex index -> index.collection();
       case DamagedVectors vectors -> vectors.collection();
       case IneffectiveSetting setting -> setting.collection();

@@ -21,7 +21,12 @@ import org.jspecify.annotations.Nullable;
 final class BackupCalls {
   private BackupCalls() {}
 
-  record Listing(List<StoredBackup> backups) {}
+  /** The warnings name damaged descriptors. A peer of 0.6.0 sends none. */
+  record Listing(List<StoredBackup> backups, List<String> warnings) {
+    Listing {
+      warnings = warnings == null ? List.of() : List.copyOf(warnings);
+    }
+  }
 
   record DamagedFiles(List<String> keys) {}
 

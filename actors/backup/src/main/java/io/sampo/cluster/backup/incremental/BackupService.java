@@ -10,14 +10,18 @@ import io.sampo.cluster.backup.schedule.StoredBackupSchedule;
 import io.sampo.cluster.backup.task.FailureLog;
 import io.sampo.cluster.backup.task.PeerTasks;
 import io.sampo.cluster.backup.task.Warnings;
+import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.RestoreEntry;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.wire.PeerCall;
 import io.sampo.cluster.wire.PeerProtocolVersions;
 import io.sampo.runtime.ClusterClock;
 import io.sampo.runtime.Futures;
 import io.sampo.storage.model.RejectedException;
 import io.sampo.storage.model.Rejection;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -113,8 +117,23 @@ public final class BackupService implements BackupsApi {
           return dependencies
               .commands()
               .execute(sessions.toCommand(stored.name()), null)
-              .thenCompose(_ -> local.create(stored.schedule().collections(), Optional.of(run)));
+              .thenCompose(_ -> local.create(collectionsOf(stored), Optional.of(run)));
         });
+  }
+
+  /**
+   * Returns the collections of a scheduled run, or none for all. One that waits for further
+   * snapshots is new and may wait for ever, so it must not stop the backups of all others.
+   */
+  private List<String> collectionsOf(StoredBackupSchedule stored) {
+    var named = stored.schedule().collections();
+    var all = dependencies.catalog().state().collections().values();
+    var whole =
+        all.stream()
+            .filter(entry -> RestoreRules.missing(entry).isEmpty())
+            .map(CollectionEntry::name)
+            .toList();
+    return named.isEmpty() && whole.size() < all.size() ? whole : named;
   }
 
   /**
@@ -138,7 +157,8 @@ public final class BackupService implements BackupsApi {
   private CompletionStage<List<StoredBackup>> listStored(Consumer<String> warnings) {
     return shortTask(() -> {
       var byName = new TreeMap<String, StoredBackup>();
-      repository.list(Set.of(), warnings).forEach(backup -> byName.put(backup.name(), backup));
+      var damaged = new LinkedHashSet<String>(); // peers that share a store report the same
+      repository.list(Set.of(), damaged::add).forEach(backup -> byName.put(backup.name(), backup));
       var responses =
           peers.askOthers(BackupCalls.LIST, new BackupCalls.ListBackups(byName.keySet()));
       responses
@@ -146,7 +166,9 @@ public final class BackupService implements BackupsApi {
           .forEach(peer -> warnings.accept(PeerTasks.describeMissing(peer, "backups")));
       for (var listing : responses.byPeer().values()) {
         listing.backups().forEach(backup -> byName.put(backup.name(), backup));
+        damaged.addAll(listing.warnings());
       }
+      damaged.forEach(warnings);
       return byName.values().stream()
           .sorted(Comparator.comparingLong(BackupService::takenMillis))
           .toList();
@@ -169,7 +191,7 @@ public final class BackupService implements BackupsApi {
     }
     return FailureLog.watch(
         "restore backup " + backup,
-        resolve(backup, collections, warnings)
+        resolve(backup, collections)
             .thenCompose(name ->
                 route(name, BackupCalls.RESTORE, new BackupCalls.Restore(name, collections, copy)))
             .thenApply(response -> {
@@ -178,12 +200,12 @@ public final class BackupService implements BackupsApi {
             }));
   }
 
-  private CompletionStage<String> resolve(
-      String backup, List<String> collections, Consumer<String> warnings) {
+  private CompletionStage<String> resolve(String backup, List<String> collections) {
+    var warnings = new ArrayList<String>();
     return backup.equals(LATEST)
-        ? list(warnings)
+        ? list(warnings::add)
             .thenApply(all ->
-                BackupsApi.latest(all, collections)
+                BackupsApi.latest(all, warnings, collections)
                     .orElseThrow(() -> BackupRepository.notFound(backup))
                     .name())
         : CompletableFuture.completedStage(backup);
@@ -278,7 +300,7 @@ public final class BackupService implements BackupsApi {
   public CompletionStage<Verification> verify(String backup) {
     return FailureLog.watch(
             "verify backup " + backup,
-            resolve(backup, List.of(), _ -> {})
+            resolve(backup, List.of())
                 .thenCompose(name -> route(name, BackupCalls.VERIFY, new BackupCalls.Verify(name))))
         .thenApply(read -> new Verification(read.shards(), read.files(), read.sizeBytes()));
   }

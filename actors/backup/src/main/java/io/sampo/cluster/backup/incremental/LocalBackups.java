@@ -21,6 +21,7 @@ import io.sampo.storage.model.ShardId;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -131,7 +132,11 @@ public final class LocalBackups {
     peers.serve(
         BackupCalls.LIST,
         shortTasks,
-        list -> new BackupCalls.Listing(repository.list(list.known(), _ -> {})));
+        list -> {
+          var warnings = new ArrayList<String>();
+          var backups = repository.list(list.known(), warnings::add);
+          return new BackupCalls.Listing(backups, warnings);
+        });
     peers.serve(BackupCalls.HAS, shortTasks, has -> repository.find(has.backup()).isPresent());
     peers.serve(BackupCalls.CATALOG_INDEX, shortTasks, _ -> dependencies.catalog().state().index());
     peers.serve(

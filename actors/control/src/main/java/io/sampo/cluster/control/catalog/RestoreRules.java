@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides the catalog's restore commands, and what must wait while a restore runs. */
 public final class RestoreRules {
+  private static final String FAILED =
+      " is incomplete, because its restore failed; repeat or abort the restore";
+
   private RestoreRules() {}
 
   /**
@@ -26,9 +29,7 @@ public final class RestoreRules {
     return Optional.of(
         restore.stage().isRunning()
             ? busy(entry)
-            : new Rejection.Precondition(
-                "collection %s is incomplete, because its restore failed; repeat or abort the restore"
-                    .formatted(entry.name())));
+            : new Rejection.Precondition("collection " + entry.name() + FAILED));
   }
 
   /**
@@ -90,6 +91,19 @@ public final class RestoreRules {
                 .formatted(entry.name(), shards));
   }
 
+  /**
+   * Names the cause and the remedy if shards reject requests, and no running restore fills them.
+   */
+  public static Optional<String> describeLeftUnfilled(CollectionEntry entry) {
+    var restore = entry.restore();
+    if (restore == null || restore.stage().isRunning()) {
+      return Optional.empty();
+    }
+    return restore.fillsCollection() || entry.keys().stream().anyMatch(restore::fills)
+        ? Optional.of("collection " + entry.name() + FAILED)
+        : describeMissing(entry);
+  }
+
   private static Rejection unfilled(String subject, RestoreEntry restore) {
     return new Rejection.ShardUnavailable(
         subject
@@ -98,7 +112,7 @@ public final class RestoreRules {
                     .liveFork()
                     .map(source -> " is being filled as a fork of " + source.name())
                     .orElse(" is being restored")
-                : " is incomplete, because its restore failed; repeat or abort the restore"));
+                : FAILED));
   }
 
   private static Rejection busy(CollectionEntry entry) {

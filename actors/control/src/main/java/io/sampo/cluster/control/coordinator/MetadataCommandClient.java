@@ -231,7 +231,8 @@ public final class MetadataCommandClient {
           : new Rejection.Internal(
               "Failed to propose operation: leader is not established within "
                   + allowed.toSeconds()
-                  + "s");
+                  + "s. Start a majority of the peers. If they are lost for good, start a survivor"
+                  + " with --reinit and without --bootstrap");
     }
 
     private Rejection commitFailed(String reason) {

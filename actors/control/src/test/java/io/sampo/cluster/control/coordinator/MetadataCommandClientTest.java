@@ -121,7 +121,8 @@ class MetadataCommandClientTest {
 
     assertRejected(
         "Service internal error: Failed to propose operation: leader is not established within"
-            + " 10s");
+            + " 10s. Start a majority of the peers. If they are lost for good, start a survivor"
+            + " with --reinit and without --bootstrap");
     assertThat(asked).isEmpty();
   }
 

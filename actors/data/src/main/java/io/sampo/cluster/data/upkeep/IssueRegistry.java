@@ -13,6 +13,7 @@ import io.sampo.cluster.control.catalog.CatalogState;
 import io.sampo.cluster.control.catalog.CollectionEntry;
 import io.sampo.cluster.control.catalog.ListenerRules;
 import io.sampo.cluster.control.catalog.PossibleLoss;
+import io.sampo.cluster.control.catalog.RestoreRules;
 import io.sampo.cluster.control.catalog.ShardKeyPlacement;
 import io.sampo.shard.handle.ReplicaHandle;
 import io.sampo.shard.model.ReplicaId;
@@ -187,6 +188,9 @@ public final class IssueRegistry {
         .forEach(low -> all.add(new Issue.LowRecall(low, clock.instant())));
     for (var entry : state.collections().values()) {
       all.addAll(ofReplicas(entry));
+      RestoreRules.describeLeftUnfilled(entry)
+          .ifPresent(
+              why -> all.add(new Issue.IncompleteRestore(entry.name(), why, clock.instant())));
       if (!acceptedLayouts.contains(entry.uuid())) {
         findSmallShards(entry).ifPresent(all::add);
       }

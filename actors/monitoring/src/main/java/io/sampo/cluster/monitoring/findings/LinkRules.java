@@ -154,7 +154,8 @@ final class LinkRules {
     var remedy =
         hasMajority()
             ? "Restart it" + orDrain(member)
-            : "Start a majority of the peers, and check the network between them";
+            : "Start a majority of the peers, and check the network between them. If they are lost for good,"
+                + " restart a survivor with --reinit and without --bootstrap";
     if (error != null && error.kind() == ConnectError.Kind.CLOSED) {
       remedy += ". If it runs, check that cluster.p2p.enable_tls is the same on all peers";
     }

@@ -3,7 +3,9 @@ package io.sampo.node.cli.admin;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.cluster.api.backup.BackupsApi.Backup;
 import io.sampo.cluster.api.backup.BackupsApi.Verification;
+import io.sampo.storage.model.RejectedException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,9 +25,16 @@ public record BackupClient(RestClient client) {
   /** Finds a backup by its name, or the latest one that has the collections. */
   public Optional<Backup> find(String name, List<String> collections)
       throws AdminException, InterruptedException {
-    return name.equals(BackupsApi.LATEST)
-        ? BackupsApi.latest(list(), collections)
-        : list().stream().filter(backup -> backup.name().equals(name)).findFirst();
+    if (!name.equals(BackupsApi.LATEST)) {
+      return list().stream().filter(backup -> backup.name().equals(name)).findFirst();
+    }
+    var warnings = new ArrayList<String>();
+    var all = new BackupClient(client.withWarnings(warnings::add)).list();
+    try {
+      return BackupsApi.latest(all, warnings, collections);
+    } catch (RejectedException e) {
+      throw new AdminException(AdminException.Kind.UNAVAILABLE, e.rejection().text());
+    }
   }
 
   /** Backs up the collections, or all if the list is empty. */

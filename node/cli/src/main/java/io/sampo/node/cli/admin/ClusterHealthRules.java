@@ -1,6 +1,7 @@
 package io.sampo.node.cli.admin;
 
 import io.sampo.cluster.api.backup.ArchivesApi;
+import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.api.monitoring.UnusedData;
@@ -24,7 +25,8 @@ import java.util.stream.Stream;
  */
 final class ClusterHealthRules {
   static final String REGAIN_QUORUM =
-      "Start a majority of the peers, and check the network between them";
+      "Start a majority of the peers, and check the network between them. If they are lost for good,"
+          + " restart a survivor with --reinit and without --bootstrap";
 
   private static final Problem STANDALONE_MEMBER =
       new Problem(
@@ -118,6 +120,16 @@ final class ClusterHealthRules {
                 "Unless a member has run standalone or on an older volume, find out what else writes to the backup store. 'sampo restore --ranges' lists what can be restored"));
   }
 
+  /** A failed run is repeated, so it degrades the cluster only once the backup is overdue. */
+  static Optional<Problem> failingSchedule(ScheduleStatus schedule) {
+    return Optional.ofNullable(schedule.lastError())
+        .map(error ->
+            new Problem(
+                schedule.overdue() ? Health.DEGRADED : Health.HEALTHY,
+                "The backups of schedule '%s' fail: %s".formatted(schedule.name(), error),
+                "They resume once the cause is gone. See 'sampo backup schedule list'"));
+  }
+
   /** Reports many tombstones that outlast their retention. They cost only disk space and memory. */
   static Optional<Problem> tombstones(CollectionOverview collection) {
     var held =
@@ -199,13 +211,15 @@ final class ClusterHealthRules {
    * Returns the problem if a shard has no reachable replica that serves reads.
    *
    * @param kept the shards of which a running peer keeps a dropped replica
+   * @param hasLeader false if no peer can be removed, and nothing promoted or restored
    */
   static Optional<Problem> unavailableShards(
       String name,
       CollectionReplicaPlacement layout,
       Predicate<Replica> reachable,
       Predicate<Replica> setAside,
-      Set<Integer> kept) {
+      Set<Integer> kept,
+      boolean hasLeader) {
     var available =
         shards(layout)
             .filter(shard ->
@@ -225,7 +239,10 @@ final class ClusterHealthRules {
             "Collection '%s' has no active replica for %s of %s shards"
                 .formatted(name, layout.shardCount() - available.size(), layout.shardCount()),
             salvageAdvice(name, layout, setAside)
-                .orElseGet(() -> recoveryAdvice(name, stranded, reachable, keptOnly))));
+                .orElseGet(() ->
+                    hasLeader
+                        ? recoveryAdvice(name, stranded, reachable, keptOnly)
+                        : REGAIN_QUORUM)));
   }
 
   /** Returns the advice for the first shard whose in-sync replicas are all set aside. */

@@ -2,6 +2,7 @@ package io.sampo.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
 import io.sampo.cluster.api.upkeep.IssueReport;
@@ -29,6 +30,9 @@ public final class ClusterInspector {
    * reported as down.
    */
   private static final int PEER_TIMEOUT_SECONDS = 3;
+
+  /** Begins the id of an issue that counts in its collection's health. */
+  private static final String INCOMPLETE_RESTORE = "INCOMPLETE_RESTORE/";
 
   private final RestClient client;
   private final Membership cluster;
@@ -143,6 +147,12 @@ public final class ClusterInspector {
         archive -> ClusterHealthRules.overdueArchive(archive).ifPresent(problems::add));
     archives.forEach(
         archive -> ClusterHealthRules.damagedArchive(archive).ifPresent(problems::add));
+    for (var schedule : client.get("/backups/schedules", ScheduleStatus[].class)) {
+      if (schedule.collections().isEmpty()
+          || schedule.collections().stream().anyMatch(name -> isShown(name, named))) {
+        ClusterHealthRules.failingSchedule(schedule).ifPresent(problems::add);
+      }
+    }
     for (var peer : overview) {
       peer.unusedData().stream()
           .filter(data ->
@@ -159,6 +169,7 @@ public final class ClusterInspector {
         .forEach(collection -> ClusterHealthRules.tombstones(collection).ifPresent(problems::add));
     issues.stream()
         .filter(issue -> !PeerFaults.isFault(issue) && !isOfUnusedData(issue))
+        .filter(issue -> !issue.id().startsWith(INCOMPLETE_RESTORE))
         .filter(issue -> isShown(issue.relatedCollection(), named))
         .forEach(issue -> problems.add(problemOf(issue)));
     return new ClusterReport(
@@ -217,8 +228,17 @@ public final class ClusterInspector {
     long self = cluster.enabled() ? cluster.self() : layout.self();
     Predicate<Replica> reachable = replica -> isReachable(name, self, replica);
     var found = new ArrayList<Problem>();
+    issues.stream()
+        .filter(issue -> issue.id().equals(INCOMPLETE_RESTORE + name))
+        .forEach(issue ->
+            found.add(new Problem(Health.UNAVAILABLE, issue.description(), advice(issue))));
     ClusterHealthRules.unavailableShards(
-            name, layout, reachable, replica -> isSetAside(name, replica), keptShards(name))
+            name,
+            layout,
+            reachable,
+            replica -> isSetAside(name, replica),
+            keptShards(name),
+            hasLeader())
         .ifPresent(found::add);
     Long points = null;
     // Collection info is available only if every shard responds.
@@ -241,6 +261,10 @@ public final class ClusterInspector {
     problems.addAll(found);
     long active = layout.replicas().stream().filter(reachable).filter(Replica::servesReads).count();
     return new CollectionReport(name, Health.worst(found), points, active, layout);
+  }
+
+  private boolean hasLeader() {
+    return !cluster.enabled() || cluster.leader() != 0;
   }
 
   private Set<Integer> keptShards(String collection) {
@@ -268,7 +292,7 @@ public final class ClusterInspector {
     try {
       var path = RestClient.collectionPath(name);
       var info = client.get(path);
-      if (cluster.enabled() && cluster.leader() == 0) {
+      if (!hasLeader()) {
         // A peer that is cut off still describes a collection, but serves none of its points.
         client.post(path + "/points/count", Map.of("exact", false));
       }

@@ -74,6 +74,7 @@ class PrintedJsonTest {
         "GET /standby",
         "{'remote': 'east', 'collections': [{'name': 'c', 'state': 'napping', 'unsent': {}}]}");
     server.results("GET /archives/status", "[{'collection': 'c', 'peer_id': 7, 'age_sec': 1.5}]");
+    server.results("GET /backups/schedules", "[]");
 
     assertThat(json("status"))
         .endsWith(
@@ -85,6 +86,7 @@ class PrintedJsonTest {
     Stream.of("/cluster", "/cluster/overview", "/standby", "/collections")
         .forEach(path -> server.results("GET " + path, "{}"));
     server.results("GET /archives/status", "[]");
+    server.results("GET /backups/schedules", "[]");
     server.results(
         "GET /issues",
         "{'issues': [{'id': 'INCOMPLETE_LISTENER/c/8', 'description': 'Listener 8 lacks shards'}]}");
