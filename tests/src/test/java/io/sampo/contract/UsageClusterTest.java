@@ -45,14 +45,12 @@ class UsageClusterTest {
   void answersTellTheUsageOfAllPeers() throws Exception {
     var cluster = clusters.shared();
     var reporting = cluster.peer(0);
-    assertThat(
-            ask(
-                    reporting,
-                    "PUT",
-                    "/collections/c",
-                    "{\"vectors\":{\"size\":2,\"distance\":\"Dot\"},\"shard_number\":3}")
-                .has("usage"))
-        .isFalse();
+    // With a second replica, a slow read would also go there, and be counted twice.
+    var collection =
+        """
+        {"vectors": {"size": 2, "distance": "Dot"}, "shard_number": 3, "replication_factor": 1}
+        """;
+    assertThat(ask(reporting, "PUT", "/collections/c", collection).has("usage")).isFalse();
     var points =
         IntStream.range(0, COUNT)
             .mapToObj("{\"id\":%d,\"vector\":[1,2]}"::formatted)
