@@ -44,21 +44,23 @@ record StoreDrainer(
         backups.setRetired(false); // the drain was cancelled
         report(null);
       }
-    } else if (handover.isEmpty() && filled().isPresent()) {
-      report(StoreHandover.PENDING);
-    } else if (handover.filter(StoreHandover::done).isEmpty()
-        && !state.hostingPeers().contains(peers.self().value())) {
-      try {
+      return;
+    }
+    try {
+      if (handover.isEmpty() && filled().isPresent()) {
+        report(StoreHandover.PENDING);
+      } else if (handover.filter(StoreHandover::done).isEmpty()
+          && !state.hostingPeers().contains(peers.self().value())) {
         backups.setRetired(true);
         filled().ifPresent(this::handOver);
         report(StoreHandover.DONE);
-      } catch (RuntimeException e) {
-        backups.setRetired(false);
-        report(
-            new StoreHandover(
-                false, Objects.requireNonNullElse(Futures.cause(e).getMessage(), e.toString())));
-        throw e;
       }
+    } catch (RuntimeException e) {
+      backups.setRetired(false);
+      report(
+          new StoreHandover(
+              false, Objects.requireNonNullElse(Futures.cause(e).getMessage(), e.toString())));
+      throw e;
     }
   }
 

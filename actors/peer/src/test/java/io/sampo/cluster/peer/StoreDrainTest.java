@@ -92,6 +92,20 @@ class StoreDrainTest extends ArchiveFixture {
   }
 
   @Test
+  void theDrainSaysWhyItCannotListTheFiles() throws IOException {
+    var stays = start(1, 2);
+    var leaves = peers.getLast();
+    var loop = Files.createDirectories(store(leaves)).resolve("loop");
+    Files.createSymbolicLink(loop, loop);
+
+    assertThat(get(stays.node().cluster().drainPeer(leaves.id(), Duration.ZERO))).isFalse();
+    awaitError(stays, "loop");
+    Files.delete(loop);
+
+    assertThat(get(stays.node().cluster().drainPeer(leaves.id(), TestNode.PATIENCE))).isTrue();
+  }
+
+  @Test
   void aSharedFolderIsLeftAsItIs() throws IOException {
     var stays = start(1, 2);
     var leaves = peers.getLast();
