@@ -22,7 +22,9 @@ final class BackupCalls {
   private BackupCalls() {}
 
   /** The warnings name damaged descriptors. A peer of 0.6.0 sends none. */
-  record Listing(List<StoredBackup> backups, List<String> warnings) {
+  record Listing(
+      List<StoredBackup> backups,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {
     Listing {
       warnings = warnings == null ? List.of() : List.copyOf(warnings);
     }
