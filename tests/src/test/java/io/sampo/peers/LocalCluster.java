@@ -121,7 +121,9 @@ public final class LocalCluster implements AutoCloseable {
 
   /** Deletes all data of a stopped peer. */
   public void wipe(Peer peer) {
-    delete(peer.process().folder().resolve("storage"));
+    peer.disk()
+        .ifPresentOrElse(
+            SmallDisk::erase, () -> delete(peer.process().folder().resolve("storage")));
     delete(peer.process().folder().resolve("snapshots"));
   }
 

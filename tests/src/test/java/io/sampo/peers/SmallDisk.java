@@ -84,6 +84,11 @@ public final class SmallDisk implements AutoCloseable {
     run("rm filler");
   }
 
+  /** Leaves what a new file system has. The mount point itself cannot be deleted. */
+  void erase() {
+    run("find . -mindepth 1 ! -path ./lost+found -delete");
+  }
+
   /** Makes every write block. A process that waits for one cannot be killed. */
   public void freeze() {
     run("fsfreeze --freeze .");
