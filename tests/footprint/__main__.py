@@ -54,7 +54,12 @@ def make_parser() -> argparse.ArgumentParser:
     add("--skip", type=parts, metavar="PART,...", help=f"any of {', '.join(PARTS)}")
     add("--settings", type=json_object, metavar="JSON", help="more settings of the collection")
     add("--tenants", type=tenant_count, metavar="N", help="the number of collections or keys")
-    add("--points", type=positive_count, metavar="N", help="the number of random points")
+    add(
+        "--points",
+        type=positive_count,
+        metavar="N",
+        help="the number of points, if a scenario makes its own",
+    )
     add("--peers", type=positive_count, metavar="N", help="the size of a scenario's cluster")
     add_source = partial(parser.add_mutually_exclusive_group().add_argument, metavar="DIR")
     add_source("--keep", help="keeps what each server has loaded, for later runs")

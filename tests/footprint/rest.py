@@ -29,6 +29,7 @@ class Connection:
 
     def __init__(self, port: int) -> None:
         self._http = HTTPConnection(HOST, port)
+        self.headers = {"Content-Type": "application/json"}
 
     def send(self, request: Request, timeout: float) -> bytes:
         reused = self._http.sock is not None
@@ -50,7 +51,7 @@ class Connection:
         try:
             if self._http.sock is not None:
                 self._http.sock.settimeout(timeout)
-            self._http.request(*request, headers={"Content-Type": "application/json"})
+            self._http.request(*request, headers=self.headers)
             response = self._http.getresponse()
             body = response.read()
         except BaseException:

@@ -16,6 +16,7 @@ from .curve import curve
 from .data import Dataset
 from .expiry import expiry, expiry_disk
 from .filters import filters
+from .jobs import chunks, datatypes, learned_sparse, tiny, tokens
 from .kinds import growth, kinds
 from .layouts import replicas, shards
 from .life import life, throughput, wide
@@ -242,6 +243,7 @@ SCENARIOS: dict[str, Scenario] = {
         *(life, kinds, growth, mixed, build, ingest, inline, wide, ondisk, small_heap),
         *(curve, saturate, filters, scarce, quantized),
         *(many, fields, bm25, narrow, churn, multivectors),
+        *(chunks, tokens, learned_sparse, datatypes, tiny),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),
         *(shards, replicas, neighbours, trickle, sparse),

@@ -73,7 +73,12 @@ class FootprintTest {
         "quiet",
         "first_searches",
         "aging",
-        "sparse"
+        "sparse",
+        "chunks",
+        "tokens",
+        "learned_sparse",
+        "datatypes",
+        "tiny"
       })
   void smallTrialReportsFigures(String scenario) throws Exception {
     var run = trial(scenario, "--points=1000", "--tenants=10");
