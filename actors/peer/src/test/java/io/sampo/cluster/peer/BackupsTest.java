@@ -107,7 +107,7 @@ class BackupsTest {
       TestNode.get(first.node().snapshots().backups().delete(whole.name()));
       assertThatThrownBy(() -> restore(first, whole)).hasMessageContaining("not found");
       assertThatThrownBy(() -> restore(first, again, "d")).hasMessageContaining("no collection d");
-      copy(folder.resolve("peer-1/snapshots"), folder.resolve("peer-3/snapshots"));
+      PeerFolders.copy(folder.resolve("peer-1/snapshots"), folder.resolve("peer-3/snapshots"));
 
       try (var other = TestNode.start(folder, 3, FreePortAllocator.next(), Optional.empty(), 0)) {
         restore(other, again);
@@ -443,19 +443,6 @@ class BackupsTest {
   private List<String> frozen(int peer) {
     var place = folder.resolve("peer-" + peer + "/frozen");
     return LocalDisk.INSTANCE.exists(place) ? LocalDisk.INSTANCE.list(place) : List.of();
-  }
-
-  static void copy(Path from, Path to) throws IOException {
-    try (var files = Files.walk(from)) {
-      for (var file : files.toList()) {
-        var place = to.resolve(from.relativize(file).toString());
-        if (Files.isDirectory(file)) {
-          Files.createDirectories(place);
-        } else {
-          Files.copy(file, place);
-        }
-      }
-    }
   }
 
   private static void damageOne(Path files) throws IOException {

@@ -184,8 +184,8 @@ class CustodyTest {
     peer(1).create(1, 1, ShardingMethod.CUSTOM, VectorParams.of(2, Distance.EUCLID), rareFlushes);
     createKey(ANN, 15, 1);
     createKey(BOB, 20, 1);
-    copy("peer-1/collections/c/1", "killed-shard");
-    copy("peer-1/journal", "killed-journal");
+    PeerFolders.copyLive(folder.resolve("peer-1/collections/c/1"), folder.resolve("killed-shard"));
+    PeerFolders.copyLive(folder.resolve("peer-1/journal"), folder.resolve("killed-journal"));
     stopAll();
     for (var replaced :
         List.of(shardFolder(1, 1), shardFolder(1, 2), storage(1).resolve("journal"))) {
@@ -371,7 +371,7 @@ class CustodyTest {
   }
 
   private void copy(String from, String to) throws IOException {
-    BackupsTest.copy(folder.resolve(from), folder.resolve(to));
+    PeerFolders.copy(folder.resolve(from), folder.resolve(to));
   }
 
   private void restore(int... ids) throws IOException {

@@ -281,7 +281,7 @@ class RolledBackVolumeTest {
 
   private void copyVolume(int id) throws IOException {
     stop(id);
-    BackupsTest.copy(folder.resolve("peer-" + id), folder.resolve("copy-" + id));
+    PeerFolders.copy(folder.resolve("peer-" + id), folder.resolve("copy-" + id));
     restart(id);
     assertThat(get(peer(id).node().cluster().ready(PATIENCE))).isTrue();
     Polling.await(() ->

@@ -318,7 +318,7 @@ class StraddlingSnapshotsTest {
   }
 
   private void copy(String from, String to) throws IOException {
-    BackupsTest.copy(folder.resolve(from), folder.resolve(to));
+    PeerFolders.copy(folder.resolve(from), folder.resolve(to));
   }
 
   private void startAll() {

@@ -249,12 +249,12 @@ class UndoTest {
     stop(2);
     upsert("c", null, 100, 140);
     stop(1);
-    BackupsTest.copy(storage(1).resolve("collections/c"), folder.resolve("alone-1"));
+    PeerFolders.copy(storage(1).resolve("collections/c"), folder.resolve("alone-1"));
     launch(2);
     Polling.await(() -> peer(2).node().metadataPlane().peers().reach().actsAlone());
     upsert(2, "c", null, 200, 240, "", 2);
     stop(2);
-    BackupsTest.copy(storage(2).resolve("collections/c"), folder.resolve("alone-2"));
+    PeerFolders.copy(storage(2).resolve("collections/c"), folder.resolve("alone-2"));
     start(1, 2);
     Polling.await(() -> count(1, "c", null) == 90 && entry().unsettledShards().isEmpty());
 
@@ -274,7 +274,7 @@ class UndoTest {
             () -> kept(id).stream().anyMatch(files -> Files.exists(files.resolve(shard))));
         var files = kept(id).getFirst().resolve(shard);
         LocalDisk.INSTANCE.delete(files);
-        BackupsTest.copy(folder.resolve("alone-" + id).resolve(shard), files);
+        PeerFolders.copy(folder.resolve("alone-" + id).resolve(shard), files);
       }
     }
 
@@ -403,7 +403,7 @@ class UndoTest {
   private void kill(int id) throws IOException {
     var parts = List.of("collections", "journal");
     for (var part : parts) {
-      BackupsTest.copy(storage(id).resolve(part), folder.resolve(part));
+      PeerFolders.copyLive(storage(id).resolve(part), folder.resolve(part));
     }
     stop(id);
     for (var part : parts) {
