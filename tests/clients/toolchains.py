@@ -47,7 +47,9 @@ def python(program, sources="python"):
     interpreter = folder / "venv/bin/python"
 
     def install():
-        run(sys.executable, "-m", "venv", "--clear", "venv", folder=folder)
+        pinned = folder / ".python-version"
+        base = tool("python" + pinned.read_text().strip()) if pinned.exists() else sys.executable
+        run(base, "-m", "venv", "--clear", "venv", folder=folder)
         run(interpreter, "-m", "pip", "install", "-q", "-r", "requirements.txt", folder=folder)
 
     once(folder, "requirements.txt", install)
@@ -55,7 +57,10 @@ def python(program, sources="python"):
 
 
 def vectordbbench(client):
-    """It has an environment of its own, so that its many packages need not fit the frameworks'."""
+    """It has an environment of its own, so that its many packages need not fit the frameworks'.
+
+    That has Python 3.14, because h5py has no build for 3.15 yet.
+    """
     return [*python("benchmark.py", "vectordbbench"), client]
 
 
