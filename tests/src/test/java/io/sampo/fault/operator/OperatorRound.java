@@ -109,7 +109,7 @@ public final class OperatorRound {
           return deployment.serving().size() == plan.peers();
         });
     create(Target.REPLICATED, "\"shard_number\": 2, \"replication_factor\": " + plan.replicas());
-    create(Target.UNREPLICATED, "\"shard_number\": 2");
+    create(Target.UNREPLICATED, "\"shard_number\": 2, \"replication_factor\": 1");
     create(Target.REPLICATED_KEY, "\"sharding_method\": \"custom\"");
     createKey(Target.REPLICATED_KEY, plan.replicas());
     createKey(Target.UNREPLICATED_KEY, 1);
