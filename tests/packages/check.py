@@ -117,12 +117,21 @@ class PackageTest(ContainerTest):
                 client.count("points")
             self.assertTrue(client.delete_collection("points"))
 
-    def test_compose_services_form_one_cluster(self) -> None:
+    def test_compose_services_form_one_cluster_even_if_the_first_is_emptied(self) -> None:
         services = yaml.safe_load((TREE / "compose.yaml").read_text())["services"]
         hosts = new_directory() / "hosts"
-        peers = {}
+        peers = {name: self.image() for name in services}
+        mounts = [
+            (peers[name], *each.split(":"))
+            for name, service in services.items()
+            for each in service["volumes"]
+        ]
+        volumes = {name: peer.volume(target) for peer, name, target, *mode in mounts if not mode}
+        for peer, name, target, *mode in mounts:
+            if mode:
+                peer.bind(volumes[name], target, *mode)
         for name, service in services.items():
-            peers[name] = peer = self.image(*(each.split(":")[1] for each in service["volumes"]))
+            peer = peers[name]
             peer.tmpfs(*service["tmpfs"])
             peer.bind(hosts, "/etc/hosts")
             peer.spec["process"]["args"] = shlex.split(service["command"])
@@ -138,6 +147,11 @@ class PackageTest(ContainerTest):
         self.assertEqual(first.stop(), 0)
         for peer in others:
             assert_searches(peer)
+
+        run("find", volumes["storage-1"], "-mindepth", "1", "-delete")
+        first.start()
+        first.wait_until(partial(first.exec, *services["sampo-1"]["healthcheck"]["test"][1:]))
+        assert_searches(first)
 
     def debian(self, *command: str) -> Container:
         """Returns a fresh Debian without Java, with the packages in /packages."""

@@ -81,11 +81,12 @@ class Container:
     def tmpfs(self, target: str) -> None:
         self.spec["mounts"].append({"destination": target, "source": "tmpfs", "type": "tmpfs"})
 
-    def volume(self, target: str) -> None:
+    def volume(self, target: str) -> Path:
         """Mounts a directory with the owner that the image gives `target`, as Docker does."""
         source = self._directory / Path(target).name
         run("cp", "-a", f"{self.root}{target}", source)
         self.bind(source, target, "rw")
+        return source
 
     def start(self) -> None:
         (self._directory / "config.json").write_text(json.dumps(self.spec))
