@@ -46,7 +46,7 @@ public final class StartSummary {
             port);
   }
 
-  /** The peer ports can have a host of their own, and whoever joins can read everything. */
+  /** Describes who may join through unprotected peer ports, since a peer can read all data. */
   private static String describeOpenPeerPorts(NodeSettings settings, ClientScope keyless) {
     boolean areOpen =
         settings.get(ClusterKeys.ENABLED)

@@ -39,7 +39,7 @@ public record CommandRun(int exit, String out, String err) {
     return run(input == null ? null : new StringReader(input), environment, arguments);
   }
 
-  /** Runs a command, and confirms its question once {@code meanwhile} has run. */
+  /** Runs a command, and runs {@code meanwhile} before confirming its prompt. */
   public static CommandRun confirmingAfter(
       Runnable meanwhile, Map<String, String> environment, String... arguments)
       throws InterruptedException {

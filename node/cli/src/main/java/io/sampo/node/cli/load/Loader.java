@@ -131,7 +131,7 @@ public final class Loader {
     }
   }
 
-  /** Refuses to prune by row numbers that nobody asked for, unless the points have such ids. */
+  /** Rejects a prune with default row numbers as ids, unless the stored points are numbered. */
   private void requireNumberedPoints() throws DataException, AdminException, InterruptedException {
     if (!numbersByDefault() || prunedIds().isEmpty()) {
       return;
