@@ -64,7 +64,7 @@
     <test.os.flags/>
     <!-- Each test JVM loads and compiles the same code again. Only modules whose tests mostly wait have two. -->
     <forkCount>1</forkCount>
-    <!-- ./dev extended and ./dev long run these; see docs/contributing/testing.md. -->
+    <!-- ./dev test runs the tags on request; see docs/contributing/testing.md. -->
     <excluded.tags>extended,long</excluded.tags>
 
     <!-- False in a module whose test fixtures other modules use: it then has a test-jar. -->

@@ -32,7 +32,7 @@
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Writes the class path for ./dev sweep. -->
+            <!-- Writes the class path for ./dev faults sweep. -->
             <id>class-path-of-programs</id><phase>process-test-classes</phase><goals><goal>build-classpath</goal></goals>
             <configuration><outputFile>${project.build.directory}/test-classpath</outputFile></configuration>
           </execution>

@@ -217,7 +217,7 @@ def exports(sampo: Sampo, folder: Path) -> None:
 
 def main() -> None:
     checks = {check.__name__: check for check in (codecs, types, memory, arrays, exports)}
-    parser = argparse.ArgumentParser(prog="./dev files", description=__doc__)
+    parser = argparse.ArgumentParser(prog="./dev compat files", description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help=", ".join(checks))
     parser.add_argument("--ports", nargs=2, type=int, help="REST and gRPC of a running node")
     arguments = parser.parse_args()

@@ -22,21 +22,21 @@ jobs:
       matrix:
         include:
           - name: long
-            command: ./dev long
+            command: ./dev test --long
           - name: lifetime
-            command: ./dev lifetime --from "$SEED" --seeds 200
+            command: ./dev faults lifetime --from "$SEED" --seeds 200
           - name: lifetime-cluster
-            command: ./dev lifetime --from "$SEED" --seeds 50 --peers 3
+            command: ./dev faults lifetime --from "$SEED" --seeds 50 --peers 3
           - name: lifetime-reads
-            command: ./dev lifetime --kind reads --from "$SEED" --seeds 100 --peers 3
+            command: ./dev faults reads --from "$SEED" --seeds 100 --peers 3
           - name: lifetime-listener
-            command: ./dev lifetime --from "$SEED" --seeds 50 --peers 3 --listeners 1
+            command: ./dev faults lifetime --from "$SEED" --seeds 50 --peers 3 --listeners 1
           - name: soak
-            command: .ci/install-test-tools && ./dev soak --kind history --hours 2 --seed "$SEED"
+            command: .ci/install-test-tools && ./dev faults history --hours 2 --seed "$SEED"
           - name: soak-operator
-            command: ./dev soak --kind operator --hours 2 --seed "$SEED"
+            command: ./dev faults operator --hours 2 --seed "$SEED"
           - name: soak-health
-            command: .ci/install-test-tools && ./dev soak --kind health --hours 1 --seed "$SEED"
+            command: .ci/install-test-tools && ./dev faults health --hours 1 --seed "$SEED"
     env:
       # Each night tries other seeds. A failure prints its own.
       SEED: ${{ github.run_number }}000

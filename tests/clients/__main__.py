@@ -41,7 +41,7 @@ def outcome(name, environment):
 
 
 def main():
-    options = argparse.ArgumentParser(prog="./dev clients", description=__doc__)
+    options = argparse.ArgumentParser(prog="./dev compat clients", description=__doc__)
     options.add_argument("names", nargs="*", metavar="NAME", help=f"some of {', '.join(PROGRAMS)}")
     options.add_argument("--ports", type=int, nargs=2, help="REST and gRPC of a running server")
     given = options.parse_args()

@@ -15,7 +15,7 @@ from node import running
 
 
 def main():
-    options = argparse.ArgumentParser(prog="./dev differential", description=__doc__)
+    options = argparse.ArgumentParser(prog="./dev compat differential", description=__doc__)
     options.add_argument("--seeds", type=int, default=100, help="how many cases")
     options.add_argument("--first", type=int, default=1, help="the first seed")
     options.add_argument("--queries", type=int, default=20, help="for each case")

@@ -1,1 +1,1 @@
-"""Checks embedding and reranking with real models: `./dev models`."""
+"""Checks embedding and reranking with real models: `./dev compat models`."""

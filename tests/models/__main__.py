@@ -135,7 +135,7 @@ def check_commands(port: int, file: Path, glosses: list[str]) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser("./dev models", description=__doc__)
+    parser = argparse.ArgumentParser("./dev compat models", description=__doc__)
     parser.add_argument("--data", type=Path, required=True, help="holds payloads.jsonl.gz")
     parser.add_argument("--rows", type=int, default=2000, help="glosses in the CSV file")
     arguments = parser.parse_args()

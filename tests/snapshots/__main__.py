@@ -60,7 +60,7 @@ def check(seed: int, server: httpx.Client, folder: Path, keep: Path | None) -> I
 
 
 def main() -> None:
-    options = argparse.ArgumentParser(prog="./dev snapshots", description=__doc__)
+    options = argparse.ArgumentParser(prog="./dev compat snapshots", description=__doc__)
     options.add_argument("--seeds", type=int, default=200, help="the number of collections")
     options.add_argument("--first", type=int, default=1, help="the first seed")
     options.add_argument("--ports", type=int, nargs=2, help="REST and gRPC of a running server")

@@ -60,7 +60,7 @@ def count_equal(seeds: range, server: httpx.Client) -> int:
 
 
 def main() -> None:
-    options = argparse.ArgumentParser(prog="./dev imports", description=__doc__)
+    options = argparse.ArgumentParser(prog="./dev compat imports", description=__doc__)
     options.add_argument("--seeds", type=int, default=200, help="the number of collections")
     options.add_argument("--first", type=int, default=1, help="the first seed")
     given = options.parse_args()

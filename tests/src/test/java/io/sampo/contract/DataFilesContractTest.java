@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./dev files}. Needs Python with pyarrow, Polars and DuckDB. */
+/** Runs {@code ./dev compat files}. Needs Python with pyarrow, Polars and DuckDB. */
 @Tag("long")
 class DataFilesContractTest {
   private static final int LIMIT_MINUTES = 10;
@@ -19,7 +19,7 @@ class DataFilesContractTest {
     var dev = SampoProcess.launcher().orElseThrow().resolveSibling("../dev").normalize();
     var output = folder.resolve("output");
     var process =
-        new ProcessBuilder(dev.toString(), "files")
+        new ProcessBuilder(dev.toString(), "compat", "files")
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs fixed seeds of {@code ./dev differential}. Needs Python with qdrant-client. */
+/** Runs fixed seeds of {@code ./dev compat differential}. Needs Python with qdrant-client. */
 @Tag("long")
 class DifferentialContractTest {
   private static final int LIMIT_SECONDS = 120;
@@ -27,7 +27,7 @@ class DifferentialContractTest {
     try (var server = SampoProcess.start(folder)) {
       var dev = SampoProcess.launcher().orElseThrow().resolveSibling("../dev").normalize();
       var asked =
-          "'%s' differential --seeds 10 --ports %d %d"
+          "'%s' compat differential --seeds 10 --ports %d %d"
               .formatted(dev, server.httpPort(), server.grpcPort());
       assertThat(run(List.of("bash", "-c", asked))).as(Files.readString(output())).isZero();
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of {@code ./dev malformed}. */
+/** A short run of {@code ./dev faults malformed}. */
 @Tag("extended")
 class MalformedContractTest {
   @Test

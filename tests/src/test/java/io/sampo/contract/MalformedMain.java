@@ -6,8 +6,8 @@ import java.nio.file.Files;
 import java.util.Map;
 
 /**
- * {@code ./dev malformed}: sends {@link MalformedRequests} and then {@link ExtremeRequests}, each
- * to a node of its own. Exits with 1 if either finds a fault.
+ * {@code ./dev faults malformed}: sends {@link MalformedRequests} and then {@link ExtremeRequests},
+ * each to a node of its own. Exits with 1 if either finds a fault.
  */
 public final class MalformedMain {
   static final Map<String, String> SMALL = Map.of("SAMPO_JAVA_OPTS", "-Xmx512m");

@@ -6,9 +6,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code ./dev oracle [--url URL] [--grpc-port N] [--file NAME]... [--tier N] [--verbose]}: replays
- * the oracle over REST and gRPC against a running server, prints passes and failures per file, and
- * fails if a tier 1 step fails. Deletes every collection on that server.
+ * {@code ./dev compat oracle [--url URL] [--grpc-port N] [--file NAME]... [--tier N] [--verbose]}:
+ * replays the oracle over REST and gRPC against a running server, prints passes and failures per
+ * file, and fails if a tier 1 step fails. Deletes every collection on that server.
  */
 public final class OracleMain {
   private OracleMain() {}

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Traces requests on two peers into the OpenTelemetry Collector that {@code ./dev long} builds. */
+/**
+ * Traces requests on two peers into the OpenTelemetry Collector that {@code ./dev test --long}
+ * builds.
+ */
 @Tag("long")
 @Timeout(600)
 class TracingClusterTest {

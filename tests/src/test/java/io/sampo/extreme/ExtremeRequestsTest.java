@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A short run of the extreme requests of {@code ./dev malformed}. */
+/** A short run of the extreme requests of {@code ./dev faults malformed}. */
 @Tag("extended")
 class ExtremeRequestsTest {
   @Test

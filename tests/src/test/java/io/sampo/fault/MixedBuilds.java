@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * {@code ./dev mixed [--seed S]}: runs peers of the released build and of this build in one
+ * {@code ./dev faults mixed [--seed S]}: runs peers of the released build and of this build in one
  * cluster. Under reads and writes on all peers, it kills and restarts one peer of each build, then
  * upgrades the old peers one by one. No acknowledged write may be lost, all replicas must converge,
  * and all peers must return the same results for every type of read. Both builds must apply a
@@ -43,7 +43,7 @@ public final class MixedBuilds {
     if (arguments.length == 3 && arguments[1].equals("--seed")) {
       seed = Long.parseLong(arguments[2]);
     } else if (arguments.length != 1) {
-      throw new IllegalArgumentException("dev mixed [--seed S]");
+      throw new IllegalArgumentException("dev faults mixed [--seed S]");
     }
     var folder = Files.createTempDirectory("sampo-mixed");
     System.out.println("seed " + seed + ", files in " + folder);

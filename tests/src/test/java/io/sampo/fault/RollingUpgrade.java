@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * {@code ./dev upgrade}: upgrades three peers of the released build, with two replicas per shard,
- * to this build one at a time, then restarts each once more. Clients read and write throughout; no
- * request may fail and no write may be lost. All peers have an API key and keep their
- * configuration, and their ports must require the key once the last peer is upgraded.
+ * {@code ./dev faults upgrade}: upgrades three peers of the released build, with two replicas per
+ * shard, to this build one at a time, then restarts each once more. Clients read and write
+ * throughout; no request may fail and no write may be lost. All peers have an API key and keep
+ * their configuration, and their ports must require the key once the last peer is upgraded.
  */
 public final class RollingUpgrade {
   private static final int PEERS = 3;

@@ -25,9 +25,9 @@ import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * {@code ./dev soak --hours H | --minutes M | --rounds N}: runs {@link OperatorRound}s, each on a
- * cluster of its own, and then {@link HistoryRound}s on one cluster. Each round prints its seed;
- * {@code --seed} with {@code --kind} and {@code --rounds 1} reproduces its random choices.
+ * {@code ./dev faults soak --hours H | --minutes M | --rounds N}: runs {@link OperatorRound}s, each
+ * on a cluster of its own, and then {@link HistoryRound}s on one cluster. Each round prints its
+ * seed; {@code --seed} with {@code --kind} and {@code --rounds 1} reproduces its random choices.
  */
 public final class Soak {
   /** Restart timeout; allows for several JVMs starting at once. */
@@ -207,7 +207,7 @@ public final class Soak {
   private void sum(Duration spent, PrintStream out) {
     out.println("# Histories under faults");
     out.println();
-    out.println("`./dev soak --kind history " + options + "`");
+    out.println("`./dev faults history " + options + "`");
     out.println();
     out.printf(
         "%d rounds in %d minutes on %d peers: %s; %d violations.%n%n",

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The command-line options of {@code ./dev soak}.
+ * The command-line options of {@code ./dev faults soak}.
  *
  * @param kinds the kinds of round, which share the time
  * @param peers random per operator round if empty

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Shows made-up responses to the judge of {@code ./dev lifetime --kind reads}. */
+/** Shows made-up responses to the judge of {@code ./dev faults reads}. */
 class JudgeTest {
   private static final Predicate<Version> ANN = version -> version.owner().equals("ann");
   private static final int QUERY = 77;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./dev lifetime} with fixed seeds. */
+/** Runs {@code ./dev faults lifetime} with fixed seeds. */
 @Tag("extended")
 class LifetimeFaultTest {
   /** The steps that so few seeds could miss. */

@@ -17,7 +17,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
-/** {@code ./dev lifetime}: runs all seeds, lists their failures by kind, and shrinks some. */
+/**
+ * {@code ./dev faults lifetime}: runs all seeds, lists their failures by kind, and shrinks some.
+ */
 public final class LifetimeMain {
   private static final int MAX_SHRUNK = 3;
   private static final int MAX_PRINTED_LINES = 40;

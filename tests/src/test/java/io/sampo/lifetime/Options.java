@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * The options of {@code ./dev lifetime}.
+ * The options of {@code ./dev faults lifetime}.
  *
  * @param races whether the seeds are {@link Race}s instead of lives
  * @param steps the steps of a life, or the reads of a race
@@ -39,7 +39,7 @@ record Options(
     List<SiteStep> siteSteps,
     boolean cold) {
   static final String USAGE =
-      "dev lifetime [--kind lives|reads] [--seeds N] [--from S] [--steps N] [--peers 1|3] [--sites 1|2]"
+      "dev faults lifetime [--kind lives|reads] [--seeds N] [--from S] [--steps N] [--peers 1|3] [--sites 1|2]"
           + " [--listeners 0|1] [--parallel N] [--shrink ROUNDS] [--without kills,cluster,cache,STEP...]";
 
   static Options parse(String... arguments) {
@@ -128,7 +128,8 @@ record Options(
     if (cold) {
       omitted.add("cache");
     }
-    return "./dev lifetime --from %d --seeds 1 --steps %d --peers %d".formatted(seed, steps, peers)
+    return "./dev faults lifetime --from %d --seeds 1 --steps %d --peers %d"
+            .formatted(seed, steps, peers)
         + (races ? " --kind reads" : "")
         + (listener ? " --listeners 1" : "")
         + (omitted.isEmpty() ? "" : " --without " + String.join(",", omitted));

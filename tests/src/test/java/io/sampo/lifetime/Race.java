@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * One seed of {@code ./dev lifetime --kind reads}: readers race writers on a new collection.
+ * One seed of {@code ./dev faults reads}: readers race writers on a new collection.
  *
  * <ol>
  *   <li>A {@link RaceWriter} draws a write, whose versions go into {@link Versions} before it is

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./dev lifetime --kind reads} on three peers with fixed seeds. */
+/** Runs {@code ./dev faults reads} on three peers with fixed seeds. */
 @Tag("extended")
 class RaceFaultTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -10,7 +10,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.Gatherers;
 
-/** Runs {@code ./dev lifetime --sites 2}: each group of seeds on a pair of sites of its own. */
+/**
+ * Runs {@code ./dev faults lifetime --sites 2}: each group of seeds on a pair of sites of its own.
+ */
 final class SiteRunner {
   private final Path folder;
   private final Options options;

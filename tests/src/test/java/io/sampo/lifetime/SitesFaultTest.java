@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs {@code ./dev lifetime --sites 2} with fixed seeds. */
+/** Runs {@code ./dev faults lifetime --sites 2} with fixed seeds. */
 @Tag("long")
 class SitesFaultTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -1,5 +1,5 @@
 /**
- * {@code ./dev lifetime}: takes collections through seeded random lives on real servers, and
+ * {@code ./dev faults lifetime}: takes collections through seeded random lives on real servers, and
  * compares them with a model after every step. It knows the product only by its REST API, its
  * commands and its manual.
  */

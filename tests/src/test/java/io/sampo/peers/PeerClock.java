@@ -38,7 +38,7 @@ public final class PeerClock {
           .findFirst()
           .orElseThrow(() ->
               new IllegalStateException(
-                  "Skewed clocks need Debian's libfaketime. ./dev long installs it, and ./dev soak --without clocks runs without it."));
+                  "Skewed clocks need Debian's libfaketime. ./dev test --long installs it, and ./dev faults soak --without clocks runs without it."));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

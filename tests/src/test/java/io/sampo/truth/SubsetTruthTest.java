@@ -12,7 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compares exact search with brute force on a small checked-in subset of real data, over both
- * protocols and again after kill -9. {@code ./dev truth} does the same with the full data set.
+ * protocols and again after kill -9. {@code ./dev compat truth} does the same with the full data
+ * set.
  */
 class SubsetTruthTest {
   private static final Path DATA = Path.of("src/test/resources/wordnet").toAbsolutePath();

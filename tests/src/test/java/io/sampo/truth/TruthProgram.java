@@ -9,9 +9,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ./dev truth --data DIR [--queries N] [--folder DIR]}: loads a data set into a dedicated
- * server, over gRPC and again over REST, and compares every result with the ground truth: after
- * loading, after kill -9 and after a restart. Exits with 1 on any difference.
+ * {@code ./dev compat truth --data DIR [--queries N] [--folder DIR]}: loads a data set into a
+ * dedicated server, over gRPC and again over REST, and compares every result with the ground truth:
+ * after loading, after kill -9 and after a restart. Exits with 1 on any difference.
  */
 public final class TruthProgram {
   private static final int BATCH = 200;
@@ -107,7 +107,7 @@ public final class TruthProgram {
   }
 
   private static void usage() {
-    System.err.println("usage: ./dev truth --data DIR [--queries N] [--folder DIR]");
+    System.err.println("usage: ./dev compat truth --data DIR [--queries N] [--folder DIR]");
     System.exit(2);
   }
 }

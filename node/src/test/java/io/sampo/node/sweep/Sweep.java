@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The program of {@code ./dev sweep}. It packs the selected {@link Combination}s into {@link
+ * The program of {@code ./dev faults sweep}. It packs the selected {@link Combination}s into {@link
  * Round}s, and has a {@link SweepWorker} run them on a {@link FailingDisk}. If a node crashes that
  * process, the rounds in progress fail, and a new worker takes the rest.
  */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
-/** The command line of {@code ./dev sweep}. */
+/** The command line of {@code ./dev faults sweep}. */
 final class SweepOptions {
   @Option(names = "--only", split = ",")
   List<String> only = new ArrayList<>();

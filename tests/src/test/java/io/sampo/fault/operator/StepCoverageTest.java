@@ -37,7 +37,7 @@ class StepCoverageTest {
           "sampo inspect",
           "`lose_majority` runs it to choose a survivor",
           "sampo (follow|switchover|promote)",
-          "they need a second cluster, as in `./dev lifetime --sites 2`");
+          "they need a second cluster, as in `./dev faults lifetime --sites 2`");
 
   private static final Map<String, String> EXEMPT_FLAGS =
       Map.of("--help|--version", "they start no server");

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * An emulator of a cloud with the empty bucket {@code backups}, on free loopback ports. That of S3
- * is SeaweedFS. {@code ./dev long} installs the programs.
+ * is SeaweedFS. {@code ./dev test --long} installs the programs.
  */
 public final class BucketEmulator implements AutoCloseable {
   /** The clouds that have an emulator. */
