@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.TextOptions;
 import java.io.IOException;
@@ -37,7 +37,7 @@ class DataFileChecksTest {
     return Files.writeString(folder.resolve(name), content, ISO_8859_1);
   }
 
-  private List<Object> read(Path path, @Nullable Charset encoding) throws DataException {
+  private List<Object> read(Path path, @Nullable Charset encoding) {
     var options = new TextOptions(encoding, null, null, null, List.of(), null);
     var names = new ArrayList<Object>();
     try (var input =
@@ -62,7 +62,7 @@ class DataFileChecksTest {
 
   private void assertRejected(Path path, String message) {
     assertThatThrownBy(() -> read(path, null))
-        .isInstanceOf(DataException.class)
+        .isInstanceOf(CommandFailure.class)
         .hasMessageContaining(message);
   }
 

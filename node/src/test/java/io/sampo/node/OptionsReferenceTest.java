@@ -4,8 +4,8 @@ import static java.util.Comparator.comparingInt;
 import static java.util.stream.Collectors.joining;
 
 import io.sampo.node.cli.OperatorCommands;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.options.ConnectionOptions;
-import io.sampo.node.cli.session.CommandExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;

@@ -8,7 +8,7 @@ import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Multisets;
 import com.sun.management.ThreadMXBean;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.TextOptions;
@@ -143,7 +143,7 @@ class ReaderFuzzTest {
     try {
       var rows = reader == Reader.QDRANT ? points(file) : rows(file);
       return Optional.of(rows).filter(found -> !found.isEmpty());
-    } catch (DataException | BadSnapshotException | RejectedException _) {
+    } catch (CommandFailure | BadSnapshotException | RejectedException _) {
       return Optional.empty();
     }
   }
@@ -155,7 +155,7 @@ class ReaderFuzzTest {
   }
 
   /** Leaves out the names of the columns, since one byte can change those for all rows. */
-  private Multiset<String> rows(Path file) throws DataException {
+  private Multiset<String> rows(Path file) {
     var rows = HashMultiset.<String>create();
     var complaints = new ArrayList<Object>();
     try (var input =

@@ -122,9 +122,6 @@ record Measurement(Injection injection, Consumer<String> table) implements Round
       return new Findings(problems.stream().<JsonNode>map(JSON::valueToTree).toList());
     } catch (AdminException _) {
       return new Findings(List.of());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
     }
   }
 

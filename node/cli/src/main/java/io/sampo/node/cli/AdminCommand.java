@@ -2,7 +2,7 @@ package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.time.Duration;
 
 /** The base class of the commands that administer a cluster, and so depend on its release. */
@@ -12,9 +12,9 @@ abstract class AdminCommand extends ClientCommand {
 
   /** Rejects a server that reports an unsupported release. */
   @Override
-  final void checkServer(RestClient client) throws CommandFailure, InterruptedException {
+  final void checkServer(RestClient client) {
     try {
-      var telemetry = client.get("/telemetry?details_level=1&timeout=1", CHECK_TIMEOUT);
+      var telemetry = client.withTimeout(CHECK_TIMEOUT).get("/telemetry?details_level=1&timeout=1");
       if (telemetry.at("/app/distribution").asText().matches("sampo 0\\.[0-5]\\..*")) {
         throw CommandFailure.failed(
             "The server runs a release of Sampo older than 0.6.0",

@@ -1,15 +1,15 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
+
 import io.sampo.cluster.api.backup.BackupSchedule;
 import io.sampo.cluster.api.backup.ScheduleStatus;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.options.DurationConverter;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
 import io.sampo.node.cli.session.Session;
 import io.sampo.node.cli.terminal.Table;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,17 +38,12 @@ final class BackupScheduleCommands {
 
   @Command(name = "set", description = "Create or replace a schedule. A new one runs at once.")
   static final class Put extends AdminCommand {
-    @Parameters(
-        index = "0",
-        paramLabel = "SCHEDULE",
-        converter = NonEmptyNameConverter.class,
-        description = "A name, such as nightly.")
+    @Parameters(index = "0", paramLabel = "SCHEDULE", description = "A name, such as nightly.")
     private String name = "";
 
     @Parameters(
         index = "1..*",
         paramLabel = "COLLECTION",
-        converter = NonEmptyNameConverter.class,
         description = "Collections to back up. Default: all")
     private List<String> collections = new ArrayList<>();
 
@@ -75,7 +70,7 @@ final class BackupScheduleCommands {
     private boolean verify;
 
     @Override
-    CommandExitCode run(Session session) throws AdminException, InterruptedException {
+    CommandExitCode run(Session session) {
       var schedule =
           Map.of(
               "collections",
@@ -88,21 +83,18 @@ final class BackupScheduleCommands {
               keep,
               "verify",
               verify);
-      session.client().put(path(name), schedule, session.client().requestTimeout());
+      session.client().put(path(name), schedule);
       return session.succeed(
           Map.of("schedule", name),
           "Schedule %s runs every %s and retains %s."
-              .formatted(
-                  name,
-                  DurationConverter.format(interval),
-                  TerminalTextFormatter.count(keep, "backup")));
+              .formatted(name, DurationConverter.format(interval), count(keep, "backup")));
     }
   }
 
   @Command(name = "list", description = "List schedules and their last backups.")
   static final class ListAll extends AdminCommand {
     @Override
-    CommandExitCode run(Session session) throws AdminException, InterruptedException {
+    CommandExitCode run(Session session) {
       var json = session.client().get("/backups/schedules");
       var schedules = session.client().bind(json, ScheduleStatus[].class);
       var table =
@@ -116,18 +108,15 @@ final class BackupScheduleCommands {
             state(schedule),
             Objects.requireNonNullElse(schedule.lastBackup(), "-"),
             schedule.nextRunAt(),
-            schedule.collections().isEmpty()
-                ? "(all)"
-                : TerminalTextFormatter.list(schedule.collections()));
+            schedule.collections().isEmpty() ? "(all)" : list(schedule.collections()));
         if (schedule.lastError() != null) {
-          session.terminal().note(schedule.name() + ": " + schedule.lastError());
+          session.note(schedule.name() + ": " + schedule.lastError());
         }
       }
       if (schedules.length == 0) {
-        session.terminal().note("No schedules. Create one with 'sampo backup schedule set'.");
+        session.note("No schedules. Create one with 'sampo backup schedule set'.");
       }
-      session.result(json, table.lines());
-      return CommandExitCode.OK;
+      return session.succeed(json, table.lines());
     }
 
     private static String state(ScheduleStatus schedule) {
@@ -140,14 +129,11 @@ final class BackupScheduleCommands {
 
   @Command(name = "delete", description = "Delete a schedule. Its backups remain.")
   static final class Delete extends AdminCommand {
-    @Parameters(
-        paramLabel = "SCHEDULE",
-        converter = NonEmptyNameConverter.class,
-        description = "A name from 'sampo backup schedule list'.")
+    @Parameters(paramLabel = "SCHEDULE", description = "A name from 'sampo backup schedule list'.")
     private String name = "";
 
     @Override
-    CommandExitCode run(Session session) throws AdminException, InterruptedException {
+    CommandExitCode run(Session session) {
       session.client().delete(path(name));
       return session.succeed(
           Map.of("deleted", name), "Deleted schedule " + name + ". Its backups remain.");

@@ -3,15 +3,12 @@ package io.sampo.node.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.changes.ChangeReader;
 import io.sampo.node.cli.changes.CursorFile;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.rows.DataException;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Session;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +27,6 @@ final class ChangesCommand extends ClientCommand {
   @Parameters(
       index = "0",
       paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
       description = "A collection with sampo_changes.")
   private String collection = "";
 
@@ -56,23 +52,20 @@ final class ChangesCommand extends ClientCommand {
   private boolean withoutVectors;
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     try {
       follow(session, cursorFile == null ? null : CursorFile.open(cursorFile));
       return CommandExitCode.OK;
     } catch (IOException e) {
-      var error =
-          DataException.of(
-              "Cannot use the cursor file " + cursorFile,
-              e,
-              "Check its folder, its permissions and the free space.");
-      throw CommandFailure.usage(error.getMessage(), error.hint());
+      throw CommandFailure.ofFile(
+          "Cannot use the cursor file " + cursorFile,
+          e,
+          "Check its folder, its permissions and the free space.");
     }
   }
 
   /** Saves a cursor only after its changes are written, so that an interruption repeats them. */
-  private void follow(Session session, @Nullable CursorFile file)
-      throws IOException, CommandFailure, AdminException, InterruptedException {
+  private void follow(Session session, @Nullable CursorFile file) throws IOException {
     var terminal = session.terminal();
     var cursor = file == null ? Optional.<String>empty() : file.read();
     if (cursor.isPresent()) {
@@ -102,8 +95,7 @@ final class ChangesCommand extends ClientCommand {
     }
   }
 
-  private ObjectNode options(Session session, boolean resumes)
-      throws CommandFailure, AdminException, InterruptedException {
+  private ObjectNode options(Session session, boolean resumes) {
     var options =
         JsonNodeFactory.instance
             .objectNode()

@@ -2,11 +2,11 @@ package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.options.ConnectionOptions;
 import io.sampo.node.cli.session.CommandContext;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Session;
+import io.sampo.node.cli.terminal.ProgressDisplay;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -41,21 +41,19 @@ abstract class ClientCommand {
   }
 
   /** Rejects a server with which this command cannot work. */
-  void checkServer(RestClient client) throws CommandFailure, InterruptedException {}
+  void checkServer(RestClient client) {}
 
-  abstract CommandExitCode run(Session session)
-      throws CommandFailure, AdminException, InterruptedException;
+  abstract CommandExitCode run(Session session);
 
-  final CommandExitCode execute(CommandContext context)
-      throws CommandFailure, InterruptedException {
-    var url = connection.url(context.environment());
-    try (var client = connection.client(context.environment())) {
+  final CommandExitCode execute(CommandContext context) {
+    var terminal = context.terminal();
+    try (var client = connection.client(context.environment());
+        var progress = new ProgressDisplay(terminal, context.ticker())) {
       checkServer(client);
       return run(
-          new Session(
-              url, client, context.terminal(), context.environment(), context.ticker(), json));
+          new Session(client, terminal, progress, context.environment(), context.ticker(), json));
     } catch (AdminException e) {
-      throw CommandFailure.of(e);
+      throw e.toFailure();
     }
   }
 }

@@ -1,10 +1,12 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.number;
+
 import io.sampo.node.cli.admin.ClosedReplicas;
 import io.sampo.node.cli.admin.ClusterReport;
 import io.sampo.node.cli.admin.StandbyReport;
 import io.sampo.node.cli.terminal.Table;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,7 +42,7 @@ record ClusterStatusFormatter(ClusterReport report) {
   }
 
   private String headline() {
-    var collections = TerminalTextFormatter.count(report.collections().size(), "collection");
+    var collections = count(report.collections().size(), "collection");
     if (report.peers().isEmpty()) {
       return "Standalone node is %s: %s".formatted(report.health().label(), collections);
     }
@@ -48,7 +50,7 @@ record ClusterStatusFormatter(ClusterReport report) {
         .formatted(
             report.health().label(),
             report.peers().stream().filter(ClusterReport.Peer::ready).count(),
-            TerminalTextFormatter.count(report.peers().size(), "peer"),
+            count(report.peers().size(), "peer"),
             collections);
   }
 
@@ -75,7 +77,7 @@ record ClusterStatusFormatter(ClusterReport report) {
 
   private static String behind(ClusterReport.Listener listener) {
     var lag = listener.lagOperations();
-    return lag == null ? "" : ", " + TerminalTextFormatter.count(lag, "operation") + " behind";
+    return lag == null ? "" : ", " + count(lag, "operation") + " behind";
   }
 
   private List<String> collections() {
@@ -86,7 +88,7 @@ record ClusterStatusFormatter(ClusterReport report) {
       table.add(
           collection.name(),
           collection.health().label(),
-          collection.points() == null ? NONE : TerminalTextFormatter.number(collection.points()),
+          collection.points() == null ? NONE : number(collection.points()),
           collection.layout().shardCount(),
           collection.activeReplicas()
               + "/"

@@ -1,7 +1,7 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.terminal.Terminal;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -22,7 +22,7 @@ final class CompletionCommand {
       description = "bash or zsh. One script serves both.")
   private String shell = "bash";
 
-  CommandExitCode execute(CommandLine root, Terminal terminal) throws CommandFailure {
+  CommandExitCode execute(CommandLine root, Terminal terminal) {
     if (!shell.equals("bash") && !shell.equals("zsh")) {
       throw CommandFailure.usage("There is no completion for '" + shell + "'", "Use bash or zsh.");
     }

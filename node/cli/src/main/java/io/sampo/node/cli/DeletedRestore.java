@@ -1,11 +1,9 @@
 package io.sampo.node.cli;
 
 import io.sampo.cluster.api.collections.DeletionsApi.Deleted;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.admin.RestoreProgressClient;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
@@ -42,8 +40,7 @@ final class DeletedRestore {
       String name,
       @Nullable String copy,
       Confirmation confirmation,
-      LongOperationRunner operation)
-      throws CommandFailure, AdminException, InterruptedException {
+      LongOperationRunner operation) {
     if (name.isEmpty() ? key != null || copy != null || purges : purges && copy != null) {
       throw CommandFailure.usage(
           "Name one collection, and pass at most one of --as and --purge", HINT);
@@ -54,10 +51,9 @@ final class DeletedRestore {
       all.forEach(one ->
           table.add(one.id(), one.collection(), keyOf(one), one.deletedAt(), one.expiresAt()));
       if (all.isEmpty()) {
-        session.terminal().note("No deleted collection or shard key is kept.");
+        session.note("No deleted collection or shard key is kept.");
       }
-      session.result(all, table.lines());
-      return CommandExitCode.OK;
+      return session.succeed(all, table.lines());
     }
     var named = withKey(all.stream().filter(one -> one.collection().equals(name)).toList());
 
@@ -92,12 +88,8 @@ final class DeletedRestore {
         session,
         "Restoring '" + target + "'",
         RestoreCommand.IF_UNFINISHED,
-        poller ->
-            new RestoreProgressClient(session.client())
-                .follow(
-                    () -> session.client().post(path, Map.of(), operation.timeout()),
-                    restore -> restore.collection().equals(target),
-                    poller));
+        restore -> restore.collection().equals(target),
+        () -> operation.client(session).post(path, Map.of()));
     return session.succeed(
         Map.of("deleted", newest, "collection", target),
         "Restored %s into '%s'.".formatted(describe(newest), target));

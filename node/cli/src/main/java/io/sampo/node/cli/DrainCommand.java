@@ -1,17 +1,17 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.cli.admin.AdminException;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
+
 import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.admin.ClusterReport;
 import io.sampo.node.cli.admin.PeerDrainClient;
 import io.sampo.node.cli.admin.PeerDrainPreflightCheck;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -30,10 +30,7 @@ final class DrainCommand extends AdminCommand {
   private static final String IF_STRANDED =
       "Restart the peer. If its data is lost, run 'sampo promote-replica' where 'sampo status' offers it. Otherwise delete these collections, drain it, and restore them from a backup.";
 
-  @Parameters(
-      paramLabel = "PEER",
-      converter = NonEmptyNameConverter.class,
-      description = "The peer's id, URI or host name.")
+  @Parameters(paramLabel = "PEER", description = "The peer's id, URI or host name.")
   private String name = "";
 
   @Option(names = "--cancel", description = "Stop the drain and keep the peer.")
@@ -48,7 +45,7 @@ final class DrainCommand extends AdminCommand {
   private record Result(long peerId, String state) {}
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var cluster = ClusterInspector.inspect(session.client(), List.of());
     var peer = find(cluster.peers());
     if (cancel) {
@@ -79,8 +76,7 @@ final class DrainCommand extends AdminCommand {
             "Peer " + id + " is draining. 'sampo status' shows the progress.");
   }
 
-  private boolean drain(PeerDrainClient drain, long peer)
-      throws AdminException, InterruptedException {
+  private boolean drain(PeerDrainClient drain, long peer) {
     if (noWait) {
       return drain.start(peer);
     }
@@ -88,8 +84,7 @@ final class DrainCommand extends AdminCommand {
     return true;
   }
 
-  private CommandExitCode cancel(Session session, ClusterReport.Peer peer)
-      throws CommandFailure, InterruptedException {
+  private CommandExitCode cancel(Session session, ClusterReport.Peer peer) {
     var result = new Result(peer.id(), "member");
     if (!peer.draining()) {
       return session.succeed(result, "Peer " + peer.id() + " is not draining.");
@@ -109,7 +104,7 @@ final class DrainCommand extends AdminCommand {
         result, "Peer " + peer.id() + " stays in the cluster with its remaining replicas.");
   }
 
-  private ClusterReport.Peer find(List<ClusterReport.Peer> peers) throws CommandFailure {
+  private ClusterReport.Peer find(List<ClusterReport.Peer> peers) {
     if (peers.isEmpty()) {
       throw CommandFailure.failed(
           "The server is a standalone node", "Name a peer of a cluster with --url.");
@@ -136,7 +131,7 @@ final class DrainCommand extends AdminCommand {
     return peer.uri().matches("(https?://)?" + prefix + "(\\.[a-zA-Z][\\w.-]*)?(:\\d+)?");
   }
 
-  private static void requireSafe(PeerDrainPreflightCheck check) throws CommandFailure {
+  private static void requireSafe(PeerDrainPreflightCheck check) {
     if (check.remaining().isEmpty()) {
       throw CommandFailure.failed("No other peer would remain in the cluster", "Add a peer first.");
     }
@@ -151,8 +146,7 @@ final class DrainCommand extends AdminCommand {
   }
 
   private static String describeStranded(PeerDrainPreflightCheck check) {
-    return "The peer is down and has the only copy of shards of: "
-        + TerminalTextFormatter.list(check.stranded());
+    return "The peer is down and has the only copy of shards of: " + list(check.stranded());
   }
 
   private static List<String> consequences(PeerDrainPreflightCheck check) {
@@ -160,8 +154,7 @@ final class DrainCommand extends AdminCommand {
     var lines = new ArrayList<String>();
     lines.add(
         "Peer %s (%s) will give up %s and leave the cluster."
-            .formatted(
-                peer.id(), peer.uri(), TerminalTextFormatter.count(peer.replicas(), "replica")));
+            .formatted(peer.id(), peer.uri(), count(peer.replicas(), "replica")));
     lines.add(
         peer.up()
             ? "Another peer takes over the backups, archives and snapshots on its disk."
@@ -170,9 +163,7 @@ final class DrainCommand extends AdminCommand {
     if (!check.losingReplicas().isEmpty()) {
       lines.add(
           "With %s left, these collections will have fewer replicas: %s"
-              .formatted(
-                  TerminalTextFormatter.count(check.remaining().size(), "peer"),
-                  TerminalTextFormatter.list(check.losingReplicas())));
+              .formatted(count(check.remaining().size(), "peer"), list(check.losingReplicas())));
     }
     return lines;
   }

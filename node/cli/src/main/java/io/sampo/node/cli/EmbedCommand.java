@@ -2,16 +2,15 @@ package io.sampo.node.cli;
 
 import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
 
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSource;
 import io.sampo.node.cli.embed.Backfill;
 import io.sampo.node.cli.embed.EmbedOptions;
 import io.sampo.node.cli.embed.EmbedReport;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.DistanceNames;
 import io.sampo.node.cli.options.FilterOption;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
 import java.util.ArrayList;
@@ -29,11 +28,7 @@ final class EmbedCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to resume.";
   private static final int MAX_PARALLEL = 16;
 
-  @Parameters(
-      index = "0",
-      paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
-      description = "The collection or its alias.")
+  @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection or its alias.")
   private String collection = "";
 
   @Option(
@@ -80,21 +75,19 @@ final class EmbedCommand extends ClientCommand {
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var options = options(session);
     var report =
-        operation.awaitWithDisplay(
+        operation.await(
             session,
             "Checking the collection and the model",
             IF_UNFINISHED,
-            (poller, display) ->
-                new Backfill(options, session.client(), poller, session.warnings(display)).run());
+            poller -> new Backfill(options, session.client(), poller, session::warn).run());
     session.result(report, describe(report));
     return report.left() == 0 ? CommandExitCode.OK : CommandExitCode.INCOMPLETE;
   }
 
-  private EmbedOptions options(Session session)
-      throws CommandFailure, AdminException, InterruptedException {
+  private EmbedOptions options(Session session) {
     if (parallel < 1 || parallel > MAX_PARALLEL) {
       throw CommandFailure.usage(
           "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");

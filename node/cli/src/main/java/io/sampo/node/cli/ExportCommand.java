@@ -1,16 +1,15 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.cli.admin.AdminException;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+
 import io.sampo.node.cli.export.ExportFile;
 import io.sampo.node.cli.export.Exporter;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.FilterOption;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,17 +25,12 @@ import picocli.CommandLine.Parameters;
 final class ExportCommand extends ClientCommand {
   private static final String IF_UNFINISHED = "Run the command again to start over.";
 
-  @Parameters(
-      index = "0",
-      paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
-      description = "The collection to read.")
+  @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection to read.")
   private String collection = "";
 
   @Parameters(
       index = "1",
       paramLabel = "FILE",
-      converter = NonEmptyNameConverter.class,
       description = "A .parquet, .jsonl or .jsonl.gz file, or - for standard output.")
   private String file = "";
 
@@ -60,7 +54,7 @@ final class ExportCommand extends ClientCommand {
   private record Result(String collection, String file, long points) {}
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var chosen =
         Optional.ofNullable(format)
             .or(() -> ExportFile.formatOf(file))
@@ -95,9 +89,9 @@ final class ExportCommand extends ClientCommand {
                     "Raise it, as with SAMPO_CLI_OPTS=-Xmx4g.");
               }
             });
-    var line = "Exported " + TerminalTextFormatter.count(points, "point");
+    var line = "Exported " + count(points, "point");
     if (toOutput) {
-      session.terminal().note(line + ".");
+      session.note(line + ".");
       return CommandExitCode.OK;
     }
     return session.succeed(new Result(collection, file, points), line + " to " + file + ".");

@@ -1,18 +1,17 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+
 import io.sampo.cluster.api.standby.StandbyStatus;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.StandbyReport;
 import io.sampo.node.cli.export.UnsentWrites;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.rows.DataException;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +31,12 @@ final class FollowCommand extends AdminCommand {
   @Parameters(
       index = "0",
       paramLabel = "REMOTE",
-      converter = NonEmptyNameConverter.class,
       description = "A name under 'remotes' in the peers' configuration.")
   private String remote = "";
 
   @Parameters(
       index = "1..*",
       paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
       description = "Collections or aliases to follow. Default: all, also future ones")
   private List<String> collections = new ArrayList<>();
 
@@ -67,16 +64,13 @@ final class FollowCommand extends AdminCommand {
       List<String> ownCollections) {}
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var client = session.client();
     boolean wasPrimary = StandbyReport.read(client).isEmpty();
-    client.put(
-        "/standby", Map.of("remote", remote, "collections", collections), client.requestTimeout());
-    session
-        .terminal()
-        .note(
-            "Followed collections that lack sampo_changes get it on '%s', which also archives them."
-                .formatted(remote));
+    client.put("/standby", Map.of("remote", remote, "collections", collections));
+    session.note(
+        "Followed collections that lack sampo_changes get it on '%s', which also archives them."
+            .formatted(remote));
     var found =
         operation.await(
             session,
@@ -122,29 +116,25 @@ final class FollowCommand extends AdminCommand {
         new Result(
             remote, report.collections(), exports, report.differences(), report.ownCollections()),
         "This cluster is a standby of '%s', and follows %s."
-            .formatted(
-                remote, TerminalTextFormatter.count(report.in("following").size(), "collection")));
+            .formatted(remote, count(report.in("following").size(), "collection")));
   }
 
   private void noteRemaining(Session session, StandbyReport report) {
     for (var difference : report.differences()) {
       if (difference.remedy() != null) {
-        session.terminal().note(difference.description() + ". " + difference.remedy() + ".");
+        session.note(difference.description() + ". " + difference.remedy() + ".");
       }
     }
     if (!report.ownCollections().isEmpty()) {
-      session
-          .terminal()
-          .note(
-              "These collections are not on '%s', and stay writable: %s."
-                  .formatted(remote, quoted(report.ownCollections())));
+      session.note(
+          "These collections are not on '%s', and stay writable: %s."
+              .formatted(remote, quoted(report.ownCollections())));
     }
   }
 
   /** Saves the changes after the cursor, or all points if there is none. */
   private UnsentWrites.Export save(
-      Session session, String collection, @Nullable String cursor, String directory)
-      throws CommandFailure, InterruptedException {
+      Session session, String collection, @Nullable String cursor, String directory) {
     var saved =
         operation.await(
             session,
@@ -154,28 +144,25 @@ final class FollowCommand extends AdminCommand {
               try {
                 return new UnsentWrites(session.client(), poller, collection)
                     .export(cursor, directory);
-              } catch (DataException e) {
+              } catch (CommandFailure e) {
                 throw CommandFailure.failed(e.getMessage(), e.hint());
               }
             });
-    session
-        .terminal()
-        .note(
-            "Exported %s of '%s' to %s."
-                .formatted(
-                    saved.whole()
-                        ? "all " + TerminalTextFormatter.count(saved.points(), "point")
-                        : TerminalTextFormatter.count(saved.points(), "change"),
-                    collection,
-                    saved.file()));
+    session.note(
+        "Exported %s of '%s' to %s."
+            .formatted(
+                saved.whole()
+                    ? "all " + count(saved.points(), "point")
+                    : count(saved.points(), "change"),
+                collection,
+                saved.file()));
     return saved;
   }
 
   /** Lets the diverged and conflicting collections follow, as far as the options allow. */
-  private void replace(Session session, StandbyReport found)
-      throws CommandFailure, AdminException, InterruptedException {
+  private void replace(Session session, StandbyReport found) {
     if (!found.in("diverged", "conflict").isEmpty()) {
-      found.otherDifferences().forEach(session.terminal()::note);
+      found.otherDifferences().forEach(session::note);
     }
     if (export != null) {
       for (var copy : found.in("diverged")) {
@@ -203,8 +190,7 @@ final class FollowCommand extends AdminCommand {
     }
   }
 
-  private static void overwrite(Session session, String collection)
-      throws AdminException, InterruptedException {
+  private static void overwrite(Session session, String collection) {
     session.client().post(RestClient.collectionPath(collection) + "/standby/overwrite", Map.of());
   }
 

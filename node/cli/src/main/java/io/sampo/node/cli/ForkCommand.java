@@ -1,10 +1,7 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.admin.RestoreProgressClient;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
 import java.util.Map;
@@ -20,34 +17,23 @@ final class ForkCommand extends AdminCommand {
   private static final String IF_UNFINISHED =
       "The fork may continue. Check with 'sampo restore --status'.";
 
-  @Parameters(
-      index = "0",
-      paramLabel = "SOURCE",
-      converter = NonEmptyNameConverter.class,
-      description = "A collection or alias.")
+  @Parameters(index = "0", paramLabel = "SOURCE", description = "A collection or alias.")
   private String source = "";
 
-  @Parameters(
-      index = "1",
-      paramLabel = "NAME",
-      converter = NonEmptyNameConverter.class,
-      description = "The name of the new collection.")
+  @Parameters(index = "1", paramLabel = "NAME", description = "The name of the new collection.")
   private String name = "";
 
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
-    var restores = new RestoreProgressClient(session.client());
+  CommandExitCode run(Session session) {
+    var body = Map.of("metadata", Map.of("sampo_fork_of", source));
     operation.follow(
         session,
         "Forking '" + source + "'",
         IF_UNFINISHED,
-        poller ->
-            restores.follow(
-                () -> restores.fork(source, name, operation.timeout()),
-                restore -> restore.collection().equals(name),
-                poller));
+        restore -> restore.collection().equals(name),
+        () -> operation.client(session).put(RestClient.collectionPath(name), body));
     return session.succeed(
         Map.of("source", source, "collection", name),
         "Created '%s' as a fork of '%s'.".formatted(name, source));

@@ -1,6 +1,8 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.importer.FileImportSource;
 import io.sampo.node.cli.importer.ImportException;
 import io.sampo.node.cli.importer.ImportException.Side;
@@ -9,15 +11,11 @@ import io.sampo.node.cli.importer.ImportReport;
 import io.sampo.node.cli.importer.ImportRestClient;
 import io.sampo.node.cli.importer.ImportSource;
 import io.sampo.node.cli.importer.Importer;
-import io.sampo.node.cli.options.ConnectionOptionNames;
 import io.sampo.node.cli.options.ImportSourceOptions;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
-import io.sampo.node.cli.terminal.ProgressDisplay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +42,6 @@ final class ImportCommand extends ClientCommand {
   @Parameters(
       index = "0",
       paramLabel = "SOURCE",
-      converter = NonEmptyNameConverter.class,
       description =
           "The REST address of Qdrant or Sampo, a snapshot, the storage folder of a stopped Qdrant, or a folder in a peer's orphans/. It is only read; the target is --url.")
   private String source = "";
@@ -52,7 +49,6 @@ final class ImportCommand extends ClientCommand {
   @Parameters(
       index = "1..*",
       paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
       description = "Collections to copy. Default: all")
   private List<String> collections = new ArrayList<>();
 
@@ -89,7 +85,7 @@ final class ImportCommand extends ClientCommand {
   private ImportSourceOptions sourceOptions = new ImportSourceOptions();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, InterruptedException {
+  CommandExitCode run(Session session) {
     if (passes < 1) {
       throw CommandFailure.usage("--passes must be at least 1", "--verify only compares.");
     }
@@ -120,15 +116,15 @@ final class ImportCommand extends ClientCommand {
           "--source-client-key");
     }
     var report =
-        operation.awaitWithDisplay(
+        operation.await(
             session,
             "Reading the source",
             IF_UNFINISHED,
-            (poller, display) -> {
+            poller -> {
               try {
-                return openAndImport(session, poller, display);
+                return openAndImport(session, poller);
               } catch (ImportException e) {
-                throw failure(e);
+                throw e.toFailure(IF_UNFINISHED);
               } catch (OutOfMemoryError e) {
                 throw CommandFailure.failed(
                     "The points are too large for the command's heap",
@@ -140,12 +136,10 @@ final class ImportCommand extends ClientCommand {
     if (report.equal()) {
       return CommandExitCode.OK;
     }
-    session
-        .terminal()
-        .note(
-            verify
-                ? "hint: Run the command without --verify to copy the differences."
-                : "hint: Stop all writes, fix what the target rejected, and run the command again. It copies only the differences.");
+    session.note(
+        verify
+            ? "hint: Run the command without --verify to copy the differences."
+            : "hint: Stop all writes, fix what the target rejected, and run the command again. It copies only the differences.");
     return CommandExitCode.DIFFERENT;
   }
 
@@ -153,15 +147,12 @@ final class ImportCommand extends ClientCommand {
     return source.contains("://");
   }
 
-  private ImportReport openAndImport(Session session, Poller poller, ProgressDisplay display)
-      throws CommandFailure, ImportException, InterruptedException {
+  private ImportReport openAndImport(Session session, Poller poller) {
     if (isFromServer()) {
       try (var client = sourceOptions.client(source, session)) {
-        return importFrom(
-            ImportRestClient.connect(Side.SOURCE, client, poller, Optional.ofNullable(consistency)),
-            session,
-            poller,
-            display);
+        var server =
+            ImportRestClient.connect(Side.SOURCE, client, poller, Optional.ofNullable(consistency));
+        return importFrom(server, session, poller);
       }
     }
     var path = Path.of(source);
@@ -170,21 +161,17 @@ final class ImportCommand extends ClientCommand {
           "SOURCE is neither a URL nor a readable file or folder",
           "Check the path and its permissions. A server's address starts with http:// or https://.");
     }
-    var temporary =
-        session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
+
     try (var files =
-        FileImportSource.open(path, collections, Path.of(temporary), session.warnings(display))) {
-      return importFrom(files, session, poller, display);
+        FileImportSource.open(path, collections, session.temporaryFolder(), session::warn)) {
+      return importFrom(files, session, poller);
     }
   }
 
-  private ImportReport importFrom(
-      ImportSource from, Session session, Poller poller, ProgressDisplay display)
-      throws CommandFailure, ImportException, InterruptedException {
+  private ImportReport importFrom(ImportSource from, Session session, Poller poller) {
     var target = ImportRestClient.connect(Side.TARGET, session.client(), poller, Optional.empty());
     var plan = ImportPlan.of(from, target, collections, Optional.ofNullable(newName));
-    display.hide();
-    plan.warnings().forEach(session.warnings(display));
+    plan.warnings().forEach(session::warn);
     if (!verify && !plan.overwrites().isEmpty()) {
       confirmation.require(
           session,
@@ -194,29 +181,5 @@ final class ImportCommand extends ClientCommand {
               .toList());
     }
     return new Importer(from, target, poller, parallel).run(plan, verify ? 0 : passes);
-  }
-
-  private static CommandFailure failure(ImportException cause) {
-    boolean ofSource = cause.side() == Side.SOURCE;
-    var usual =
-        (ofSource ? ConnectionOptionNames.SOURCE : ConnectionOptionNames.SERVER)
-            .in(CommandFailure.hint(cause.kind()));
-    var hint =
-        switch (cause.kind()) {
-          case TLS, BAD_RESPONSE, DENIED -> usual;
-          case UNREACHABLE,
-              DISCONNECTED,
-              REQUEST_TIMEOUT,
-              OPERATION_TIMEOUT,
-              THROTTLED,
-              TOO_LARGE ->
-              usual + " " + IF_UNFINISHED;
-          case NOT_FOUND, REJECTED, GONE, UNAVAILABLE, ABORTED ->
-              "Fix this on that server, or name only the other collections. " + IF_UNFINISHED;
-        };
-    return new CommandFailure(
-        CommandFailure.exit(cause.kind()),
-        (ofSource ? "Source: " : "Target: ") + cause.getMessage(),
-        cause.hint().orElse(hint));
   }
 }

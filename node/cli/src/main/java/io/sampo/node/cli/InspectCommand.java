@@ -1,9 +1,9 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.VolumeReport;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.CommandContext;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.terminal.Table;
 import io.sampo.storage.io.SourceCheckout;
 import io.sampo.storage.io.StorageException;
@@ -38,7 +38,7 @@ final class InspectCommand implements LocalCommand {
   private boolean json;
 
   @Override
-  public CommandExitCode execute(CommandContext context) throws CommandFailure {
+  public CommandExitCode execute(CommandContext context) {
     var storage =
         folder != null
             ? folder
@@ -56,7 +56,7 @@ final class InspectCommand implements LocalCommand {
     return SourceCheckout.needsDataFolder(Path.of("")) ? SourceCheckout.DATA_FOLDER : "storage";
   }
 
-  private static VolumeReport read(Path storage) throws CommandFailure {
+  private static VolumeReport read(Path storage) {
     try {
       return VolumeReport.read(storage)
           .orElseThrow(() ->

@@ -1,8 +1,11 @@
 package io.sampo.node.cli;
 
 import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.number;
 
-import io.sampo.node.cli.admin.AdminException;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.load.LoadPreview;
 import io.sampo.node.cli.load.Loader;
 import io.sampo.node.cli.load.Pruner;
@@ -11,14 +14,10 @@ import io.sampo.node.cli.options.FilterOption;
 import io.sampo.node.cli.options.MappingOptions;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
 import io.sampo.node.cli.options.ReadingOptions;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.Input;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
-import io.sampo.node.cli.terminal.ProgressDisplay;
 import io.sampo.node.cli.terminal.Table;
 import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.io.IOException;
@@ -46,7 +45,6 @@ final class LoadCommand extends ClientCommand {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      converter = NonEmptyNameConverter.class,
       description = "Files, also compressed ones, folders, or - for standard input.")
   private List<String> files = new ArrayList<>();
 
@@ -101,7 +99,7 @@ final class LoadCommand extends ClientCommand {
   private ReadingOptions reading = new ReadingOptions();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     if (parallel < 1 || parallel > MAX_PARALLEL) {
       throw CommandFailure.usage(
           "--parallel must be from 1 to " + MAX_PARALLEL, "The default is 4.");
@@ -126,23 +124,18 @@ final class LoadCommand extends ClientCommand {
     }
     var options = mapping.parse(collection, merge);
     var format = reading.parse();
-    var temporary =
-        Path.of(session.environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
-    return operation.awaitWithDisplay(
+    var temporary = session.temporaryFolder();
+    var settings = new Loader.Settings(dryRun, parallel, rejects, limit, scope, temporary);
+    return operation.await(
         session,
         "Reading the input",
         IF_UNFINISHED,
-        (poller, display) -> {
-          var warnings = session.warnings(display);
+        poller -> {
           try (var input =
-              Input.open(files, this::isRejectsFile, System.in, temporary, format, warnings)) {
+              Input.open(files, this::isRejectsFile, System.in, temporary, format, session::warn)) {
             var loader =
-                new Loader(
-                    input,
-                    options,
-                    new Loader.Settings(dryRun, parallel, rejects, limit, scope, temporary),
-                    new Loader.Context(session.client(), poller, warnings));
-            return load(loader, session, display);
+                new Loader(input, options, settings, session.client(), poller, session::warn);
+            return load(loader, session);
           } catch (OutOfMemoryError e) {
             throw CommandFailure.failed(
                 "A row, or a page of a Parquet file, is too large for the command's heap",
@@ -159,17 +152,14 @@ final class LoadCommand extends ClientCommand {
     }
   }
 
-  private CommandExitCode load(Loader loader, Session session, ProgressDisplay display)
-      throws DataException, AdminException, CommandFailure, InterruptedException {
+  private CommandExitCode load(Loader loader, Session session) {
     var preview = loader.check();
-    display.hide();
     if (dryRun) {
       warnIfNotPruned(session, preview.rejected());
-      session.result(preview, describe(preview, loader.prunedIds()));
-      return CommandExitCode.OK;
+      return session.succeed(preview, describe(preview, loader.prunedIds()));
     }
     if (preview.creates()) {
-      columns(preview).forEach(session.terminal()::note);
+      columns(preview).forEach(session::note);
     }
     var consequences = new ArrayList<>(describePruning(loader.prunedIds()));
     if (loader.mayOverwrite()) {
@@ -184,7 +174,6 @@ final class LoadCommand extends ClientCommand {
       confirmation.require(session, consequences);
     }
     var report = loader.run();
-    display.hide();
     warnIfNotPruned(session, report.rejected());
     var lines =
         new ArrayList<>(
@@ -198,9 +187,9 @@ final class LoadCommand extends ClientCommand {
     session.result(report, lines);
     if (report.points() == report.rows()) {
       // Scripts expect a single line on standard output then.
-      session.terminal().note(sum(report.rows(), 0, 0));
+      session.note(sum(report.rows(), 0, 0));
     }
-    session.terminal().note(describe(report.counts()));
+    session.note(describe(report.counts()));
     return CommandExitCode.OK;
   }
 
@@ -215,7 +204,7 @@ final class LoadCommand extends ClientCommand {
         ? List.of()
         : List.of(
             "--prune deletes %s that the input lacks: %s."
-                .formatted(count(ids.size(), "point"), TerminalTextFormatter.list(ids)));
+                .formatted(count(ids.size(), "point"), list(ids)));
   }
 
   private static String describe(RowCounts rows) {
@@ -256,9 +245,7 @@ final class LoadCommand extends ClientCommand {
                 count(preview.rows() - preview.rejected(), "row"),
                 preview.creates() ? "new" : "existing",
                 preview.collection(),
-                preview.rejected() == 0
-                    ? ""
-                    : ", and reject " + TerminalTextFormatter.number(preview.rejected())));
+                preview.rejected() == 0 ? "" : ", and reject " + number(preview.rejected())));
     if (preview.repeated() + preview.rejected() > 0) {
       lines.add(sum(preview.rows(), preview.repeated(), preview.rejected()));
     }

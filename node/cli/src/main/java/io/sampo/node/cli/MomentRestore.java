@@ -6,10 +6,8 @@ import io.sampo.cluster.api.moment.MomentParser;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.Aliases;
-import io.sampo.node.cli.admin.ArchiveClient;
-import io.sampo.node.cli.admin.RestoreProgressClient;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
 import io.sampo.node.cli.terminal.Table;
@@ -18,10 +16,12 @@ import io.sampo.storage.model.Rejection;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of {@code sampo restore} that work with archives: ranges, and restores to a moment. */
@@ -35,19 +35,17 @@ record MomentRestore(Session session, LongOperationRunner operation) {
    * Lists the ranges of one collection, or of all if that is null. A restore may take an alias for
    * its target or for a deleted collection of that name, so the ranges of both are listed.
    */
-  CommandExitCode listRanges(@Nullable String collection)
-      throws AdminException, InterruptedException {
+  CommandExitCode listRanges(@Nullable String collection) {
     var target = collection == null ? null : Aliases.resolve(session.client(), collection);
     var warnings = new ArrayList<String>();
+    var client = session.client().withWarnings(warnings::add);
     var archives =
-        new ArchiveClient(session.client().withWarnings(warnings::add))
-            .list().stream()
-                .filter(archive ->
-                    collection == null
-                        || archive.collection().equals(target)
-                        || List.of(archive.collection(), archive.id().toString())
-                            .contains(collection))
-                .toList();
+        Stream.of(client.get("/archives", ArchivesApi.Archive[].class))
+            .filter(archive ->
+                collection == null
+                    || archive.collection().equals(target)
+                    || List.of(archive.collection(), archive.id().toString()).contains(collection))
+            .toList();
     var table = new Table("COLLECTION", "FROM", "TO", "STATE", "ARCHIVE");
     for (var archive : archives) {
       for (var range : archive.ranges()) {
@@ -65,51 +63,44 @@ record MomentRestore(Session session, LongOperationRunner operation) {
     }
     warnings.forEach(session::warn);
     if (warnings.isEmpty() && archives.isEmpty()) {
-      session
-          .terminal()
-          .note(
-              "No archives%s. A collection is archived once its metadata has sampo_changes."
-                  .formatted(collection == null ? "" : " of '" + collection + "'"));
+      session.note(
+          "No archives%s. A collection is archived once its metadata has sampo_changes."
+              .formatted(collection == null ? "" : " of '" + collection + "'"));
     }
-    session.result(archives, table.lines());
-    return CommandExitCode.OK;
+    return session.succeed(archives, table.lines());
   }
 
-  CommandExitCode restore(@Nullable String source, String typed, String name)
-      throws CommandFailure, InterruptedException {
-    var at = confirm(typed);
-    var restored = new AtomicReference<ArchivesApi.Restored>();
-    operation.follow(
-        session,
-        "Restoring '" + name + "'",
-        IF_UNFINISHED,
-        poller -> {
-          try {
-            new RestoreProgressClient(session.client())
-                .follow(
-                    () ->
-                        restored.set(
-                            new ArchiveClient(session.client().withWarnings(session::warn))
-                                .restore(source, at, name, operation.timeout())),
-                    restore -> restore.collection().equals(name),
-                    poller);
-          } catch (AdminException e) {
-            if (e.kind() == Kind.REJECTED || e.kind() == Kind.NOT_FOUND) {
-              throw CommandFailure.failed(
-                  e.getMessage(), "'sampo restore --ranges' lists what can be restored.");
-            }
-            throw e;
-          }
-        });
-    var result = Objects.requireNonNull(restored.get());
+  CommandExitCode restore(@Nullable String source, String typed, String name) {
+    var body = new HashMap<>(Map.of("at", confirm(typed), "as", name));
+    if (source != null) {
+      body.put("collection", source);
+    }
+    var result =
+        operation.follow(
+            session,
+            "Restoring '" + name + "'",
+            IF_UNFINISHED,
+            restore -> restore.collection().equals(name),
+            () -> send(body));
     return session.succeed(
         new Result(result.collection(), result.at(), name),
         "Restored '%s' as it was at %s into '%s'."
             .formatted(result.collection(), result.at(), name));
   }
 
+  private ArchivesApi.Restored send(Map<String, String> body) {
+    var client = operation.client(session).withWarnings(session::warn);
+    try {
+      return client.post("/restores", body, ArchivesApi.Restored.class);
+    } catch (AdminException e) {
+      e.throwUnless(Kind.REJECTED, Kind.NOT_FOUND);
+      throw CommandFailure.failed(
+          e.getMessage(), "'sampo restore --ranges' lists what can be restored.");
+    }
+  }
+
   /** Returns a text with one reading. The server resolves a relative time, on its own clock. */
-  private String confirm(String typed) throws CommandFailure {
+  private String confirm(String typed) {
     Moment moment;
     try {
       moment = MomentParser.parse(typed, Instant.now(), ZoneId.systemDefault());

@@ -1,9 +1,9 @@
 package io.sampo.node.cli;
 
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.DurationConverter;
 import io.sampo.node.cli.session.CommandContext;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.terminal.Terminal;
 import io.sampo.runtime.Ticker;
 import java.time.Duration;
@@ -66,14 +66,13 @@ public final class OperatorCommands {
    *
    * @param more the classes of the commands that other modules define
    */
-  public static int run(String[] arguments, Class<?>... more) throws InterruptedException {
+  public static int run(String[] arguments, Class<?>... more) {
     return run(
             arguments, new CommandContext(Terminal.system(), System.getenv(), Ticker.SYSTEM), more)
         .code();
   }
 
-  static CommandExitCode run(String[] arguments, CommandContext context, Class<?>... more)
-      throws InterruptedException {
+  static CommandExitCode run(String[] arguments, CommandContext context, Class<?>... more) {
     var terminal = context.terminal();
     var root = parser(more).setOut(terminal.out()).setErr(terminal.err());
     try {
@@ -82,6 +81,7 @@ public final class OperatorCommands {
         return CommandExitCode.OK;
       }
       var selected = parsed.asCommandLineList().getLast();
+      requireNames(selected);
       return switch (selected.<Object>getCommand()) {
         case ClientCommand command -> command.execute(context);
         case LocalCommand command -> command.execute(context);
@@ -89,10 +89,29 @@ public final class OperatorCommands {
         default -> throw new ParameterException(selected, "A command is missing");
       };
     } catch (ParameterException e) {
-      return usageError(e).report(terminal);
+      return report(usageError(e), terminal);
     } catch (CommandFailure e) {
-      return e.report(terminal);
+      return report(e, terminal);
     }
+  }
+
+  /**
+   * Rejects an empty name, which in a URL's path would address the wrong resource. A search may
+   * have empty words.
+   */
+  private static void requireNames(CommandLine command) {
+    for (var parameter : command.getCommandSpec().positionalParameters()) {
+      if (parameter.stringValues().contains("") && !parameter.paramLabel().equals("TEXT")) {
+        throw new ParameterException(
+            command, "Unexpected argument for " + parameter.paramLabel() + ": the name is empty");
+      }
+    }
+  }
+
+  private static CommandExitCode report(CommandFailure failure, Terminal terminal) {
+    terminal.note("error: " + failure.getMessage());
+    terminal.note("hint: " + failure.hint());
+    return failure.exit();
   }
 
   /** Turns {@code help backup list} into {@code backup list --help}. */

@@ -1,10 +1,9 @@
 package io.sampo.node.cli;
 
 import io.sampo.cluster.api.standby.StandbyStatus;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.StandbyReport;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.Session;
 import java.util.ArrayList;
@@ -24,8 +23,7 @@ final class PromoteCommand extends AdminCommand {
       List<StandbyStatus.Copy> collections,
       List<StandbyStatus.Difference> differences) {}
 
-  static StandbyReport requireStandby(Session session)
-      throws CommandFailure, AdminException, InterruptedException {
+  static StandbyReport requireStandby(Session session) {
     return StandbyReport.read(session.client())
         .orElseThrow(() ->
             CommandFailure.failed(
@@ -33,7 +31,7 @@ final class PromoteCommand extends AdminCommand {
   }
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var report = requireStandby(session);
     confirmation.require(session, consequences(report));
     session.client().post("/standby/promote", Map.of());

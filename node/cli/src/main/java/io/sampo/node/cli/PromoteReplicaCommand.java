@@ -1,16 +1,16 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.number;
+
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi;
 import io.sampo.cluster.api.cluster.ReplicaPromotionApi.Replica;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.Session;
 import io.sampo.node.cli.terminal.Table;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,11 +27,7 @@ import picocli.CommandLine.Parameters;
     name = "promote-replica",
     description = "Serve a shard from a stale replica, losing its newer writes.")
 final class PromoteReplicaCommand extends AdminCommand {
-  @Parameters(
-      index = "0",
-      paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
-      description = "A collection or alias.")
+  @Parameters(index = "0", paramLabel = "COLLECTION", description = "A collection or alias.")
   private String collection = "";
 
   @Parameters(
@@ -51,14 +47,14 @@ final class PromoteReplicaCommand extends AdminCommand {
   private record Result(String collection, int shard, long peer, long points) {}
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     if (shard < 0) {
       throw CommandFailure.usage("SHARD is negative", "Use an id from 'sampo status --replicas'.");
     }
     var path =
         "/collections/%s/shards/%s/replicas".formatted(RestClient.segment(collection), shard);
     var replicas = session.client().get(path, ReplicaPromotionApi.Replicas.class).replicas();
-    table(replicas).forEach(session.terminal()::note);
+    table(replicas).forEach(session::note);
     var chosen = choose(replicas);
     confirmation.require(session, consequences(replicas, chosen));
     session.client().post(path + "/promote", Map.of("peer_id", chosen.peerId()));
@@ -76,14 +72,14 @@ final class PromoteReplicaCommand extends AdminCommand {
           replica.peerId(),
           replica.state(),
           replica.status().replace('_', ' '),
-          replica.isOpen() ? TerminalTextFormatter.number(points(replica)) : "-",
-          replica.isOpen() ? TerminalTextFormatter.number(behind(replica)) : "-",
+          replica.isOpen() ? number(points(replica)) : "-",
+          replica.isOpen() ? number(behind(replica)) : "-",
           Objects.toString(replica.lastWrite(), "-"));
     }
     return table.lines();
   }
 
-  private Replica choose(List<Replica> replicas) throws CommandFailure {
+  private Replica choose(List<Replica> replicas) {
     for (var replica : replicas) {
       if (replica.inSync() && !replica.isLost()) {
         throw CommandFailure.failed(
@@ -106,7 +102,7 @@ final class PromoteReplicaCommand extends AdminCommand {
     var lines = new ArrayList<String>();
     lines.add(
         "Promoting the replica on peer %s, with %s, will:"
-            .formatted(chosen.peerId(), TerminalTextFormatter.count(points(chosen), "point")));
+            .formatted(chosen.peerId(), count(points(chosen), "point")));
     lines.add(
         chosen.lastWrite() == null
             ? "  lose every write to the shard, because the replica has none"
@@ -114,8 +110,7 @@ final class PromoteReplicaCommand extends AdminCommand {
                 .formatted(chosen.lastWrite()));
     if (behind(chosen) > 0) {
       lines.add(
-          "  lose %s that other open replicas have"
-              .formatted(TerminalTextFormatter.count(behind(chosen), "operation")));
+          "  lose %s that other open replicas have".formatted(count(behind(chosen), "operation")));
     }
     for (var other : replicas) {
       if (other.peerId() != chosen.peerId()) {

@@ -1,17 +1,18 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
+
 import io.sampo.cluster.api.cluster.BalanceMode;
 import io.sampo.cluster.api.cluster.BalanceReport;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Membership;
 import io.sampo.node.cli.admin.Rebalancer;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
 import io.sampo.node.cli.terminal.Table;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +40,7 @@ final class RebalanceCommand extends AdminCommand {
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var client = session.client();
     var cluster = Membership.read(client);
     if (!cluster.enabled()) {
@@ -47,14 +48,14 @@ final class RebalanceCommand extends AdminCommand {
           "A standalone node has nothing to rebalance", "Name a peer of a cluster with --url.");
     }
     if (mode != null) {
-      client.put(Rebalancer.PLAN, Map.of("auto", mode.label()), client.requestTimeout());
+      client.put(Rebalancer.PLAN, Map.of("auto", mode.label()));
     }
     var json = client.get(Rebalancer.PLAN);
     var plan = client.bind(json, BalanceReport.class);
     if (!apply) {
       session.result(json, describe(plan));
       if (!plan.awaitedPeers().isEmpty()) {
-        session.terminal().note(describeWait(plan.awaitedPeers(), cluster) + ".");
+        session.note(describeWait(plan.awaitedPeers(), cluster) + ".");
       }
       return CommandExitCode.OK;
     } else if (plan.auto() == BalanceMode.OFF) {
@@ -84,8 +85,7 @@ final class RebalanceCommand extends AdminCommand {
         Map.of("steps", steps),
         steps == 0
             ? "Nothing is left to do."
-            : "Carried out %s. Nothing is left to do."
-                .formatted(TerminalTextFormatter.count(steps, "step")));
+            : "Carried out %s. Nothing is left to do.".formatted(count(steps, "step")));
   }
 
   private static String describeWait(List<Long> peers, Membership cluster) {
@@ -94,7 +94,7 @@ final class RebalanceCommand extends AdminCommand {
             .map(id -> "peer %d (%s)".formatted(id, cluster.peers().getOrDefault(id, "new")))
             .toList();
     return "Moves wait for %s, which %s down or starting"
-        .formatted(TerminalTextFormatter.list(names), names.size() == 1 ? "is" : "are");
+        .formatted(list(names), names.size() == 1 ? "is" : "are");
   }
 
   private static List<String> describe(BalanceReport plan) {
@@ -103,8 +103,8 @@ final class RebalanceCommand extends AdminCommand {
         "The balancer's mode is '%s', with %s and %s running.%s"
             .formatted(
                 plan.auto().label(),
-                TerminalTextFormatter.count(plan.steps().size(), "planned step"),
-                TerminalTextFormatter.count(plan.transfers(), "transfer"),
+                count(plan.steps().size(), "planned step"),
+                count(plan.transfers(), "transfer"),
                 Rebalancer.waiting(plan) > 0 ? " --apply carries out the plan." : ""));
     return lines;
   }

@@ -1,19 +1,19 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.collections.ReshardingControlRequest;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.ClusterInspector;
 import io.sampo.node.cli.admin.CollectionReplicaPlacement;
 import io.sampo.node.cli.admin.Health;
 import io.sampo.node.cli.admin.Resharder;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -32,10 +32,7 @@ final class ReshardCommand extends AdminCommand {
   private static final String IF_UNFINISHED =
       "The resharding continues. Run the command again to wait for it.";
 
-  @Parameters(
-      paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
-      description = "A collection or alias.")
+  @Parameters(paramLabel = "COLLECTION", description = "A collection or alias.")
   private String collection = "";
 
   @Option(names = "--shards", paramLabel = "N", description = "The number of shards to end with.")
@@ -55,7 +52,7 @@ final class ReshardCommand extends AdminCommand {
   private record Result(String collection, JsonNode shardKey, int shards, int steps) {}
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     if (abort ? shards != null || shardKey != null : shards == null) {
       throw CommandFailure.usage(
           "Pass either --shards or --abort",
@@ -64,8 +61,7 @@ final class ReshardCommand extends AdminCommand {
     return shards == null ? abort(session) : reshard(session, shards);
   }
 
-  private CommandExitCode reshard(Session session, int target)
-      throws CommandFailure, AdminException, InterruptedException {
+  private CommandExitCode reshard(Session session, int target) {
     if (target < 1 || target > ReshardingControlRequest.MAX_SHARDS) {
       throw CommandFailure.usage(
           "--shards is out of range",
@@ -80,11 +76,9 @@ final class ReshardCommand extends AdminCommand {
     var before = cluster.collections().getFirst();
     var key = findKey(before.layout().shardKeys());
     if (before.health() != Health.HEALTHY) {
-      session
-          .terminal()
-          .note(
-              "warning: the collection is %s. Resharding ends only when its replicas are back or replaced."
-                  .formatted(before.health().label()));
+      session.note(
+          "warning: the collection is %s. Resharding ends only when its replicas are back or replaced."
+              .formatted(before.health().label()));
     }
     boolean ran =
         operation.await(
@@ -97,12 +91,11 @@ final class ReshardCommand extends AdminCommand {
         "Collection '%s' has %s%s."
             .formatted(
                 collection,
-                TerminalTextFormatter.count(target, "shard"),
+                count(target, "shard"),
                 key.isMissingNode() ? "" : " for the key " + key));
   }
 
-  private CommandExitCode abort(Session session)
-      throws CommandFailure, AdminException, InterruptedException {
+  private CommandExitCode abort(Session session) {
     boolean running = CollectionReplicaPlacement.read(session.client(), collection).reshards();
     if (running) {
       operation.run(
@@ -122,7 +115,7 @@ final class ReshardCommand extends AdminCommand {
    * Finds the shard key named on the command line. The argument is first compared with each key's
    * JSON text, which distinguishes the number {@code 7} from the string {@code "7"}.
    */
-  private JsonNode findKey(List<JsonNode> keys) throws CommandFailure {
+  private JsonNode findKey(List<JsonNode> keys) {
     if (shardKey == null && keys.isEmpty()) {
       return MissingNode.getInstance();
     }
@@ -138,8 +131,6 @@ final class ReshardCommand extends AdminCommand {
         shardKey == null
             ? "Collection '%s' uses custom sharding".formatted(collection)
             : "Collection '%s' has no shard key '%s'".formatted(collection, shardKey),
-        keys.isEmpty()
-            ? "Leave out --shard-key."
-            : "Pass --shard-key with one of: " + TerminalTextFormatter.list(keys));
+        keys.isEmpty() ? "Leave out --shard-key." : "Pass --shard-key with one of: " + list(keys));
   }
 }

@@ -1,20 +1,25 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.cluster.api.backup.BackupsApi;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
-import io.sampo.node.cli.admin.BackupClient;
-import io.sampo.node.cli.admin.Poller;
+import io.sampo.node.cli.admin.Aliases;
+import io.sampo.node.cli.admin.ClusterInspector;
+import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.RestoreProgressClient;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
 import io.sampo.node.cli.terminal.Table;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +42,6 @@ final class RestoreCommand extends AdminCommand {
       index = "0",
       arity = "0..1",
       paramLabel = "BACKUP",
-      converter = NonEmptyNameConverter.class,
       description =
           "A name from 'sampo backup list', or 'latest'. With --deleted, --at or --ranges, a collection instead; for the last two, it is optional if only one has an archive.")
   private String name = "";
@@ -45,7 +49,6 @@ final class RestoreCommand extends AdminCommand {
   @Parameters(
       index = "1..*",
       paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
       description = "Collections to restore. Default: all")
   private List<String> collections = new ArrayList<>();
 
@@ -83,7 +86,7 @@ final class RestoreCommand extends AdminCommand {
   @Mixin private LongOperationRunner operation = new LongOperationRunner();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     boolean usesArchive = at != null || ranges;
     if (Stream.of(
                 !name.isEmpty() && !usesArchive && undo == null,
@@ -119,8 +122,7 @@ final class RestoreCommand extends AdminCommand {
     return status ? status(session) : restore(session);
   }
 
-  private CommandExitCode useArchive(Session session)
-      throws CommandFailure, AdminException, InterruptedException {
+  private CommandExitCode useArchive(Session session) {
     if (!collections.isEmpty()) {
       throw CommandFailure.usage(
           "Name at most one collection", "Put a time with spaces in quotes.");
@@ -136,8 +138,7 @@ final class RestoreCommand extends AdminCommand {
     return moments.restore(source, at, target);
   }
 
-  private static CommandExitCode status(Session session)
-      throws AdminException, InterruptedException {
+  private static CommandExitCode status(Session session) {
     var restores = new RestoreProgressClient(session.client()).list();
     var table = new Table("COLLECTION", "SOURCE", "STAGE", "SHARDS", "COLLECTIONS", "ERROR");
     for (var restore : restores) {
@@ -152,21 +153,20 @@ final class RestoreCommand extends AdminCommand {
               restore.missingShards() == null ? "-" : "lacks shards " + restore.missingShards()));
     }
     if (restores.isEmpty()) {
-      session.terminal().note("No restore is running or has failed.");
+      session.note("No restore is running or has failed.");
     }
-    session.result(restores, table.lines());
-    return CommandExitCode.OK;
+    return session.succeed(restores, table.lines());
   }
 
-  private CommandExitCode abort(Session session, String collection)
-      throws CommandFailure, AdminException, InterruptedException {
+  private CommandExitCode abort(Session session, String collection) {
     confirmation.require(
         session,
         List.of(
             "Aborting the restore of '%s' leaves some shards restored and others not."
                 .formatted(collection),
             "If a running restore has created the collection, it will be deleted."));
-    boolean found = new RestoreProgressClient(session.client()).abort(collection);
+    boolean found =
+        session.client().delete(RestClient.collectionPath(collection) + "/restore").asBoolean();
     return session.succeed(
         Map.of("collection", collection, "aborted", found),
         found
@@ -174,38 +174,40 @@ final class RestoreCommand extends AdminCommand {
             : "Collection '" + collection + "' is not being restored.");
   }
 
-  private CommandExitCode restore(Session session)
-      throws CommandFailure, AdminException, InterruptedException {
-    var backups = new BackupClient(session.client().withWarnings(session::warn));
+  private CommandExitCode restore(Session session) {
     var backup = BackupCommands.find(session, name, collections);
     name = backup.name();
     var selected = select(backup);
     if (target == null) {
-      confirmation.require(session, consequences(backup, selected, backups.restoreTargets()));
+      confirmation.require(session, consequences(session.client(), backup, selected));
     } else if (selected.size() != 1) {
-      throw CommandFailure.usage(
-          "--as takes one collection", "Name one of: " + TerminalTextFormatter.list(selected));
+      throw CommandFailure.usage("--as takes one collection", "Name one of: " + list(selected));
     }
     var count =
         target == null
-            ? TerminalTextFormatter.count(selected.size(), "collection")
+            ? count(selected.size(), "collection")
             : "'%s' as '%s'".formatted(selected.getFirst(), target);
-    operation.follow(session, "Restoring " + count, IF_UNFINISHED, poller -> send(backups, poller));
+    operation.follow(
+        session,
+        "Restoring " + count,
+        IF_UNFINISHED,
+        restore -> name.equals(restore.name()),
+        () -> send(operation.client(session).withWarnings(session::warn)));
     return session.succeed(
         Map.of("backup", name, "collections", target == null ? selected : List.of(target)),
         "Restored %s from backup %s.".formatted(count, name));
   }
 
-  private void send(BackupClient backups, Poller poller)
-      throws CommandFailure, AdminException, InterruptedException {
+  /** Never retries, because a repeated restore would undo the writes since the first attempt. */
+  private JsonNode send(RestClient client) {
+    var body =
+        new HashMap<String, Object>(
+            Map.of("collections", collections.stream().distinct().toList()));
+    if (target != null) {
+      body.put("as", target);
+    }
     try {
-      new RestoreProgressClient(backups.client())
-          .follow(
-              () ->
-                  backups.restore(
-                      name, collections.stream().distinct().toList(), target, operation.timeout()),
-              restore -> name.equals(restore.name()),
-              poller);
+      return client.post(BackupCommands.path(name) + "/restore", body);
     } catch (AdminException e) {
       if (e.kind() == Kind.REJECTED && target == null) {
         throw CommandFailure.failed(
@@ -221,19 +223,21 @@ final class RestoreCommand extends AdminCommand {
     }
   }
 
-  private List<String> select(BackupsApi.Backup backup) throws CommandFailure {
+  private List<String> select(BackupsApi.Backup backup) {
     for (var collection : collections) {
       if (!backup.collections().contains(collection)) {
         throw CommandFailure.failed(
             "Backup %s has no collection '%s'".formatted(name, collection),
-            "It contains: " + TerminalTextFormatter.list(backup.collections()));
+            "It contains: " + list(backup.collections()));
       }
     }
     return collections.isEmpty() ? backup.collections() : collections.stream().distinct().toList();
   }
 
   private static List<String> consequences(
-      BackupsApi.Backup backup, List<String> selected, Map<String, String> targets) {
+      RestClient client, BackupsApi.Backup backup, List<String> selected) {
+    var targets = Aliases.all(client);
+    ClusterInspector.collectionNames(client).forEach(name -> targets.putIfAbsent(name, name));
     var lines = new ArrayList<String>();
     lines.add("Restoring the backup of " + backup.creationTime() + " will:");
     for (var collection : selected) {

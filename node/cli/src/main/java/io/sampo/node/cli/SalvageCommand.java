@@ -1,14 +1,14 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+
 import io.sampo.cluster.api.cluster.SalvageApi.SalvageReport;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.LongOperationRunner;
 import io.sampo.node.cli.session.Session;
-import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +25,7 @@ import picocli.CommandLine.Parameters;
 final class SalvageCommand extends AdminCommand {
   private static final int MAX_SHOWN_IDS = 100;
 
-  @Parameters(
-      index = "0",
-      paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
-      description = "A collection or alias.")
+  @Parameters(index = "0", paramLabel = "COLLECTION", description = "A collection or alias.")
   private String collection = "";
 
   @Parameters(index = "1", paramLabel = "SHARD", description = "The shard that is set aside.")
@@ -45,15 +41,14 @@ final class SalvageCommand extends AdminCommand {
   @Mixin private LongOperationRunner runner = new LongOperationRunner();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, InterruptedException {
+  CommandExitCode run(Session session) {
     if (shard < 0) {
       throw CommandFailure.usage("SHARD is negative", "Use an id from 'sampo status --replicas'.");
     }
     var survey = request(session, "Reading the damaged files", true);
     var preview = describe("A salvage of shard %s of '%s' keeps %s from its files.", survey);
     if (dryRun) {
-      session.result(survey, preview);
-      return CommandExitCode.OK;
+      return session.succeed(survey, preview);
     }
     confirmation.require(session, preview);
     var report = request(session, "Rebuilding the shard", false);
@@ -61,26 +56,22 @@ final class SalvageCommand extends AdminCommand {
     lines.add(
         "Peer %s keeps the damaged files in %s, and all these ids in its losses.txt."
             .formatted(report.peerId(), report.keptIn()));
-    session.result(report, lines);
-    return CommandExitCode.OK;
+    return session.succeed(report, lines);
   }
 
-  private SalvageReport request(Session session, String title, boolean isDry)
-      throws CommandFailure, InterruptedException {
+  private SalvageReport request(Session session, String title, boolean isDry) {
     var path = "/collections/%s/shards/%s/salvage".formatted(RestClient.segment(collection), shard);
     var body = Map.of("dry_run", isDry, "keep_uncertain", keepUncertain);
     return runner.await(
         session,
         title,
         "If 'sampo status' still shows the shard as set aside, run the command again.",
-        _ -> session.client().post(path, body, runner.timeout(), SalvageReport.class));
+        _ -> runner.client(session).post(path, body, SalvageReport.class));
   }
 
   private List<String> describe(String heading, SalvageReport report) {
     var lines = new ArrayList<String>();
-    lines.add(
-        heading.formatted(
-            shard, collection, TerminalTextFormatter.count(report.points(), "point")));
+    lines.add(heading.formatted(shard, collection, count(report.points(), "point")));
     if (report.lostPoints() > 0) {
       lines.add("  Lost: " + list(report.lostPoints(), report.lostIds()));
     }
@@ -105,13 +96,11 @@ final class SalvageCommand extends AdminCommand {
     if (count == null) {
       return Optional.of("unknown");
     }
-    return count == 0
-        ? Optional.empty()
-        : Optional.of("at most " + TerminalTextFormatter.count(count, noun));
+    return count == 0 ? Optional.empty() : Optional.of("at most " + count(count, noun));
   }
 
   private static String list(long count, List<Object> ids) {
-    return TerminalTextFormatter.count(count, "point")
+    return count(count, "point")
         + ids.stream()
             .limit(MAX_SHOWN_IDS)
             .map(String::valueOf)

@@ -6,10 +6,10 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.PayloadKey;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextSearch;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.FilterOption;
 import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Session;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -33,7 +33,6 @@ final class SearchCommand extends ClientCommand {
   @Parameters(
       index = "0",
       paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
       description = "A collection from 'sampo load --text'.")
   private String collection = "";
 
@@ -77,7 +76,7 @@ final class SearchCommand extends ClientCommand {
   private List<String> fields = new ArrayList<>();
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var text = String.join(" ", words);
     if (text.isBlank() || (limit != null && (limit < 1 || limit > MAX_LIMIT))) {
       throw CommandFailure.usage(
@@ -111,12 +110,10 @@ final class SearchCommand extends ClientCommand {
             fields,
             session.terminal().columns()));
     if (hits.isEmpty()) {
-      session
-          .terminal()
-          .note(
-              condition.isEmpty()
-                  ? "No point matches."
-                  : "No point matches. Check the keys and values of --filter; case matters.");
+      session.note(
+          condition.isEmpty()
+              ? "No point matches."
+              : "No point matches. Check the keys and values of --filter; case matters.");
     }
     for (var field : fields) {
       if (!hits.isEmpty()
@@ -137,26 +134,25 @@ final class SearchCommand extends ClientCommand {
         .toList();
   }
 
-  private static JsonNode config(Session session, String path)
-      throws CommandFailure, InterruptedException {
+  private static JsonNode config(Session session, String path) {
     try {
       return session.client().get(path).path("config");
     } catch (AdminException e) {
-      throw e.kind() == AdminException.Kind.NOT_FOUND
-          ? CommandFailure.failed(e.getMessage(), "'sampo status' lists the collections.")
-          : CommandFailure.of(e);
+      e.throwUnless(AdminException.Kind.NOT_FOUND);
+      throw CommandFailure.failed(e.getMessage(), "'sampo status' lists the collections.");
     }
   }
 
   private JsonNode send(
-      Session session, String path, Map<String, Object> query, TextSearch search, boolean isStrict)
-      throws CommandFailure, InterruptedException {
+      Session session,
+      String path,
+      Map<String, Object> query,
+      TextSearch search,
+      boolean isStrict) {
     try {
       return session.client().post(path + "/points/query", query).path("points");
     } catch (AdminException e) {
-      if (e.kind() != AdminException.Kind.REJECTED && e.kind() != AdminException.Kind.UNAVAILABLE) {
-        throw CommandFailure.of(e);
-      }
+      e.throwUnless(AdminException.Kind.REJECTED, AdminException.Kind.UNAVAILABLE);
       var models =
           Stream.concat(
                   search.vectors().values().stream()
@@ -177,7 +173,7 @@ final class SearchCommand extends ClientCommand {
     }
   }
 
-  private TextSearch settings(Optional<TextSearch> recorded) throws CommandFailure {
+  private TextSearch settings(Optional<TextSearch> recorded) {
     if (model != null && (recorded.isPresent() || reranker == null)) {
       // The recorded options, such as the tokenizer, belong to the recorded model.
       var vector = Objects.requireNonNullElse(using, "");

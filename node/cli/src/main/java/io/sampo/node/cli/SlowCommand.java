@@ -1,10 +1,11 @@
 package io.sampo.node.cli;
 
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.count;
+import static io.sampo.node.cli.terminal.TerminalTextFormatter.list;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Session;
 import io.sampo.node.cli.terminal.TerminalTextFormatter;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ final class SlowCommand extends AdminCommand {
 
   @Parameters(
       paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
       description = "Names as the requests have them. Default: all")
   private List<String> collections = new ArrayList<>();
 
@@ -34,7 +34,7 @@ final class SlowCommand extends AdminCommand {
   private int limit = 10;
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     if (limit < 1) {
       throw CommandFailure.usage("--limit must be at least 1", "The default is 10.");
     }
@@ -51,17 +51,12 @@ final class SlowCommand extends AdminCommand {
             .toList();
     session.result(
         requests, requests.stream().flatMap(request -> describe(request).stream()).toList());
-    session
-        .terminal()
-        .note(
-            (requests.isEmpty()
-                    ? "This peer has received no slow request%s. "
-                        .formatted(
-                            collections.isEmpty()
-                                ? ""
-                                : " for " + TerminalTextFormatter.list(collections))
-                    : "--json adds each one's profile. ")
-                + "Each peer keeps its own list; ask another with --url.");
+    session.note(
+        (requests.isEmpty()
+                ? "This peer has received no slow request%s. "
+                    .formatted(collections.isEmpty() ? "" : " for " + list(collections))
+                : "--json adds each one's profile. ")
+            + "Each peer keeps its own list; ask another with --url.");
     return CommandExitCode.OK;
   }
 
@@ -74,7 +69,7 @@ final class SlowCommand extends AdminCommand {
             request.path("duration").asDouble(),
             request.path("request_name").asText(),
             request.path("collection_name").asText(),
-            TerminalTextFormatter.count(request.path("approx_count").asLong(), "time"),
+            count(request.path("approx_count").asLong(), "time"),
             request.path("datetime").asText()));
     lines.add(
         "  " + TerminalTextFormatter.shorten(request.path("request_body").toString(), BODY_WIDTH));

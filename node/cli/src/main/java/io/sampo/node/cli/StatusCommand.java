@@ -1,10 +1,8 @@
 package io.sampo.node.cli;
 
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.ClosedReplicas;
 import io.sampo.node.cli.admin.ClusterInspector;
-import io.sampo.node.cli.options.NonEmptyNameConverter;
-import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.session.Session;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,17 +18,14 @@ import picocli.CommandLine.Parameters;
       "Exits with 0 if healthy, 7 if degraded and 8 if unavailable."
     })
 final class StatusCommand extends AdminCommand {
-  @Parameters(
-      paramLabel = "COLLECTION",
-      converter = NonEmptyNameConverter.class,
-      description = "Collections to show. Default: all")
+  @Parameters(paramLabel = "COLLECTION", description = "Collections to show. Default: all")
   private List<String> collections = new ArrayList<>();
 
   @Option(names = "--replicas", description = "List every replica.")
   private boolean replicas;
 
   @Override
-  CommandExitCode run(Session session) throws AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     if (session.json()) {
       warnUnused(session, "with --json, which always lists the replicas", "--replicas");
     }

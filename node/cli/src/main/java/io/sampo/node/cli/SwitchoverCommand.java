@@ -1,8 +1,7 @@
 package io.sampo.node.cli;
 
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.session.Confirmation;
 import io.sampo.node.cli.session.Session;
 import java.time.Duration;
@@ -24,7 +23,7 @@ final class SwitchoverCommand extends AdminCommand {
   private record Result(String standby) {}
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var remote = PromoteCommand.requireStandby(session).remote();
     confirmation.require(
         session,
@@ -32,10 +31,10 @@ final class SwitchoverCommand extends AdminCommand {
             "'%s' will reject writes from now on, and this cluster will accept them."
                 .formatted(remote)));
     try {
-      session.client().post("/standby/switchover", Map.of(), TIMEOUT);
+      session.client().withTimeout(TIMEOUT).post("/standby/switchover", Map.of());
     } catch (AdminException e) {
-      throw CommandFailure.of(
-          e, "The clusters finish or abort it by themselves. 'sampo status' shows their roles.");
+      throw e.toFailure(
+          "The clusters finish or abort it by themselves. 'sampo status' shows their roles.");
     }
     return session.succeed(
         new Result(remote),

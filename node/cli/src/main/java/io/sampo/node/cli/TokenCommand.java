@@ -6,9 +6,9 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.options.RightsOptions;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.cli.session.CommandFailure;
 import io.sampo.node.cli.session.Session;
 import java.time.Duration;
 import java.time.Instant;
@@ -54,7 +54,7 @@ final class TokenCommand extends ClientCommand {
   private boolean offline;
 
   @Override
-  CommandExitCode run(Session session) throws CommandFailure, AdminException, InterruptedException {
+  CommandExitCode run(Session session) {
     var expiry = expiry();
     var content = new AccessToken(rights.claim(), expiry, subject);
     var token = content.sign(signingKey(session.client()));
@@ -65,11 +65,11 @@ final class TokenCommand extends ClientCommand {
         warnOfUnknownNames(session, collection);
       }
     }
-    session.terminal().note(expiry == null ? "The token never expires." : "Expires at " + expiry);
+    session.note(expiry == null ? "The token never expires." : "Expires at " + expiry);
     return session.succeed(Map.of("token", token, "claims", content.claims()), token);
   }
 
-  private @Nullable Instant expiry() throws CommandFailure {
+  private @Nullable Instant expiry() {
     if (noExpiry && lifetime != null) {
       throw CommandFailure.usage("Both --expires-in and --no-expiry are given", "Use only one.");
     }
@@ -77,7 +77,7 @@ final class TokenCommand extends ClientCommand {
     return noExpiry ? null : now.plus(Objects.requireNonNullElse(lifetime, DEFAULT_LIFETIME));
   }
 
-  private String signingKey(RestClient client) throws CommandFailure {
+  private String signingKey(RestClient client) {
     if (isGiven("--api-key")) {
       throw CommandFailure.usage(
           "Other users can read --api-key in the process list", PASS_THE_KEY);
@@ -92,14 +92,14 @@ final class TokenCommand extends ClientCommand {
     return key;
   }
 
-  private static void checkKey(RestClient client) throws CommandFailure, InterruptedException {
+  private static void checkKey(RestClient client) {
     JsonNode access;
     try {
       access = client.get("/access");
     } catch (AdminException e) {
       throw e.kind() == Kind.DENIED
           ? new CommandFailure(CommandExitCode.DENIED, e.getMessage(), PASS_THE_KEY)
-          : CommandFailure.of(e, "Check --url, or sign without a server with --offline.");
+          : e.toFailure("Check --url, or sign without a server with --offline.");
     }
     if (!access.path("auth_required").asBoolean()) {
       throw CommandFailure.failed(
@@ -112,14 +112,11 @@ final class TokenCommand extends ClientCommand {
     }
   }
 
-  private static void checkToken(RestClient holder)
-      throws CommandFailure, AdminException, InterruptedException {
+  private static void checkToken(RestClient holder) {
     try {
       holder.get("/access");
     } catch (AdminException e) {
-      if (e.kind() != Kind.DENIED) {
-        throw e;
-      }
+      e.throwUnless(Kind.DENIED);
       throw CommandFailure.failed(
           "The server accepts the key, but not the token: " + e.getMessage(),
           "Set service.jwt_rbac: true on every peer. If it is set, check this machine's clock.");
@@ -127,8 +124,7 @@ final class TokenCommand extends ClientCommand {
   }
 
   /** A token may name what is created later, so an unknown name is not an error. */
-  private void warnOfUnknownNames(Session session, String collection)
-      throws AdminException, InterruptedException {
+  private void warnOfUnknownNames(Session session, String collection) {
     var path = RestClient.collectionPath(collection);
     if (!session.client().get(path + "/exists").path("exists").asBoolean()) {
       session.warn("There is no collection or alias '%s' yet".formatted(collection));

@@ -3,7 +3,7 @@ package io.sampo.node.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sampo.node.cli.admin.ScriptedServer;
-import io.sampo.node.cli.session.CommandExitCode;
+import io.sampo.node.cli.failure.CommandExitCode;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;

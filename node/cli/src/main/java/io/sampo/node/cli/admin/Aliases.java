@@ -8,14 +8,12 @@ public final class Aliases {
   private Aliases() {}
 
   /** Returns the target of an alias. Any other name is returned as it is. */
-  public static String resolve(RestClient client, String name)
-      throws AdminException, InterruptedException {
+  public static String resolve(RestClient client, String name) {
     return all(client).getOrDefault(name, name);
   }
 
   /** Returns the collection of each alias. */
-  public static SortedMap<String, String> all(RestClient client)
-      throws AdminException, InterruptedException {
+  public static SortedMap<String, String> all(RestClient client) {
     var aliases = new TreeMap<String, String>();
     for (var alias : client.get("/aliases").path("aliases")) {
       aliases.put(alias.path("alias_name").asText(), alias.path("collection_name").asText());

@@ -13,7 +13,7 @@ public final class ClosedReplicas {
   private ClosedReplicas() {}
 
   /** Reads them from the cluster overview. */
-  public static ClosedReplicas read(RestClient client) throws AdminException, InterruptedException {
+  public static ClosedReplicas read(RestClient client) {
     var closed = new ClosedReplicas();
     ClusterInspector.overview(client).collections().forEach(closed::add);
     return closed;

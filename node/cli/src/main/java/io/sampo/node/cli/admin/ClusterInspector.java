@@ -2,6 +2,7 @@ package io.sampo.node.cli.admin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.sampo.cluster.api.backup.ArchivesApi;
 import io.sampo.cluster.api.backup.ScheduleStatus;
 import io.sampo.cluster.api.monitoring.ClusterOverview;
 import io.sampo.cluster.api.monitoring.CollectionOverview;
@@ -47,8 +48,7 @@ public final class ClusterInspector {
   private final PeerFaults faults;
   private final List<Problem> problems = new ArrayList<>();
 
-  private ClusterInspector(RestClient client, Membership cluster)
-      throws AdminException, InterruptedException {
+  private ClusterInspector(RestClient client, Membership cluster) {
     this.client = client;
     this.cluster = cluster;
     peerTelemetry =
@@ -80,13 +80,12 @@ public final class ClusterInspector {
         .collect(Collectors.toSet());
   }
 
-  static ClusterOverview overview(RestClient client) throws AdminException, InterruptedException {
+  static ClusterOverview overview(RestClient client) {
     return client.get("/cluster/overview", ClusterOverview.class);
   }
 
   /** Reports on the peers and the named collections, or all collections if the list is empty. */
-  public static ClusterReport inspect(RestClient client, List<String> collections)
-      throws AdminException, InterruptedException {
+  public static ClusterReport inspect(RestClient client, List<String> collections) {
     var cluster = Membership.read(client);
     if (cluster.stopped()) {
       throw new AdminException(
@@ -96,12 +95,11 @@ public final class ClusterInspector {
     return new ClusterInspector(client, cluster).report(collections);
   }
 
-  static List<String> collectionNames(RestClient client)
-      throws AdminException, InterruptedException {
+  public static List<String> collectionNames(RestClient client) {
     return client.get("/collections").findValuesAsText("name").stream().sorted().toList();
   }
 
-  private ClusterReport report(List<String> named) throws AdminException, InterruptedException {
+  private ClusterReport report(List<String> named) {
     var collections = new ArrayList<CollectionReport>();
     for (var name :
         named.isEmpty() ? collectionNames(client) : named.stream().distinct().toList()) {
@@ -139,10 +137,9 @@ public final class ClusterInspector {
     var standby = StandbyReport.read(client).map(report -> report.about(named));
     standby.ifPresent(report -> problems.addAll(report.problems()));
     var archives =
-        new ArchiveClient(client)
-            .status().stream()
-                .filter(archive -> named.isEmpty() || named.contains(archive.collection()))
-                .toList();
+        Stream.of(client.get("/archives/status", ArchivesApi.Status[].class))
+            .filter(archive -> named.isEmpty() || named.contains(archive.collection()))
+            .toList();
     archives.forEach(
         archive -> ClusterHealthRules.overdueArchive(archive).ifPresent(problems::add));
     archives.forEach(
@@ -223,7 +220,7 @@ public final class ClusterInspector {
                 && Objects.equals(damage.shardId(), replica.shardId()));
   }
 
-  private CollectionReport collection(String name) throws AdminException, InterruptedException {
+  private CollectionReport collection(String name) {
     var layout = CollectionReplicaPlacement.read(client, name);
     long self = cluster.enabled() ? cluster.self() : layout.self();
     Predicate<Replica> reachable = replica -> isReachable(name, self, replica);
@@ -287,8 +284,7 @@ public final class ClusterInspector {
    * Fetches a collection's info. Returns a JSON {@code MissingNode} if it is unavailable, and adds
    * any server error to the problem list {@code found}.
    */
-  private JsonNode info(String name, List<Problem> found)
-      throws AdminException, InterruptedException {
+  private JsonNode info(String name, List<Problem> found) {
     try {
       var path = RestClient.collectionPath(name);
       var info = client.get(path);
@@ -302,9 +298,7 @@ public final class ClusterInspector {
       }
       return info;
     } catch (AdminException e) {
-      if (e.kind() != Kind.UNAVAILABLE && e.kind() != Kind.THROTTLED) {
-        throw e;
-      }
+      e.throwUnless(Kind.UNAVAILABLE, Kind.THROTTLED);
       found.add(serverError(Health.UNAVAILABLE, name, e.getMessage()));
       return MissingNode.getInstance();
     }

@@ -62,8 +62,7 @@ public record CollectionReplicaPlacement(
   }
 
   /** Fetches the replica placement of a collection or alias from the server. */
-  public static CollectionReplicaPlacement read(RestClient client, String collection)
-      throws AdminException, InterruptedException {
+  public static CollectionReplicaPlacement read(RestClient client, String collection) {
     var json = client.get(path(collection));
     long self = json.path("peer_id").asLong();
     var resharding = json.at("/resharding_operations/0");

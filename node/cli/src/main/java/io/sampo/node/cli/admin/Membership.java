@@ -21,7 +21,7 @@ public record Membership(
   }
 
   /** Requests {@code GET /cluster}. */
-  public static Membership read(RestClient client) throws AdminException, InterruptedException {
+  public static Membership read(RestClient client) {
     var cluster = client.get("/cluster");
     var peers = new TreeMap<Long, String>();
     for (var peer : cluster.path("peers").properties()) {
@@ -35,7 +35,7 @@ public record Membership(
         cluster.at("/consensus_thread_status/consensus_thread_status").asText().equals("stopped"));
   }
 
-  private static long peerId(String text) throws AdminException {
+  private static long peerId(String text) {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {

@@ -20,8 +20,7 @@ public record PeerDrainClient(RestClient client, Poller poller) {
   /** Lets the server repeat a failed handover of the peer's backups a few times. */
   private static final int MAX_STOPPED_POLLS = 10;
 
-  private Optional<BalanceReport.Drain> find(long peer)
-      throws AdminException, InterruptedException {
+  private Optional<BalanceReport.Drain> find(long peer) {
     return client.get("/cluster/plan", BalanceReport.class).draining().stream()
         .filter(drain -> drain.peerId() == peer)
         .findAny();
@@ -32,7 +31,7 @@ public record PeerDrainClient(RestClient client, Poller poller) {
    *
    * @return true if the peer is not a member any more, or never was
    */
-  public boolean start(long peer) throws AdminException, InterruptedException {
+  public boolean start(long peer) {
     return poller
         .retry(() -> client.delete("/cluster/peer/" + peer + "?drain=true&timeout=1"))
         .asBoolean();
@@ -43,7 +42,7 @@ public record PeerDrainClient(RestClient client, Poller poller) {
    * read-only, because repeating the start request would restart a drain that another operator has
    * cancelled.
    */
-  public void run(long peer) throws AdminException, InterruptedException {
+  public void run(long peer) {
     start(peer);
     int total = 0;
     int unlisted = 0;
@@ -82,7 +81,7 @@ public record PeerDrainClient(RestClient client, Poller poller) {
    *
    * @return false if the peer has already been removed
    */
-  public boolean cancel(long peer) throws AdminException, InterruptedException {
+  public boolean cancel(long peer) {
     poller.retry(() -> client.delete("/cluster/peer/" + peer + "/drain"));
     return poller.retry(() -> Membership.read(client)).peers().containsKey(peer);
   }

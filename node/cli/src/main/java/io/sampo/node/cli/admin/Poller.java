@@ -1,9 +1,11 @@
 package io.sampo.node.cli.admin;
 
 import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.failure.InterruptibleWait;
 import io.sampo.runtime.Ticker;
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Handles polling, retries, the timeout and progress reporting for one long-running admin
@@ -20,12 +22,6 @@ public final class Poller {
    * and are shared with other clients.
    */
   private static final Duration MAX_THROTTLING = Duration.ofMinutes(10);
-
-  /** An idempotent action that sends one or more requests, and so can be retried. */
-  @FunctionalInterface
-  public interface Request<T> {
-    T send() throws AdminException, InterruptedException;
-  }
 
   private final Ticker ticker;
   private final Duration timeout;
@@ -47,14 +43,14 @@ public final class Poller {
   }
 
   /**
-   * Sends a request, and repeats it after transient failures for a limited time. It waits as long
-   * as the server asks, and fails at once if that would exceed the limit.
+   * Sends idempotent requests, and repeats them after transient failures for a limited time. It
+   * waits as long as the server asks, and fails at once if that would exceed the limit.
    */
-  public <T> T retry(Request<T> request) throws AdminException, InterruptedException {
+  public <T> T retry(Supplier<T> request) {
     long firstNanos = ticker.nanoTime();
     while (true) {
       try {
-        return request.send();
+        return request.get();
       } catch (AdminException e) {
         var limit = e.kind() == Kind.THROTTLED ? MAX_THROTTLING : MAX_OUTAGE;
         var delay = e.retryAfter();
@@ -64,19 +60,27 @@ public final class Poller {
           throw e;
         }
         report(new Progress(last.done(), last.total(), "Retrying: " + e.getMessage()));
-        ticker.sleep(delay.compareTo(INTERVAL) > 0 ? delay : INTERVAL);
+        sleep(delay.compareTo(INTERVAL) > 0 ? delay : INTERVAL);
       }
     }
   }
 
   /** Waits until the next poll is due, or fails if the operation has timed out. */
-  void pause() throws AdminException, InterruptedException {
+  public void pause() {
     checkTimeout();
-    ticker.sleep(INTERVAL);
+    sleep(INTERVAL);
+  }
+
+  private void sleep(Duration duration) {
+    try {
+      ticker.sleep(duration);
+    } catch (InterruptedException e) {
+      throw InterruptibleWait.cancel();
+    }
   }
 
   /** Fails if the operation has timed out. */
-  public void checkTimeout() throws AdminException {
+  public void checkTimeout() {
     if (hasPassed(startNanos, timeout)) {
       throw new AdminException(
           Kind.OPERATION_TIMEOUT,

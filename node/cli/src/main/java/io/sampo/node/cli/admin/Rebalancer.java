@@ -33,7 +33,7 @@ public record Rebalancer(RestClient client, Poller poller) {
   }
 
   /** Waits until the plan is empty. */
-  public Outcome run() throws AdminException, InterruptedException {
+  public Outcome run() {
     var attempts = new HashMap<BalanceReport.Step, Integer>();
     int idlePolls = 0;
     while (true) {
@@ -59,8 +59,7 @@ public record Rebalancer(RestClient client, Poller poller) {
     }
   }
 
-  private void start(BalanceReport.Step step, ObjectNode json)
-      throws AdminException, InterruptedException {
+  private void start(BalanceReport.Step step, ObjectNode json) {
     var collection = String.valueOf(step.collection());
     if (step.shardNumber() != null) {
       new Resharder(client, poller, collection).run(json.path("shard_key"), step.shardNumber());

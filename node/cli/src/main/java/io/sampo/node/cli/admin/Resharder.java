@@ -15,7 +15,7 @@ public record Resharder(RestClient client, Poller poller, String collection) {
    * @param key the shard key, or a JSON {@code MissingNode} with automatic sharding
    * @return false if the collection already had that number
    */
-  public boolean run(JsonNode key, int target) throws AdminException, InterruptedException {
+  public boolean run(JsonNode key, int target) {
     int from = awaitIdle(Progress.indeterminate("Waiting for a running resharding")).shardsOf(key);
     if (from == target) {
       return false;
@@ -36,7 +36,7 @@ public record Resharder(RestClient client, Poller poller, String collection) {
   }
 
   /** Aborts the running resharding, and waits until it is rolled back. */
-  public void abort() throws AdminException, InterruptedException {
+  public void abort() {
     if (!CollectionReplicaPlacement.read(client, collection).rollsBack()) {
       client.post(
           CollectionReplicaPlacement.path(collection), Map.of("abort_resharding", Map.of()));
@@ -49,8 +49,7 @@ public record Resharder(RestClient client, Poller poller, String collection) {
    * the shard count has changed. An earlier request may have taken effect even though it reported
    * an error.
    */
-  private boolean startUnlessStarted(JsonNode key, int from, int to)
-      throws AdminException, InterruptedException {
+  private boolean startUnlessStarted(JsonNode key, int from, int to) {
     var layout = CollectionReplicaPlacement.read(client, collection);
     if (layout.reshards() || layout.shardsOf(key) != from) {
       return false;
@@ -65,8 +64,7 @@ public record Resharder(RestClient client, Poller poller, String collection) {
     return true;
   }
 
-  private CollectionReplicaPlacement awaitIdle(Progress progress)
-      throws AdminException, InterruptedException {
+  private CollectionReplicaPlacement awaitIdle(Progress progress) {
     while (true) {
       var layout = poller.retry(() -> CollectionReplicaPlacement.read(client, collection));
       if (!layout.reshards()) {

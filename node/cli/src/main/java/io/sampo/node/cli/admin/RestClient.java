@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.cluster.api.json.ApiJson;
 import io.sampo.node.cli.admin.AdminException.Kind;
+import io.sampo.node.cli.failure.InterruptibleWait;
 import io.sampo.node.network.HttpProxy;
 import io.sampo.runtime.ErrorTextTruncator;
 import io.sampo.runtime.JsonMappers;
@@ -88,23 +89,29 @@ public final class RestClient implements AutoCloseable {
     this.warnings = _ -> {};
   }
 
-  private RestClient(RestClient other, Optional<String> apiKey, Consumer<String> warnings) {
+  private RestClient(
+      RestClient other, Optional<String> apiKey, Duration timeout, Consumer<String> warnings) {
     this.base = other.base;
     this.apiKey = apiKey;
     this.warnings = warnings;
     this.proxy = other.proxy;
-    this.requestTimeout = other.requestTimeout;
+    this.requestTimeout = timeout;
     this.http = other.http;
   }
 
   /** Returns a client with another key or token. Closing either client closes both. */
   public RestClient withApiKey(String key) {
-    return new RestClient(this, Optional.of(key), warnings);
+    return new RestClient(this, Optional.of(key), requestTimeout, warnings);
+  }
+
+  /** Returns a client on the same connections that waits this long for each response. */
+  public RestClient withTimeout(Duration timeout) {
+    return new RestClient(this, apiKey, timeout, warnings);
   }
 
   /** Returns a client on the same connections that passes on the {@code warnings} of responses. */
   public RestClient withWarnings(Consumer<String> receiver) {
-    return new RestClient(this, apiKey, receiver);
+    return new RestClient(this, apiKey, requestTimeout, receiver);
   }
 
   public Optional<String> apiKey() {
@@ -132,72 +139,53 @@ public final class RestClient implements AutoCloseable {
     return requestTimeout;
   }
 
-  public JsonNode get(String path) throws AdminException, InterruptedException {
-    return get(path, requestTimeout);
-  }
-
-  public JsonNode get(String path, Duration timeout) throws AdminException, InterruptedException {
-    return send(request(path).GET(), timeout);
+  public JsonNode get(String path) {
+    return result(request(path).GET());
   }
 
   /** Requests one of Sampo's own responses, as its record or an array of them. */
-  public <T> T get(String path, Class<T> type) throws AdminException, InterruptedException {
+  public <T> T get(String path, Class<T> type) {
     return bind(get(path), type);
   }
 
-  public JsonNode delete(String path) throws AdminException, InterruptedException {
-    return delete(path, requestTimeout);
+  public JsonNode delete(String path) {
+    return result(request(path).DELETE());
   }
 
-  public JsonNode delete(String path, Duration timeout)
-      throws AdminException, InterruptedException {
-    return send(request(path).DELETE(), timeout);
+  public JsonNode post(String path, Map<String, ?> body) {
+    return send("POST", path, body);
   }
 
-  public JsonNode post(String path, Map<String, ?> body)
-      throws AdminException, InterruptedException {
-    return post(path, body, requestTimeout);
+  public <T> T post(String path, Map<String, ?> body, Class<T> type) {
+    return bind(post(path, body), type);
   }
 
-  public JsonNode post(String path, Map<String, ?> body, Duration timeout)
-      throws AdminException, InterruptedException {
-    return send("POST", path, body, timeout);
+  public JsonNode put(String path, Map<String, ?> body) {
+    return send("PUT", path, body);
   }
 
-  public <T> T post(String path, Map<String, ?> body, Duration timeout, Class<T> type)
-      throws AdminException, InterruptedException {
-    return bind(post(path, body, timeout), type);
+  public JsonNode patch(String path, Map<String, ?> body) {
+    return send("PATCH", path, body);
   }
 
-  public JsonNode put(String path, Map<String, ?> body, Duration timeout)
-      throws AdminException, InterruptedException {
-    return send("PUT", path, body, timeout);
-  }
-
-  public JsonNode patch(String path, Map<String, ?> body)
-      throws AdminException, InterruptedException {
-    return send("PATCH", path, body, requestTimeout);
-  }
-
-  private JsonNode send(String method, String path, Map<String, ?> body, Duration timeout)
-      throws AdminException, InterruptedException {
-    var json = BodyPublishers.ofString(JsonMappers.PLAIN.valueToTree(body).toString());
-    return send(
-        request(path).header("Content-Type", "application/json").method(method, json), timeout);
+  private JsonNode send(String method, String path, Map<String, ?> body) {
+    return result(
+        request(method, path, JsonMappers.PLAIN.valueToTree(body).toString().getBytes(UTF_8)));
   }
 
   /** Sends JSON that is already encoded, and returns the whole body of a successful response. */
-  public byte[] exchange(String method, String path, byte[] json, int maxResponseBytes)
-      throws AdminException, InterruptedException {
-    var request =
-        request(path)
-            .header("Content-Type", "application/json")
-            .method(method, BodyPublishers.ofByteArray(json));
-    var response = receive(request, requestTimeout, maxResponseBytes);
+  public byte[] exchange(String method, String path, byte[] json, int maxResponseBytes) {
+    var response = receive(request(method, path, json), maxResponseBytes);
     if (response.statusCode() != 200) {
       throw failure(response);
     }
     return response.body();
+  }
+
+  private HttpRequest.Builder request(String method, String path, byte[] json) {
+    return request(path)
+        .header("Content-Type", "application/json")
+        .method(method, BodyPublishers.ofByteArray(json));
   }
 
   private HttpRequest.Builder request(String path) {
@@ -210,9 +198,8 @@ public final class RestClient implements AutoCloseable {
     return request;
   }
 
-  private JsonNode send(HttpRequest.Builder request, Duration timeout)
-      throws AdminException, InterruptedException {
-    var response = receive(request, timeout, MAX_RESPONSE_BYTES);
+  private JsonNode result(HttpRequest.Builder request) {
+    var response = receive(request, MAX_RESPONSE_BYTES);
     var body = response.statusCode() == 200 ? parse(response.body()) : MissingNode.getInstance();
     if (!body.has("result")) {
       throw failure(response);
@@ -222,7 +209,7 @@ public final class RestClient implements AutoCloseable {
   }
 
   /** Reads a result into its record or an array of them. */
-  public <T> T bind(JsonNode result, Class<T> type) throws AdminException {
+  public <T> T bind(JsonNode result, Class<T> type) {
     try {
       return ApiJson.read(result, type);
     } catch (JsonProcessingException e) {
@@ -233,20 +220,21 @@ public final class RestClient implements AutoCloseable {
     }
   }
 
-  private HttpResponse<byte[]> receive(HttpRequest.Builder request, Duration timeout, int maxBytes)
-      throws AdminException, InterruptedException {
+  private HttpResponse<byte[]> receive(HttpRequest.Builder request, int maxBytes) {
     var response =
         http.sendAsync(
             request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), maxBytes));
     try {
       // The timeout of HttpRequest would cover only the response's headers.
-      return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+      return response.get(requestTimeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new AdminException(
           Kind.REQUEST_TIMEOUT,
-          "%s did not respond within %s s".formatted(base, timeout.toSeconds()));
+          "%s did not respond within %s s".formatted(base, requestTimeout.toSeconds()));
     } catch (ExecutionException e) {
       throw transportFailure(e);
+    } catch (InterruptedException e) {
+      throw InterruptibleWait.cancel();
     } finally {
       response.cancel(true);
     }

@@ -1,72 +1,39 @@
 package io.sampo.node.cli.admin;
 
 import io.sampo.cluster.api.backup.RestoresApi.Status;
+import io.sampo.node.cli.failure.InterruptibleWait;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
-/** A client for the endpoints that show and abort restores, and for forks. */
+/** Shows the progress of restores and forks. */
 public record RestoreProgressClient(RestClient client) {
-  private static final long POLL_SECONDS = 1;
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /** A request that responds when its restore has ended. */
-  @FunctionalInterface
-  public interface Request {
-    void send() throws AdminException, InterruptedException;
-  }
-
-  public List<Status> list() throws AdminException, InterruptedException {
+  public List<Status> list() {
     return List.of(client.get("/restores", Status[].class));
   }
 
-  /** Creates a collection as a fork of another, and waits until it is filled. */
-  public void fork(String source, String name, Duration timeout)
-      throws AdminException, InterruptedException {
-    client.put(
-        RestClient.collectionPath(name),
-        Map.of("metadata", Map.of("sampo_fork_of", source)),
-        timeout);
-  }
-
-  /** Returns false if the collection has no running or failed restore. */
-  public boolean abort(String collection) throws AdminException, InterruptedException {
-    return client.delete(RestClient.collectionPath(collection) + "/restore").asBoolean();
-  }
-
-  /** Sends the request once, and reports the progress of the restore that {@code isOwn} accepts. */
-  public void follow(Request request, Predicate<Status> isOwn, Poller poller)
-      throws AdminException, InterruptedException {
-    var response =
-        new FutureTask<>(() -> {
-          request.send();
-          return true;
-        });
-    Thread.startVirtualThread(response);
+  /**
+   * Sends a request that responds when its restore has ended, and reports the progress of the
+   * restore that {@code isOwn} accepts.
+   */
+  public <T> T follow(Supplier<T> request, Predicate<Status> isOwn, Poller poller) {
+    var response = new FutureTask<>(request::get);
+    var thread = Thread.startVirtualThread(response);
     try {
-      while (true) {
-        try {
-          response.get(POLL_SECONDS, TimeUnit.SECONDS);
-          return;
-        } catch (TimeoutException _) {
-          report(isOwn, poller);
-        }
+      while (!InterruptibleWait.await(() -> thread.join(INTERVAL))) {
+        report(isOwn, poller);
       }
-    } catch (ExecutionException e) {
-      if (e.getCause() instanceof AdminException failure) {
-        throw failure;
-      }
-      throw new IllegalStateException(e.getCause());
+      return InterruptibleWait.resultOf(response);
     } finally {
       response.cancel(true);
     }
   }
 
-  private void report(Predicate<Status> isOwn, Poller poller) throws InterruptedException {
+  private void report(Predicate<Status> isOwn, Poller poller) {
     try {
       list().stream()
           .filter(isOwn.and(restore -> !restore.stage().equals("failed")))

@@ -28,8 +28,7 @@ public record StandbyReport(
   private static final double MAX_LAG_SECONDS = 60;
 
   /** Reads the report; empty for a primary. */
-  public static Optional<StandbyReport> read(RestClient client)
-      throws AdminException, InterruptedException {
+  public static Optional<StandbyReport> read(RestClient client) {
     var status = client.get("/standby", StandbyStatus.class);
     return status.remote() == null
         ? Optional.empty()
@@ -44,8 +43,7 @@ public record StandbyReport(
   }
 
   /** Polls until the remote has responded, and no collection is {@code pending}. */
-  public static StandbyReport await(RestClient client, Poller poller, Predicate<Copy> pending)
-      throws AdminException, InterruptedException {
+  public static StandbyReport await(RestClient client, Poller poller, Predicate<Copy> pending) {
     while (true) {
       var report =
           poller

@@ -54,8 +54,7 @@ public final class ChangeReader {
   }
 
   /** Writes and flushes the page after the cursor. With {@code waits}, the server waits for one. */
-  public Position read(Optional<String> cursor, boolean waits, Writer out)
-      throws AdminException, InterruptedException {
+  public Position read(Optional<String> cursor, boolean waits, Writer out) {
     var request = options.deepCopy();
     cursor.ifPresent(text -> request.put("cursor", text));
     request.put(

@@ -1,6 +1,6 @@
 package io.sampo.node.cli.collection;
 
-import io.sampo.runtime.Futures;
+import io.sampo.node.cli.failure.InterruptibleWait;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Callable;
@@ -37,8 +37,12 @@ public final class BatchPool<T> implements AutoCloseable {
    * Waits for an idle thread, and starts the batch on it. After a failure, batches are dropped,
    * because {@link #take} throws before it would reach them.
    */
-  public void submit(Callable<T> batch) throws InterruptedException {
-    idle.acquire();
+  public void submit(Callable<T> batch) {
+    try {
+      idle.acquire();
+    } catch (InterruptedException e) {
+      throw InterruptibleWait.cancel();
+    }
     if (failed) {
       idle.release();
       return;
@@ -64,14 +68,8 @@ public final class BatchPool<T> implements AutoCloseable {
   }
 
   /** Waits for the oldest batch, and returns its result or throws its failure. */
-  public <X extends Exception> T take(Class<X> failure) throws X, InterruptedException {
-    return take(failure, failure);
-  }
-
-  /** As {@link #take(Class)}, for batches with two types of exceptions. */
-  public <X extends Exception, Y extends Exception> T take(Class<X> first, Class<Y> second)
-      throws X, Y, InterruptedException {
-    return Futures.await(results.removeFirst(), first, second);
+  public T take() {
+    return InterruptibleWait.resultOf(results.removeFirst());
   }
 
   /** Interrupts the running batches and waits for them. */

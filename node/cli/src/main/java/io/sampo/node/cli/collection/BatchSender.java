@@ -2,11 +2,12 @@ package io.sampo.node.cli.collection;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.rows.DataException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,21 +27,14 @@ public record BatchSender<T>(
   /** How often a single text may fail with a transient error, although probes succeed. */
   private static final int MAX_ATTEMPTS = 3;
 
-  /** Writes some items, without repeating a failed request. */
-  @FunctionalInterface
-  public interface Attempt<T> {
-    void send(List<T> items) throws AdminException, InterruptedException;
-  }
-
-  /** Receives the items that cannot be written. */
-  @FunctionalInterface
-  public interface Rejects<T> {
-    void add(T item, String reason) throws DataException;
-  }
-
-  /** Sends items that share a shard key, and returns when each is written or rejected. */
-  public void send(JsonNode shardKey, List<T> batch, Attempt<T> attempt, Rejects<T> rejects)
-      throws AdminException, DataException, InterruptedException {
+  /**
+   * Sends items that share a shard key, and returns when each is written or rejected.
+   *
+   * @param attempt writes some items, without repeating a failed request
+   * @param rejects receives each item that cannot be written, with the reason
+   */
+  public void send(
+      JsonNode shardKey, List<T> batch, Consumer<List<T>> attempt, BiConsumer<T, String> rejects) {
     for (int attempts = 1; ; attempts++) {
       var failure = target.poller().retry(() -> sendOnce(batch, attempt));
       if (failure.isEmpty()) {
@@ -57,18 +51,17 @@ public record BatchSender<T>(
         send(shardKey, batch.subList(batch.size() / 2, batch.size()), attempt, rejects);
         return;
       } else if (!mayBeOutage || attempts == MAX_ATTEMPTS) {
-        rejects.add(batch.getFirst(), failure.get().getMessage());
+        rejects.accept(batch.getFirst(), failure.get().getMessage());
         return;
       }
     }
   }
 
   /** Returns the attempt's failure if an item may have caused it, and throws any other. */
-  private Optional<AdminException> sendOnce(List<T> batch, Attempt<T> attempt)
-      throws AdminException, InterruptedException {
+  private Optional<AdminException> sendOnce(List<T> batch, Consumer<List<T>> attempt) {
     target.poller().checkTimeout();
     try {
-      attempt.send(batch);
+      attempt.accept(batch);
       return Optional.empty();
     } catch (AdminException e) {
       boolean mayBeItem =
@@ -89,17 +82,14 @@ public record BatchSender<T>(
    * Sends an update whose filter matches nothing. It retries until an outage has ended, and throws
    * a failure that any update would meet.
    */
-  private void probe(JsonNode shardKey, Object id, Map<String, ?> vectors)
-      throws AdminException, InterruptedException {
+  private void probe(JsonNode shardKey, Object id, Map<String, ?> vectors) {
     var points = List.of(Map.of("id", id, "vector", vectors));
     var never = Map.of("must_not", Map.of("has_id", List.of(id)));
     var request = Map.of("points", points, "update_filter", never);
     try {
       target.update("PUT", "/points/vectors", CollectionClient.withShardKey(shardKey, request));
     } catch (AdminException e) {
-      if (e.kind() != AdminException.Kind.NOT_FOUND) {
-        throw e;
-      }
+      e.throwUnless(AdminException.Kind.NOT_FOUND);
     }
   }
 }

@@ -7,8 +7,8 @@ import io.sampo.cluster.api.points.ModelShape;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.ColumnShape;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,8 +78,7 @@ public record CollectionClient(
       @Nullable PointId offset,
       int limit,
       int maxBytes,
-      PointPage.Decoder<T> decoder)
-      throws AdminException, InterruptedException {
+      PointPage.Decoder<T> decoder) {
     var paged = new LinkedHashMap<String, Object>(request);
     paged.put("limit", limit);
     if (offset != null) {
@@ -92,8 +92,7 @@ public record CollectionClient(
   }
 
   /** Reads the points with the request's {@code ids}, and leaves out those that do not exist. */
-  public <T> List<T> retrieve(Map<String, ?> request, int maxBytes, PointPage.Decoder<T> decoder)
-      throws AdminException, InterruptedException {
+  public <T> List<T> retrieve(Map<String, ?> request, int maxBytes, PointPage.Decoder<T> decoder) {
     return read("/points", request, maxBytes, decoder).points();
   }
 
@@ -102,8 +101,7 @@ public record CollectionClient(
    *
    * @param vectors true for all, or a list of names
    */
-  public List<StoredPoint> lookUp(JsonNode shardKey, List<?> ids, boolean payload, Object vectors)
-      throws AdminException, InterruptedException {
+  public List<StoredPoint> lookUp(JsonNode shardKey, List<?> ids, boolean payload, Object vectors) {
     var request = Map.of("ids", ids, "with_payload", payload, "with_vector", vectors);
     return ids.isEmpty()
         ? List.of()
@@ -111,8 +109,7 @@ public record CollectionClient(
   }
 
   private <T> PointPage<T> read(
-      String resource, Map<String, ?> request, int maxBytes, PointPage.Decoder<T> decoder)
-      throws AdminException, InterruptedException {
+      String resource, Map<String, ?> request, int maxBytes, PointPage.Decoder<T> decoder) {
     var response = exchange("POST", resource + query, JsonValues.toBytes(request), maxBytes);
     try {
       return PointPage.parse(response, decoder);
@@ -121,7 +118,7 @@ public record CollectionClient(
     }
   }
 
-  public long count(Map<String, ?> request) throws AdminException, InterruptedException {
+  public long count(Map<String, ?> request) {
     return send("POST", "/points/count", JsonValues.toBytes(request)).path("count").asLong();
   }
 
@@ -129,7 +126,7 @@ public record CollectionClient(
    * Returns the exact number of matching points, or empty if one attempt fails, as when the API key
    * or strict mode forbids it, or the server is busy.
    */
-  public OptionalLong tryCount(Object filter) throws InterruptedException {
+  public OptionalLong tryCount(Object filter) {
     try {
       return OptionalLong.of(once().count(Map.of("exact", true, "filter", filter)));
     } catch (AdminException _) {
@@ -138,8 +135,7 @@ public record CollectionClient(
   }
 
   /** Sends a write, and returns its result when it is applied. */
-  public JsonNode update(String method, String resource, Map<String, ?> request)
-      throws AdminException, InterruptedException {
+  public JsonNode update(String method, String resource, Map<String, ?> request) {
     return send(method, resource + "?wait=true", JsonValues.toBytes(request));
   }
 
@@ -147,38 +143,32 @@ public record CollectionClient(
    * Returns the shape of a model's vectors, which the server finds by embedding a short text. It
    * retries only after a rate limit, so that a wrong model is reported at once, with the hint.
    */
-  public ColumnShape describeModel(String model, String hint)
-      throws AdminException, DataException, InterruptedException {
+  public ColumnShape describeModel(String model, String hint) {
     var body = Map.of("model", model);
-    Poller.Request<ModelShape> request =
-        () -> server.post("/inference/describe", body, server.requestTimeout(), ModelShape.class);
+    Supplier<ModelShape> request = () -> server.post("/inference/describe", body, ModelShape.class);
     try {
-      return ColumnShape.ofModel(request.send());
+      return ColumnShape.ofModel(request.get());
     } catch (AdminException e) {
       if (e.kind() == AdminException.Kind.THROTTLED) {
         return ColumnShape.ofModel(poller.retry(request));
-      } else if (e.kind() == AdminException.Kind.REJECTED
-          || e.kind() == AdminException.Kind.UNAVAILABLE) {
-        throw new DataException("Cannot embed with '" + model + "': " + e.getMessage(), hint);
       }
-      throw e;
+      e.throwUnless(AdminException.Kind.REJECTED, AdminException.Kind.UNAVAILABLE);
+      throw CommandFailure.usage("Cannot embed with '" + model + "': " + e.getMessage(), hint);
     }
   }
 
   /** Sets keys of the metadata, and deletes those with a JSON null. */
-  public void putMetadata(Map<String, JsonNode> keys) throws AdminException, InterruptedException {
+  public void putMetadata(Map<String, JsonNode> keys) {
     send("PATCH", "", JsonValues.toBytes(Map.of("metadata", keys)));
   }
 
   /** Sends a request, which has no body for a missing node, and returns its result. */
-  public JsonNode send(String method, String resource, JsonNode body)
-      throws AdminException, InterruptedException {
+  public JsonNode send(String method, String resource, JsonNode body) {
     return send(method, resource, body.toString().getBytes(UTF_8));
   }
 
   /** Sends a request that is already encoded, and returns its result. */
-  public JsonNode send(String method, String resource, byte[] body)
-      throws AdminException, InterruptedException {
+  public JsonNode send(String method, String resource, byte[] body) {
     var response = exchange(method, resource, body, MAX_ACKNOWLEDGEMENT_BYTES);
     try {
       var result = JsonMappers.PLAIN.readTree(response).get("result");
@@ -191,12 +181,10 @@ public record CollectionClient(
     }
   }
 
-  private byte[] exchange(String method, String resource, byte[] body, int maxBytes)
-      throws AdminException, InterruptedException {
-    Poller.Request<byte[]> request =
-        () -> server.exchange(method, path() + resource, body, maxBytes);
+  private byte[] exchange(String method, String resource, byte[] body, int maxBytes) {
+    Supplier<byte[]> request = () -> server.exchange(method, path() + resource, body, maxBytes);
     if (!retries) {
-      return request.send();
+      return request.get();
     }
     poller.checkTimeout();
     return poller.retry(request);

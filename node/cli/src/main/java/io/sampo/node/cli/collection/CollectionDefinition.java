@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.CollectionReplicaPlacement;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.storage.schema.Datatype;
 import io.sampo.storage.vector.DenseVectorEncoding;
 import java.util.ArrayList;
@@ -43,8 +43,7 @@ public record CollectionDefinition(
     boolean partial) {
 
   /** Reads a collection's definition from a server. */
-  public static CollectionDefinition read(RestClient client, String collection)
-      throws AdminException, InterruptedException {
+  public static CollectionDefinition read(RestClient client, String collection) {
     return read(client, collection, false);
   }
 
@@ -53,20 +52,16 @@ public record CollectionDefinition(
    * token for points or for a tenant may not see the shards. It gets the shard keys that it covers,
    * each with the collection's default number of shards.
    */
-  public static CollectionDefinition readVisible(RestClient client, String collection)
-      throws AdminException, InterruptedException {
+  public static CollectionDefinition readVisible(RestClient client, String collection) {
     try {
       return read(client, collection, false);
     } catch (AdminException e) {
-      if (e.kind() != AdminException.Kind.DENIED) {
-        throw e;
-      }
+      e.throwUnless(AdminException.Kind.DENIED);
       return read(client, collection, true);
     }
   }
 
-  private static CollectionDefinition read(RestClient client, String collection, boolean partial)
-      throws AdminException, InterruptedException {
+  private static CollectionDefinition read(RestClient client, String collection, boolean partial) {
     var path = RestClient.collectionPath(collection);
     var info = client.get(path);
     var config = info.path("config");
@@ -111,14 +106,14 @@ public record CollectionDefinition(
   }
 
   /** Returns the shard keys that options name, by their text or their JSON. */
-  public List<JsonNode> findShardKeys(List<String> texts) throws DataException {
+  public List<JsonNode> findShardKeys(List<String> texts) {
     var found = new ArrayList<JsonNode>();
     for (var text : texts) {
       var keys =
           shardKeys.keySet().stream()
               .filter(key -> key.asText().equals(text) || key.toString().equals(text));
       if (!found.addAll(keys.toList())) {
-        throw new DataException(
+        throw CommandFailure.usage(
             "Collection '%s' has no shard key %s".formatted(name, text),
             shardKeys.isEmpty()
                 ? "Leave out that option."

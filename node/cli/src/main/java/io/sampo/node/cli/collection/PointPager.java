@@ -48,7 +48,7 @@ public final class PointPager {
     return !ended;
   }
 
-  public List<StoredPoint> next() throws AdminException, InterruptedException {
+  public List<StoredPoint> next() {
     var keyed = CollectionClient.withShardKey(shardKey, request);
     while (true) {
       try {

@@ -14,12 +14,13 @@ import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.collection.PointPager;
 import io.sampo.node.cli.collection.StoredPoint;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.BadValueException;
-import io.sampo.node.cli.rows.DataException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -40,13 +41,6 @@ public final class Backfill {
    */
   private static final int MAX_REJECTED_TEXTS = 100_000;
 
-  /** What a pass does with one page of points. */
-  @FunctionalInterface
-  private interface PageStep {
-    void run(JsonNode shardKey, List<StoredPoint> page, Pass pass)
-        throws AdminException, DataException, InterruptedException;
-  }
-
   private final EmbedOptions options;
   private final Poller poller;
   private final Consumer<String> warnings;
@@ -66,8 +60,8 @@ public final class Backfill {
    * Prepares a run. It checks the options against the collection and the model, and changes
    * nothing.
    */
-  public Backfill(EmbedOptions options, RestClient client, Poller poller, Consumer<String> warnings)
-      throws AdminException, DataException, InterruptedException {
+  public Backfill(
+      EmbedOptions options, RestClient client, Poller poller, Consumer<String> warnings) {
     this.options = options;
     this.poller = poller;
     this.warnings = warnings;
@@ -79,11 +73,11 @@ public final class Backfill {
     writer = new BatchWriter(target, options, setup.document());
   }
 
-  private CollectionDefinition readDefinition() throws AdminException, InterruptedException {
+  private CollectionDefinition readDefinition() {
     return poller.retry(() -> CollectionDefinition.read(target.server(), target.name()));
   }
 
-  public EmbedReport run() throws AdminException, DataException, InterruptedException {
+  public EmbedReport run() {
     new Preflight(target, options, collection).check(!setup.isResumed());
     if (options.keepHashes()
         && !setup.hasHashes()
@@ -103,9 +97,9 @@ public final class Backfill {
       poller.report(
           Progress.indeterminate("Pass " + number + ": looking for new and edited texts"));
       if (setup.hasHashes()) {
-        scan(buildFilter("must", options.hashVector()), this::renew, pass);
+        scan(buildFilter("must", options.hashVector()), (key, page) -> renew(key, page, pass));
       }
-      scan(lacking, this::fill, pass);
+      scan(lacking, (key, page) -> fill(key, page, pass));
       expected = 0;
       embedded += pass.stored;
       keepHashes |= pass.sawEdits();
@@ -134,8 +128,7 @@ public final class Backfill {
     return RequestLimits.of(collection, options.parallel());
   }
 
-  private void scan(ObjectNode filter, PageStep step, Pass pass)
-      throws AdminException, DataException, InterruptedException {
+  private void scan(ObjectNode filter, BiConsumer<JsonNode, List<StoredPoint>> step) {
     Object hashes = setup.hasHashes() ? List.of(options.hashVector()) : false;
     var request = Map.of("filter", filter, "with_payload", options.paths(), "with_vector", hashes);
     var pager = new PointPager(target, request, limits().pages());
@@ -143,7 +136,7 @@ public final class Backfill {
       try {
         pager.seek(key, null);
         while (pager.hasNext()) {
-          step.run(key, pager.next(), pass);
+          step.accept(key, pager.next());
         }
       } catch (AdminException e) {
         if (e.kind().isTransient() || readDefinition().partitions().contains(key)) {
@@ -158,8 +151,7 @@ public final class Backfill {
    * Embeds again the points whose text was edited. If the new text is missing or rejected, the
    * outdated vector is deleted.
    */
-  private void renew(JsonNode shardKey, List<StoredPoint> page, Pass pass)
-      throws AdminException, DataException, InterruptedException {
+  private void renew(JsonNode shardKey, List<StoredPoint> page, Pass pass) {
     var updates = new ArrayList<VectorUpdate>();
     for (var point : page) {
       var text = point.usableText(options.source());
@@ -178,8 +170,7 @@ public final class Backfill {
     }
   }
 
-  private void fill(JsonNode shardKey, List<StoredPoint> page, Pass pass)
-      throws AdminException, DataException, InterruptedException {
+  private void fill(JsonNode shardKey, List<StoredPoint> page, Pass pass) {
     var updates = new ArrayList<VectorUpdate>();
     for (var point : page) {
       try {
@@ -207,8 +198,8 @@ public final class Backfill {
   }
 
   /** Writes the updates in parallel batches, and returns those whose text was rejected. */
-  private List<BatchWriter.Failure> write(JsonNode shardKey, List<VectorUpdate> updates, Pass pass)
-      throws AdminException, DataException, InterruptedException {
+  private List<BatchWriter.Failure> write(
+      JsonNode shardKey, List<VectorUpdate> updates, Pass pass) {
     if (!updates.isEmpty()) {
       setup.addHashes();
     }
@@ -219,7 +210,7 @@ public final class Backfill {
         batches.submit(() -> writer.write(shardKey, batch));
       }
       while (!batches.isEmpty()) {
-        var outcome = batches.take(AdminException.class, DataException.class);
+        var outcome = batches.take();
         pass.stored += outcome.stored;
         pass.changed += outcome.changed;
         failures.addAll(outcome.failures);
@@ -227,15 +218,14 @@ public final class Backfill {
     }
     failures.forEach(failure -> rejectedTexts.put(failure.update().hash(), failure.reason()));
     if (rejectedTexts.size() > MAX_REJECTED_TEXTS) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "Too many texts were rejected. The last error: " + failures.getLast().reason(),
           "Remove the cause, and run the command again.");
     }
     return failures;
   }
 
-  private EmbedReport finish(Pass last, long embedded, boolean keepHashes)
-      throws AdminException, InterruptedException {
+  private EmbedReport finish(Pass last, long embedded, boolean keepHashes) {
     if (collection.deferredPoints() > 0) {
       warnings.accept(
           "some points are hidden until they are indexed; run the command again after that");

@@ -7,7 +7,6 @@ import io.sampo.node.cli.admin.AdminException.Kind;
 import io.sampo.node.cli.admin.TextHash;
 import io.sampo.node.cli.collection.BatchSender;
 import io.sampo.node.cli.collection.CollectionClient;
-import io.sampo.node.cli.rows.DataException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -40,8 +39,7 @@ final class BatchWriter {
     this.sender = new BatchSender<>(target, VectorUpdate::id, this::vectors);
   }
 
-  Outcome write(JsonNode shardKey, List<VectorUpdate> batch)
-      throws AdminException, DataException, InterruptedException {
+  Outcome write(JsonNode shardKey, List<VectorUpdate> batch) {
     var outcome = new Outcome();
     sender.send(
         shardKey,
@@ -51,8 +49,7 @@ final class BatchWriter {
     return outcome;
   }
 
-  private void attempt(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
-      throws AdminException, InterruptedException {
+  private void attempt(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome) {
     var points =
         batch.stream()
             .map(update -> Map.of("id", update.id(), "vector", vectors(update.text())))
@@ -65,9 +62,7 @@ final class BatchWriter {
       outcome.stored += stored;
       outcome.changed += batch.size() - stored;
     } catch (AdminException e) {
-      if (e.kind() != Kind.NOT_FOUND) {
-        throw e;
-      }
+      e.throwUnless(Kind.NOT_FOUND);
       recount(shardKey, batch, outcome);
     }
   }
@@ -76,8 +71,7 @@ final class BatchWriter {
    * Counts a batch's results by reading the points' hashes. This is needed after one of its points
    * was deleted or has expired: the request then fails, although the other points are written.
    */
-  private void recount(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome)
-      throws AdminException, InterruptedException {
+  private void recount(JsonNode shardKey, List<VectorUpdate> batch, Outcome outcome) {
     var ids = batch.stream().map(VectorUpdate::id).toList();
     for (var point : target.lookUp(shardKey, ids, false, List.of(options.hashVector()))) {
       var stored = TextHash.parse(point.vectors().get(options.hashVector()));
@@ -93,7 +87,7 @@ final class BatchWriter {
    * Deletes a point's vector and its hash. A point without a hash is left alone, because a client
    * has then replaced it, and the vector is that client's.
    */
-  void discard(JsonNode shardKey, Object id) throws AdminException, InterruptedException {
+  void discard(JsonNode shardKey, Object id) {
     var conditions =
         List.of(Map.of("has_id", List.of(id)), Map.of("has_vector", options.hashVector()));
     var vectors = List.of(options.vector(), options.hashVector());

@@ -6,7 +6,7 @@ import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.collection.PointPager;
 import io.sampo.node.cli.collection.StoredPoint;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,10 +30,10 @@ record Preflight(CollectionClient target, EmbedOptions options, CollectionDefini
    *
    * @param needsTexts true to also read until each payload key has shown a text in some point
    */
-  void check(boolean needsTexts) throws AdminException, DataException, InterruptedException {
+  void check(boolean needsTexts) {
     var limits = RequestLimits.of(collection, options.parallel());
     if (limits.conditions() < countConditions(options.source())) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "Strict mode allows too few conditions to check that a text is unchanged",
           "Raise filter_max_conditions to at least " + countConditions(options.source()) + ".");
     }
@@ -55,21 +55,18 @@ record Preflight(CollectionClient target, EmbedOptions options, CollectionDefini
       }
     }
     if (hasPoints) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "No point of '%s' has a text at %s".formatted(collection.name(), new TextSource(unseen)),
           "Name keys that hold a string or a list of strings, such as --text title,page.body.");
     }
   }
 
-  private static List<StoredPoint> next(PointPager pager)
-      throws AdminException, DataException, InterruptedException {
+  private static List<StoredPoint> next(PointPager pager) {
     try {
       return pager.next();
     } catch (AdminException e) {
-      if (e.kind() == AdminException.Kind.REJECTED) {
-        throw new DataException(e.getMessage(), "Check --text and --filter.");
-      }
-      throw e;
+      e.throwUnless(AdminException.Kind.REJECTED);
+      throw CommandFailure.usage(e.getMessage(), "Check --text and --filter.");
     }
   }
 }

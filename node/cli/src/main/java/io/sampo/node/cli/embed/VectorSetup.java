@@ -4,14 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.admin.TextSource;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.ColumnShape;
-import io.sampo.node.cli.rows.DataException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -45,8 +44,7 @@ final class VectorSetup {
   private boolean hasHashes;
 
   /** Checks the options against the collection and the model, and changes nothing. */
-  VectorSetup(CollectionClient target, EmbedOptions options, CollectionDefinition collection)
-      throws AdminException, DataException, InterruptedException {
+  VectorSetup(CollectionClient target, EmbedOptions options, CollectionDefinition collection) {
     this.target = target;
     this.options = options;
     config = collection.config();
@@ -93,30 +91,30 @@ final class VectorSetup {
    * Fails if any point has a vector that was made by another recipe. If none has, the recipe may be
    * left from a deleted vector of the same name, and can be replaced.
    */
-  private void requireUnused(Recipe recorded) throws DataException, InterruptedException {
+  private void requireUnused(Recipe recorded) {
     var filter = JSON.objectNode();
     filter.putObject("must").put("has_vector", options.vector());
     if (target.tryCount(filter).orElse(1) > 0) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The vector '%s' embeds %s with '%s'"
               .formatted(options.vector(), recorded.source(), recorded.model()),
           "Pass the same --text and --model to continue, or name a new --vector.");
     }
   }
 
-  private void requireFit() throws DataException {
+  private void requireFit() {
     var existing = present.getOrDefault(options.vector(), shape);
     var distance = config.at("/params/vectors").path(options.vector()).path("distance");
     if (!existing.equals(shape)) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The vector '%s' (%s) does not fit the model (%s)"
               .formatted(options.vector(), existing, shape),
           "Name a new --vector.");
     } else if (options.distance().isPresent() && shape.equals(ColumnShape.SPARSE)) {
-      throw new DataException("A sparse vector has no distance", "Leave out --distance.");
+      throw CommandFailure.usage("A sparse vector has no distance", "Leave out --distance.");
     } else if (distance.isTextual()
         && !options.distance().orElse(distance.asText()).equals(distance.asText())) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The vector '%s' has the distance %s".formatted(options.vector(), distance.asText()),
           "Leave out --distance, or name a new --vector.");
     }
@@ -136,7 +134,7 @@ final class VectorSetup {
   }
 
   /** Adds the vector and records its recipe, unless an earlier run has done so. */
-  void begin(Consumer<String> warnings) throws AdminException, InterruptedException {
+  void begin(Consumer<String> warnings) {
     if (!isResumed) {
       // Add the vector of the hashes first. Its name is the longer one, so if the server rejects
       // --vector as a name, nothing has changed yet.
@@ -182,7 +180,7 @@ final class VectorSetup {
    * Adds the vector of the hashes if it is missing. A resumed run calls this only before it writes,
    * so one with nothing to do changes nothing.
    */
-  void addHashes() throws AdminException, InterruptedException {
+  void addHashes() {
     if (!hasHashes) {
       target.update("PUT", resource(options.hashVector()), Map.of("sparse", Map.of()));
       hasHashes = true;
@@ -225,8 +223,7 @@ final class VectorSetup {
    *
    * @param now the collection after the last pass
    */
-  void finish(CollectionDefinition now, boolean keepHashes)
-      throws AdminException, InterruptedException {
+  void finish(CollectionDefinition now, boolean keepHashes) {
     if (now.config().path("metadata").has(pendingKey())) {
       var search =
           TextSearch.of(now.config())

@@ -1,7 +1,6 @@
 package io.sampo.node.cli.export;
 
-import io.sampo.node.cli.admin.AdminException;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -39,19 +38,17 @@ public final class ExportFile {
   }
 
   /** Exports to a file, or to standard output for "-". Returns the number of points. */
-  public static long write(Exporter exporter, Exporter.Format format, String name)
-      throws DataException, AdminException, InterruptedException {
+  public static long write(Exporter exporter, Exporter.Format format, String name) {
     return write(stream -> exporter.writeTo(stream, format), name);
   }
 
   /** Writes to a stream, closes it, and returns the number of items. */
   @FunctionalInterface
   interface Content {
-    long writeTo(OutputStream stream) throws IOException, AdminException, InterruptedException;
+    long writeTo(OutputStream stream) throws IOException;
   }
 
-  static long write(Content content, String name)
-      throws DataException, AdminException, InterruptedException {
+  static long write(Content content, String name) {
     try {
       if (name.equals("-")) {
         return write(content, name, new FileOutputStream(FileDescriptor.out));
@@ -85,7 +82,7 @@ public final class ExportFile {
         Files.deleteIfExists(partial);
       }
     } catch (IOException | InvalidPathException e) {
-      throw DataException.of(
+      throw CommandFailure.ofFile(
           "Cannot write " + (name.equals("-") ? "to standard output" : name),
           e,
           "Check the folder, its permissions and its free space.");
@@ -118,8 +115,7 @@ public final class ExportFile {
     }
   }
 
-  private static long write(Content content, String name, OutputStream file)
-      throws IOException, AdminException, InterruptedException {
+  private static long write(Content content, String name, OutputStream file) throws IOException {
     try (file) {
       boolean compresses = name.toLowerCase(Locale.ROOT).endsWith(".gz");
       return content.writeTo(

@@ -1,7 +1,6 @@
 package io.sampo.node.cli.export;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
 import io.sampo.node.cli.admin.RestClient;
@@ -9,7 +8,6 @@ import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
 import io.sampo.node.cli.collection.PointPager;
 import io.sampo.node.cli.collection.StoredPoint;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.storage.model.PointId;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -56,8 +54,7 @@ public final class Exporter {
       Poller poller,
       String name,
       Optional<JsonNode> filter,
-      List<String> shardKeys)
-      throws AdminException, DataException, InterruptedException {
+      List<String> shardKeys) {
     client = new CollectionClient(server, poller, name);
     filter.ifPresent(condition -> selection.put("filter", condition));
     var whole = CollectionDefinition.readVisible(server, name);
@@ -71,7 +68,7 @@ public final class Exporter {
     expected = filter.isEmpty() && shardKeys.isEmpty() ? whole.points() : count(chosen.keySet());
   }
 
-  private long count(Set<JsonNode> keys) throws AdminException, InterruptedException {
+  private long count(Set<JsonNode> keys) {
     var request = new HashMap<>(selection);
     request.put("exact", false);
     if (!keys.isEmpty()) {
@@ -81,8 +78,7 @@ public final class Exporter {
   }
 
   /** Writes the points, closes the stream and returns their number. */
-  public long writeTo(OutputStream stream, Format format)
-      throws IOException, AdminException, InterruptedException {
+  public long writeTo(OutputStream stream, Format format) throws IOException {
     try (var sink =
         format == Format.PARQUET
             ? new ParquetSink(stream, collection, hasUuids())
@@ -99,7 +95,7 @@ public final class Exporter {
     return written;
   }
 
-  private boolean hasUuids() throws AdminException, InterruptedException {
+  private boolean hasUuids() {
     var pager = newPager(1, 1);
     for (var key : collection.partitions()) {
       pager.seek(key, FIRST_UUID);

@@ -7,7 +7,7 @@ import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.changes.ChangeReader;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.storage.io.PortableFileNames;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,8 +31,7 @@ public record UnsentWrites(RestClient client, Poller poller, String collection) 
   public record Export(String collection, String file, long points, boolean whole) {}
 
   /** Writes a new file in the directory: the changes after the cursor, or else all points. */
-  public Export export(@Nullable String cursor, String directory)
-      throws DataException, AdminException, InterruptedException {
+  public Export export(@Nullable String cursor, String directory) {
     var file = newFile(directory);
     if (cursor != null) {
       try {
@@ -43,9 +42,7 @@ public record UnsentWrites(RestClient client, Poller poller, String collection) 
             false);
       } catch (AdminException e) {
         // A collection without sampo_changes rejects the request.
-        if (e.kind() != AdminException.Kind.GONE && e.kind() != AdminException.Kind.REJECTED) {
-          throw e;
-        }
+        e.throwUnless(AdminException.Kind.GONE, AdminException.Kind.REJECTED);
       }
     }
     var all = new Exporter(client, poller, collection, Optional.empty(), List.of());
@@ -53,7 +50,7 @@ public record UnsentWrites(RestClient client, Poller poller, String collection) 
   }
 
   /** Never replaces the file of an earlier failover. */
-  private String newFile(String directory) throws DataException {
+  private String newFile(String directory) {
     try {
       var folder = Files.createDirectories(Path.of(directory));
       return IntStream.iterate(1, number -> number + 1)
@@ -64,13 +61,12 @@ public record UnsentWrites(RestClient client, Poller poller, String collection) 
           .orElseThrow()
           .toString();
     } catch (IOException | InvalidPathException e) {
-      throw DataException.of(
+      throw CommandFailure.ofFile(
           "Cannot create " + directory, e, "Check the folder and its permissions.");
     }
   }
 
-  private long writeChanges(String first, OutputStream stream)
-      throws IOException, AdminException, InterruptedException {
+  private long writeChanges(String first, OutputStream stream) throws IOException {
     var reader =
         new ChangeReader(client, poller, collection, JsonNodeFactory.instance.objectNode());
     long changes = 0;

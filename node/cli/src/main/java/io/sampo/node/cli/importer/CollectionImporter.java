@@ -17,7 +17,7 @@ record CollectionImporter(
     ImportRestClient target,
     String name,
     CollectionImportCounters tally) {
-  long estimatedPoints() throws ImportException, InterruptedException {
+  long estimatedPoints() {
     return source.describe(sourceName).points();
   }
 
@@ -25,7 +25,7 @@ record CollectionImporter(
    * Creates the target collection if it does not exist, and adds the alias that marks its import as
    * unfinished.
    */
-  void begin(boolean exists) throws ImportException, InterruptedException {
+  void begin(boolean exists) {
     if (!exists) {
       target.create(name, source.describe(sourceName).unrestricted());
     }
@@ -37,8 +37,7 @@ record CollectionImporter(
    * complete when all workers are idle.
    */
   void start(
-      ImportPassSharedState pass, BatchPool<Boolean> workers, VerifiedPointChecksumCache verified)
-      throws ImportException, InterruptedException {
+      ImportPassSharedState pass, BatchPool<Boolean> workers, VerifiedPointChecksumCache verified) {
     var wanted = source.describe(sourceName);
     if (pass.writes()) {
       applyDefinition(wanted.unrestricted());
@@ -61,7 +60,7 @@ record CollectionImporter(
    * Applies the final settings and aliases, and removes the alias that marks the import as
    * unfinished.
    */
-  void finish() throws ImportException, InterruptedException {
+  void finish() {
     applyDefinition(source.describe(sourceName));
     var present = aliasesOnTarget();
     var wanted = wantedAliases(present);
@@ -77,7 +76,7 @@ record CollectionImporter(
    * Returns the differences between source and target. Definitions and aliases are compared now;
    * point differences come from the most recent pass.
    */
-  ImportReport.CollectionResult result() throws ImportException, InterruptedException {
+  ImportReport.CollectionResult result() {
     var wanted = source.describe(sourceName);
     var differences = new ArrayList<String>();
     var actual = target.describe(name);
@@ -100,8 +99,7 @@ record CollectionImporter(
     return tally.result(name, differences);
   }
 
-  private void applyDefinition(CollectionDefinition wanted)
-      throws ImportException, InterruptedException {
+  private void applyDefinition(CollectionDefinition wanted) {
     var present = target.describe(name);
     ImportConflictCheck.requireSameShape(wanted, present);
     for (var change : CollectionSchemaUpdateRequest.between(wanted, present)) {
@@ -109,7 +107,7 @@ record CollectionImporter(
     }
   }
 
-  private List<String> aliasesOnTarget() throws ImportException, InterruptedException {
+  private List<String> aliasesOnTarget() {
     return ownAliases(target.aliases().orElseThrow());
   }
 
@@ -118,8 +116,7 @@ record CollectionImporter(
    * target keeps its current aliases if the collection is imported under a new name, or if the
    * source does not record aliases.
    */
-  private List<String> wantedAliases(List<String> present)
-      throws ImportException, InterruptedException {
+  private List<String> wantedAliases(List<String> present) {
     var aliases =
         source.aliases().filter(_ -> name.equals(sourceName)).map(this::ownAliases).orElse(present);
     return aliases.stream().filter(alias -> !ImportInProgressMarker.matches(alias)).toList();

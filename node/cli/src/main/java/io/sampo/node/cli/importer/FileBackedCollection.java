@@ -26,7 +26,7 @@ record FileBackedCollection(
    * Returns the collection's definition with its point count. Counting reads every shard, so
    * corrupt data is detected before the import starts.
    */
-  CollectionDefinition scan() throws ImportException, InterruptedException {
+  CollectionDefinition scan() {
     long points = 0;
     for (var shard : shards.entrySet()) {
       for (var ids = new PointIdCursor(new FileBackedPointReader(Map.ofEntries(shard)));

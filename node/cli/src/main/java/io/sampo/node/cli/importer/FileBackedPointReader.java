@@ -31,7 +31,7 @@ final class FileBackedPointReader implements SourcePointReader {
   }
 
   @Override
-  public IdPage ids(@Nullable PointId first) throws ImportException {
+  public IdPage ids(@Nullable PointId first) {
     var ids = new TreeSet<PointId>();
     var pageEnds = new TreeSet<PointId>();
     try {
@@ -50,7 +50,7 @@ final class FileBackedPointReader implements SourcePointReader {
   }
 
   @Override
-  public List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes) throws ImportException {
+  public List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes) {
     var wanted = new TreeSet<>(ids);
     var points = new TreeMap<PointId, RawJsonPoint>();
     var bytes = new AtomicLong();
@@ -74,7 +74,7 @@ final class FileBackedPointReader implements SourcePointReader {
         throw FileImportSource.unreadable(e);
       }
       if (bytes.get() > maxBytes) {
-        throw new ImportException(Side.SOURCE, Kind.TOO_LARGE, "The points are too large", null);
+        throw new ImportException(Side.SOURCE, Kind.TOO_LARGE, "The points are too large");
       }
     }
     return List.copyOf(points.values());

@@ -2,6 +2,7 @@ package io.sampo.node.cli.importer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.importer.ImportException.Side;
 import io.sampo.storage.io.LocalDisk;
 import io.sampo.storage.io.StorageException;
@@ -48,8 +49,7 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
    *     deleted on close or when a signal stops the process
    */
   public static FileImportSource open(
-      Path path, List<String> requested, Path temporary, Consumer<String> onWarning)
-      throws ImportException {
+      Path path, List<String> requested, Path temporary, Consumer<String> onWarning) {
     var cleanup = new ArrayDeque<Runnable>();
     try {
       var real = path.toRealPath();
@@ -77,17 +77,15 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
     return scratch;
   }
 
-  static ImportException unreadable(Exception cause) {
+  static CommandFailure unreadable(Exception cause) {
     if (cause instanceof RejectedException) {
       return ImportException.tooLarge("The files need more memory than the command has");
     }
     return cause instanceof BadSnapshotException
-        ? ImportException.rejected(
-            Side.SOURCE,
+        ? Side.SOURCE.rejects(
             "This cannot be imported: " + cause.getMessage(),
             "Use a complete snapshot or the storage folder of a stopped Qdrant, or import from the running server's URL.")
-        : ImportException.rejected(
-            Side.SOURCE,
+        : Side.SOURCE.rejects(
             "Cannot read or unpack the files: " + cause.getMessage(),
             "Check their permissions, and that TMPDIR names a folder with free space.");
   }
@@ -108,7 +106,7 @@ public final class FileImportSource extends ImportSource implements AutoCloseabl
   }
 
   @Override
-  CollectionDefinition describe(String collection) throws ImportException, InterruptedException {
+  CollectionDefinition describe(String collection) {
     var definition = definitions.get(collection);
     if (definition == null) {
       definition = Objects.requireNonNull(collections.get(collection)).scan();

@@ -19,25 +19,21 @@ final class ImportConflictCheck {
   private final Map<String, String> aliases;
   private final List<String> overwrites = new ArrayList<>();
 
-  ImportConflictCheck(ImportRestClient target) throws ImportException, InterruptedException {
+  ImportConflictCheck(ImportRestClient target) {
     this.target = target;
     this.collections = target.collections();
     this.aliases = target.aliases().orElseThrow();
   }
 
-  void collection(CollectionDefinition wanted, String name, String resumeMarker)
-      throws ImportException, InterruptedException {
+  void collection(CollectionDefinition wanted, String name, String resumeMarker) {
     if (aliases.containsKey(name)) {
-      throw ImportException.rejected(
-          Side.TARGET,
-          "'" + name + "' is an alias",
-          "Delete the alias, or choose another name with --as.");
+      throw Side.TARGET.rejects(
+          "'" + name + "' is an alias", "Delete the alias, or choose another name with --as.");
     }
     var present = collections.contains(name) ? target.describe(name) : null;
     var keys = present == null ? Set.<JsonNode>of() : present.shardKeys().keySet();
     if (!keys.containsAll(wanted.shardKeys().keySet()) && target.isStandalone()) {
-      throw ImportException.rejected(
-          Side.TARGET,
+      throw Side.TARGET.rejects(
           "The shard keys of '" + name + "' need cluster mode",
           "Start the target with cluster.enabled and --uri; one peer is enough. Or name only the other collections.");
     }
@@ -56,10 +52,9 @@ final class ImportConflictCheck {
     }
   }
 
-  void alias(String alias, String collection) throws ImportException {
+  void alias(String alias, String collection) {
     if (collections.contains(alias)) {
-      throw ImportException.rejected(
-          Side.TARGET,
+      throw Side.TARGET.rejects(
           "Collection '" + alias + "' has the name of an alias in the source",
           "Delete the collection, or rename the alias.");
     }
@@ -73,11 +68,9 @@ final class ImportConflictCheck {
     return List.copyOf(overwrites);
   }
 
-  static void requireSameShape(CollectionDefinition wanted, CollectionDefinition present)
-      throws ImportException {
+  static void requireSameShape(CollectionDefinition wanted, CollectionDefinition present) {
     if (!wanted.shape().equals(present.shape())) {
-      throw ImportException.rejected(
-          Side.TARGET,
+      throw Side.TARGET.rejects(
           "Collection '%s' has %s, but the source has %s"
               .formatted(present.name(), present.shape(), wanted.shape()),
           "Give it the same vectors, delete it, or choose another name with --as.");

@@ -34,15 +34,13 @@ public record ImportPlan(
       ImportSource source,
       ImportRestClient target,
       List<String> requested,
-      Optional<String> newName)
-      throws ImportException, InterruptedException {
+      Optional<String> newName) {
     var aliases = source.aliases().orElse(Map.of());
     var names = select(source.collections(), aliases, requested, newName);
     boolean renames =
         names.entrySet().stream().anyMatch(pair -> !pair.getKey().equals(pair.getValue()));
     if (!renames && source instanceof ImportRestClient server && server.isSameAs(target)) {
-      throw ImportException.rejected(
-          Side.TARGET,
+      throw Side.TARGET.rejects(
           "This is the same server or cluster as the source",
           "Name the target with --url, or copy one collection under another name with --as.");
     }
@@ -77,38 +75,33 @@ public record ImportPlan(
       List<String> available,
       Map<String, String> aliases,
       List<String> requested,
-      Optional<String> newName)
-      throws ImportException {
+      Optional<String> newName) {
     var names = new TreeMap<String, String>();
     for (var given : requested.isEmpty() ? available : requested) {
       var name = aliases.getOrDefault(given, given);
       if (!available.contains(name)) {
-        throw ImportException.rejected(
-            Side.SOURCE,
+        throw Side.SOURCE.rejects(
             "There is no collection '" + name + "'",
             "Name one of " + available + ", or none to import all.");
       }
       names.put(name, newName.orElse(name));
     }
     if (names.isEmpty()) {
-      throw ImportException.rejected(
-          Side.SOURCE,
-          "There are no collections",
-          "The argument names the source, and --url the target.");
+      throw Side.SOURCE.rejects(
+          "There are no collections", "The argument names the source, and --url the target.");
     }
     if (newName.isPresent() && names.size() > 1) {
-      throw ImportException.rejected(
-          Side.SOURCE, "--as needs a single collection", "Name one of " + names.keySet() + ".");
+      throw Side.SOURCE.rejects(
+          "--as needs a single collection", "Name one of " + names.keySet() + ".");
     }
     return names;
   }
 
-  private static void requireScrollable(CollectionDefinition collection) throws ImportException {
+  private static void requireScrollable(CollectionDefinition collection) {
     if (collection.strictLimit("require_tenant_filter").asBoolean()
         && collection.indexes().values().stream()
             .anyMatch(index -> index.path("is_tenant").asBoolean())) {
-      throw ImportException.rejected(
-          Side.SOURCE,
+      throw Side.SOURCE.rejects(
           "Strict mode forbids listing the points of '" + collection.name() + "'",
           "Turn off its require_tenant_filter during the import, or import a snapshot.");
     }

@@ -13,6 +13,7 @@ import io.sampo.node.cli.importer.ImportException.Side;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A client for the Qdrant or Sampo server that is the source or target of an import. It retries
@@ -39,8 +40,7 @@ public final class ImportRestClient extends ImportSource {
    * @param consistency the read consistency for points; empty for the server's default
    */
   public static ImportRestClient connect(
-      Side side, RestClient client, Poller poller, Optional<String> consistency)
-      throws ImportException, InterruptedException {
+      Side side, RestClient client, Poller poller, Optional<String> consistency) {
     var server = new ImportRestClient(side, client, poller, consistency);
     server.call(() -> client.get("/collections"));
     return server;
@@ -52,19 +52,19 @@ public final class ImportRestClient extends ImportSource {
   }
 
   @Override
-  List<String> collections() throws ImportException, InterruptedException {
+  List<String> collections() {
     return get("/collections").path("collections").findValuesAsText("name").stream()
         .sorted()
         .toList();
   }
 
   @Override
-  Optional<Map<String, String>> aliases() throws ImportException, InterruptedException {
+  Optional<Map<String, String>> aliases() {
     return Optional.of(retry(() -> Aliases.all(client)));
   }
 
   @Override
-  CollectionDefinition describe(String collection) throws ImportException, InterruptedException {
+  CollectionDefinition describe(String collection) {
     return retry(() -> CollectionDefinition.read(client, collection));
   }
 
@@ -84,24 +84,22 @@ public final class ImportRestClient extends ImportSource {
    * Returns true if both servers are the same process or belong to the same cluster. May miss a
    * match if an API key does not permit reading telemetry or cluster status.
    */
-  boolean isSameAs(ImportRestClient other) throws ImportException, InterruptedException {
+  boolean isSameAs(ImportRestClient other) {
     return location().equals(other.location())
         || agreesOn(other, "/telemetry", "id")
         || agreesOn(other, "/cluster", "peers");
   }
 
-  private boolean agreesOn(ImportRestClient other, String path, String field)
-      throws ImportException, InterruptedException {
+  private boolean agreesOn(ImportRestClient other, String path, String field) {
     var own = getIfAllowed(path).path(field);
     return !own.isMissingNode() && own.equals(other.getIfAllowed(path).path(field));
   }
 
-  boolean isStandalone() throws ImportException, InterruptedException {
+  boolean isStandalone() {
     return getIfAllowed("/cluster").path("status").asText().equals("disabled");
   }
 
-  void create(String collection, CollectionDefinition wanted)
-      throws ImportException, InterruptedException {
+  void create(String collection, CollectionDefinition wanted) {
     try {
       call(() ->
           clientOf(collection).send("PUT", "", CollectionConfigRequestBuilder.creation(wanted)));
@@ -114,27 +112,25 @@ public final class ImportRestClient extends ImportSource {
     }
   }
 
-  void apply(String collection, CollectionSchemaUpdateRequest change)
-      throws ImportException, InterruptedException {
+  void apply(String collection, CollectionSchemaUpdateRequest change) {
     call(() -> clientOf(collection).send(change.method(), change.path(), change.body()));
   }
 
   /** Creates an alias, or points it to another collection. */
-  void putAlias(String alias, String collection) throws ImportException, InterruptedException {
+  void putAlias(String alias, String collection) {
     changeAlias("create_alias", Map.of("alias_name", alias, "collection_name", collection));
   }
 
-  void deleteAlias(String alias) throws ImportException, InterruptedException {
+  void deleteAlias(String alias) {
     changeAlias("delete_alias", Map.of("alias_name", alias));
   }
 
-  private void changeAlias(String action, Map<String, String> fields)
-      throws ImportException, InterruptedException {
+  private void changeAlias(String action, Map<String, String> fields) {
     var body = Map.of("actions", List.of(Map.of(action, fields)));
     retry(() -> client.post("/collections/aliases", body));
   }
 
-  private JsonNode get(String path) throws ImportException, InterruptedException {
+  private JsonNode get(String path) {
     return retry(() -> client.get(path));
   }
 
@@ -142,7 +138,7 @@ public final class ImportRestClient extends ImportSource {
    * Sends a GET request. Returns a JSON MissingNode if the API key lacks permission or a proxy
    * blocks the request.
    */
-  private JsonNode getIfAllowed(String path) throws ImportException, InterruptedException {
+  private JsonNode getIfAllowed(String path) {
     try {
       return get(path);
     } catch (ImportException e) {
@@ -153,7 +149,7 @@ public final class ImportRestClient extends ImportSource {
     }
   }
 
-  private <T> T retry(Poller.Request<T> request) throws ImportException, InterruptedException {
+  private <T> T retry(Supplier<T> request) {
     return call(() -> {
       poller.checkTimeout();
       return poller.retry(request);
@@ -161,11 +157,11 @@ public final class ImportRestClient extends ImportSource {
   }
 
   /** Runs requests to this server, and marks their failure with its side. */
-  <T> T call(Poller.Request<T> request) throws ImportException, InterruptedException {
+  <T> T call(Supplier<T> request) {
     try {
-      return request.send();
+      return request.get();
     } catch (AdminException e) {
-      throw new ImportException(side, e.kind(), e.getMessage(), null);
+      throw new ImportException(side, e.kind(), e.getMessage());
     }
   }
 }

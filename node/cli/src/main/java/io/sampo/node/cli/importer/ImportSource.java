@@ -16,13 +16,12 @@ public abstract class ImportSource {
   abstract String location();
 
   /** Returns the names of the collections in ascending order. */
-  abstract List<String> collections() throws ImportException, InterruptedException;
+  abstract List<String> collections();
 
   /** Maps aliases to collections. Empty if this kind of source does not record aliases. */
-  abstract Optional<Map<String, String>> aliases() throws ImportException, InterruptedException;
+  abstract Optional<Map<String, String>> aliases();
 
-  abstract CollectionDefinition describe(String collection)
-      throws ImportException, InterruptedException;
+  abstract CollectionDefinition describe(String collection);
 
   /**
    * Returns the points of one shard key.

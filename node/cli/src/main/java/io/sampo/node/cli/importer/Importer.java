@@ -23,8 +23,7 @@ public record Importer(
    * @param maxPasses the maximum number of passes that may write, not counting a final read-only
    *     comparison; 0 only compares
    */
-  public ImportReport run(ImportPlan plan, int maxPasses)
-      throws ImportException, InterruptedException {
+  public ImportReport run(ImportPlan plan, int maxPasses) {
     boolean writes = maxPasses > 0;
     var existing = target.collections();
     var imports = new ArrayList<CollectionImporter>();
@@ -69,8 +68,7 @@ public record Importer(
   }
 
   private int runPasses(
-      List<CollectionImporter> imports, int maxPasses, VerifiedPointChecksumCache verified)
-      throws ImportException, InterruptedException {
+      List<CollectionImporter> imports, int maxPasses, VerifiedPointChecksumCache verified) {
     var pending = new ArrayList<>(imports);
     int passes = 0;
     try (var workers = new BatchPool<Boolean>("import", parallelism)) {
@@ -86,7 +84,7 @@ public record Importer(
           collection.start(pass, workers, verified);
         }
         while (!workers.isEmpty()) {
-          workers.take(ImportException.class);
+          workers.take();
         }
         pending.removeIf(collection -> collection.tally().isClean());
       }

@@ -17,7 +17,7 @@ final class PointIdCursor {
   }
 
   /** Returns the current id, or null at the end. */
-  @Nullable PointId peek() throws ImportException, InterruptedException {
+  @Nullable PointId peek() {
     while (page.isEmpty() && !lastPage) {
       var read = reader.ids(next);
       page.addAll(read.ids());

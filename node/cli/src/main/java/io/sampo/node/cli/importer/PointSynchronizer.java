@@ -100,7 +100,7 @@ final class PointSynchronizer {
    *
    * @param keepExtra true to ignore the points that only the target has
    */
-  void start(boolean keepExtra) throws ImportException, InterruptedException {
+  void start(boolean keepExtra) {
     var sourceIds = new PointIdCursor(source);
     var targetIds = new PointIdCursor(target);
     var order = Comparator.<PointId>nullsLast(Comparator.naturalOrder());
@@ -128,13 +128,12 @@ final class PointSynchronizer {
         return true;
       });
       while (workers.isDue()) {
-        workers.take(ImportException.class);
+        workers.take();
       }
     }
   }
 
-  private void syncInParts(List<PointId> ids, Set<PointId> onTarget)
-      throws ImportException, InterruptedException {
+  private void syncInParts(List<PointId> ids, Set<PointId> onTarget) {
     if (ids.isEmpty() || trySync(ids, onTarget, 2 * readBytes)) {
       return;
     }
@@ -144,7 +143,7 @@ final class PointSynchronizer {
       }
       return;
     }
-    pass.largePoint.acquire();
+    pass.largePoint.acquireUninterruptibly();
     try {
       if (!trySync(ids, onTarget, MAX_POINT_BYTES)) {
         throw ImportException.tooLarge(
@@ -160,8 +159,7 @@ final class PointSynchronizer {
    * Synchronizes one batch of points. Returns false without changing anything if the points read
    * from the source or the target exceed {@code maxBytes}.
    */
-  private boolean trySync(List<PointId> ids, Set<PointId> onTarget, int maxBytes)
-      throws ImportException, InterruptedException {
+  private boolean trySync(List<PointId> ids, Set<PointId> onTarget, int maxBytes) {
     List<RawJsonPoint> points;
     List<RawJsonPoint> outdated;
     try {
@@ -188,8 +186,8 @@ final class PointSynchronizer {
   }
 
   /** Returns the points that are missing or different on the target. */
-  private List<RawJsonPoint> compare(List<RawJsonPoint> points, Set<PointId> onTarget, int maxBytes)
-      throws ImportException, InterruptedException {
+  private List<RawJsonPoint> compare(
+      List<RawJsonPoint> points, Set<PointId> onTarget, int maxBytes) {
     var unverified =
         points.stream()
             .filter(point ->
@@ -224,7 +222,7 @@ final class PointSynchronizer {
    * Writes the points to the target. A batch that is too large or is rejected is split in half and
    * retried, so that one bad point does not block the others.
    */
-  private void upsert(List<RawJsonPoint> points) throws ImportException, InterruptedException {
+  private void upsert(List<RawJsonPoint> points) {
     if (points.size() == 1 || sizeBytes(points) <= BATCH_BYTES) {
       try {
         target.upsert(points);
@@ -256,7 +254,7 @@ final class PointSynchronizer {
         || (failure.kind() == Kind.DISCONNECTED && sizeBytes(points) > BATCH_BYTES);
   }
 
-  private void skip(RawJsonPoint point, ImportException cause) throws ImportException {
+  private void skip(RawJsonPoint point, ImportException cause) {
     var advice =
         point.sizeBytes() > BATCH_BYTES
             ? " (it has %s KiB; check service.max_request_size_mb)"
@@ -267,7 +265,7 @@ final class PointSynchronizer {
     }
   }
 
-  private void delete(List<PointId> ids) throws ImportException, InterruptedException {
+  private void delete(List<PointId> ids) {
     ids.forEach(id -> tally.found(Mismatch.EXTRA, label(id), "is only on the target"));
     if (pass.writes() && !ids.isEmpty()) {
       target.delete(ids);

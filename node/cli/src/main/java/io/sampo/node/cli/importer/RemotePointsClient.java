@@ -32,7 +32,7 @@ record RemotePointsClient(
   private static final int MAX_ID_PAGE_BYTES = 16 << 20;
 
   @Override
-  public IdPage ids(@Nullable PointId first) throws ImportException, InterruptedException {
+  public IdPage ids(@Nullable PointId first) {
     if (!collection.partitions().contains(shardKey)) {
       return new IdPage(List.of(), null);
     }
@@ -41,8 +41,7 @@ record RemotePointsClient(
   }
 
   @Override
-  public List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes)
-      throws ImportException, InterruptedException {
+  public List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes) {
     return fetchPages(ids, client, maxBytes);
   }
 
@@ -51,8 +50,7 @@ record RemotePointsClient(
    * cost of a read, so it asks for their hashes, and then for the vectors that differ. Qdrant
    * ignores the parameter and sends the vectors at once.
    */
-  Map<PointId, RawJsonPoint> fetchCopies(List<RawJsonPoint> originals, int maxBytes)
-      throws ImportException, InterruptedException {
+  Map<PointId, RawJsonPoint> fetchCopies(List<RawJsonPoint> originals, int maxBytes) {
     var copies = new HashMap<PointId, RawJsonPoint>();
     var hashing = client.hashingVectors();
     fetchPages(originals.stream().map(RawJsonPoint::id).toList(), hashing, maxBytes)
@@ -68,8 +66,8 @@ record RemotePointsClient(
     return copies;
   }
 
-  private List<RawJsonPoint> fetchPages(List<PointId> ids, CollectionClient retriever, int maxBytes)
-      throws ImportException, InterruptedException {
+  private List<RawJsonPoint> fetchPages(
+      List<PointId> ids, CollectionClient retriever, int maxBytes) {
     var points = new ArrayList<RawJsonPoint>();
     var left = new TreeSet<>(ids);
     int bytesLeft = maxBytes;
@@ -86,12 +84,12 @@ record RemotePointsClient(
     return points;
   }
 
-  void upsert(List<RawJsonPoint> points) throws ImportException, InterruptedException {
+  void upsert(List<RawJsonPoint> points) {
     server.call(
         () -> client.send("PUT", "/points?wait=true", PointJsonCodec.upsert(points, shardKey)));
   }
 
-  void delete(List<PointId> ids) throws ImportException, InterruptedException {
+  void delete(List<PointId> ids) {
     var request = CollectionClient.withShardKey(shardKey, Map.of("points", ids));
     server.call(() -> client.update("POST", "/points/delete", request));
   }
@@ -101,8 +99,7 @@ record RemotePointsClient(
    * ids from {@code left}.
    */
   private List<RawJsonPoint> retrieveSome(
-      TreeSet<PointId> left, CollectionClient retriever, int maxBytes)
-      throws ImportException, InterruptedException {
+      TreeSet<PointId> left, CollectionClient retriever, int maxBytes) {
     var ids = left.stream().limit(collection.pagePoints(MAX_PAGE_POINTS)).toList();
     ids.forEach(left::remove);
     var request = read(true);
@@ -114,8 +111,7 @@ record RemotePointsClient(
    * Fetches the next batch of the points in {@code left} with a scroll request that starts at the
    * lowest id. Removes all ids in the scrolled range from {@code left}.
    */
-  private List<RawJsonPoint> scrollSome(TreeSet<PointId> left, int maxBytes)
-      throws ImportException, InterruptedException {
+  private List<RawJsonPoint> scrollSome(TreeSet<PointId> left, int maxBytes) {
     var page = scroll(true, left.first(), left.size(), maxBytes);
     var wanted = page.points().stream().filter(point -> left.contains(point.id())).toList();
     (page.next() == null ? left : left.headSet(page.next())).clear();
@@ -123,8 +119,7 @@ record RemotePointsClient(
   }
 
   private PointPage<RawJsonPoint> scroll(
-      boolean withContent, @Nullable PointId first, int wanted, int maxBytes)
-      throws ImportException, InterruptedException {
+      boolean withContent, @Nullable PointId first, int wanted, int maxBytes) {
     int limit = collection.pagePoints(wanted);
     return server.call(
         () -> client.scroll(read(withContent), first, limit, maxBytes, PointJsonCodec::readPoint));

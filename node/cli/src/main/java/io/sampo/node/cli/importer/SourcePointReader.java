@@ -13,7 +13,7 @@ interface SourcePointReader {
    * Returns one page of point ids, starting at {@code first} (inclusive), or at the lowest id if
    * {@code first} is null.
    */
-  IdPage ids(@Nullable PointId first) throws ImportException, InterruptedException;
+  IdPage ids(@Nullable PointId first);
 
   /**
    * Returns the points with the given ids, skipping ids that do not exist.
@@ -21,6 +21,5 @@ interface SourcePointReader {
    * @param ids in ascending order
    * @throws ImportException of kind {@code TOO_LARGE} if their JSON exceeds {@code maxBytes}
    */
-  List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes)
-      throws ImportException, InterruptedException;
+  List<RawJsonPoint> fetch(List<PointId> ids, int maxBytes);
 }

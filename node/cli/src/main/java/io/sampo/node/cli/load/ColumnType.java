@@ -1,7 +1,7 @@
 package io.sampo.node.cli.load;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.BadValueException;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.JsonValues;
 import java.math.BigInteger;
 import java.time.LocalDate;
@@ -40,7 +40,7 @@ record ColumnType(Kind kind, NumberStyle style, @Nullable DateTimeFormatter date
   }
 
   /** Parses a type as {@code --type} names it. */
-  static ColumnType parse(String name, NumberStyle style) throws DataException {
+  static ColumnType parse(String name, NumberStyle style) {
     try {
       if (name.startsWith(DATE_PREFIX)) {
         // Strict parsing rejects dates such as the 31st of February, but needs an era to resolve
@@ -56,7 +56,7 @@ record ColumnType(Kind kind, NumberStyle style, @Nullable DateTimeFormatter date
       }
       return new ColumnType(Kind.valueOf(name.toUpperCase(Locale.ROOT)), style, null, true);
     } catch (IllegalArgumentException e) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "'" + name + "' is not a type",
           "--type takes text, integer, float, boolean, json, date, or a pattern such as date:d/M/yyyy.");
     }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.collection.CollectionDefinition;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.runtime.JsonMappers;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -35,7 +35,7 @@ public record ExportHeader(CollectionDefinition collection, Map<String, String> 
     return json.toString();
   }
 
-  static ExportHeader parse(String text, String file) throws DataException {
+  static ExportHeader parse(String text, String file) {
     JsonNode json;
     try {
       json = JsonMappers.PLAIN.readTree(text);
@@ -43,7 +43,7 @@ public record ExportHeader(CollectionDefinition collection, Map<String, String> 
       json = JsonMappers.PLAIN.missingNode();
     }
     if (json.path("format").asInt() != FORMAT || !json.at("/config/params").isObject()) {
-      throw new DataException(
+      throw CommandFailure.usage(
           file + " describes its collection in an unknown format",
           "Load it with the version of Sampo that exported it.");
     }

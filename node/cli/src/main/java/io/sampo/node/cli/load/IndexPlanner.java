@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.sampo.node.cli.admin.PayloadKey;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -53,7 +53,7 @@ record IndexPlanner(
    *
    * @param options the values of {@code --index}
    */
-  Map<String, JsonNode> plan(List<String> options) throws DataException {
+  Map<String, JsonNode> plan(List<String> options) {
     var indexes = new TreeMap<String, JsonNode>();
     survey.export().ifPresent(export -> indexes.putAll(export.collection().indexes()));
     indexes.putAll(stored.indexes());
@@ -64,7 +64,7 @@ record IndexPlanner(
       var key = survey.payloadKey(column);
       if (!types.containsKey(survey.root(column))
           || (split >= 0 && !TYPES.contains(option.substring(split + 1)))) {
-        throw new DataException(
+        throw CommandFailure.usage(
             "Cannot create the index '" + option + "'",
             "--index takes a payload column, and after = one of: "
                 + String.join(", ", TYPES)

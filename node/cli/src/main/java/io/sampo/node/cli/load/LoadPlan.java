@@ -169,11 +169,8 @@ record LoadPlan(
   }
 
   private String describe(String vector) {
-    var dense = collection.config().at("/params/vectors");
-    var distance =
-        (dense.path("size").isNumber() && vector.isEmpty() ? dense : dense.path(vector))
-            .path("distance")
-            .asText();
+    var params = collection.denseVectors().get(vector);
+    var distance = params == null ? "" : params.path("distance").asText();
     return (vector.isEmpty() ? "vector" : "vector '" + vector + "'")
         + (distance.isEmpty() ? "" : ", " + distance);
   }

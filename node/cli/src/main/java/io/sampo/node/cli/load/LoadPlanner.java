@@ -3,11 +3,10 @@ package io.sampo.node.cli.load;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.ColumnShape;
-import io.sampo.node.cli.rows.DataException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,8 +32,7 @@ record LoadPlanner(
   private static final String DEFAULT_DISTANCE = "Cosine";
 
   static LoadPlan plan(
-      Survey survey, LoadOptions options, LoadTarget target, Consumer<String> warnings)
-      throws DataException, AdminException, InterruptedException {
+      Survey survey, LoadOptions options, LoadTarget target, Consumer<String> warnings) {
     var present = target.find();
     var stored =
         present.isEmpty()
@@ -45,7 +43,7 @@ record LoadPlanner(
     return new LoadPlanner(spelled, options, target, present, stored, warnings).plan();
   }
 
-  private LoadPlan plan() throws DataException, AdminException, InterruptedException {
+  private LoadPlan plan() {
     var exported = survey.export().map(ExportHeader::collection);
     ObjectNode config =
         present
@@ -126,7 +124,7 @@ record LoadPlanner(
 
   /** Plans the vectors of columns, and adds the new ones to the {@code config}. */
   private Map<String, LoadPlan.Vector> planVectors(
-      ObjectNode config, Set<String> payload, boolean hasModel) throws DataException {
+      ObjectNode config, Set<String> payload, boolean hasModel) {
     var defined = ColumnShape.ofCollection(config);
     var fromText = TextSearch.of(config).map(search -> search.vectors().keySet()).orElse(Set.of());
     boolean isOpen =
@@ -138,18 +136,18 @@ record LoadPlanner(
     return vectors;
   }
 
-  private Map<String, ColumnType> parseChosenTypes(TypeInference inference) throws DataException {
+  private Map<String, ColumnType> parseChosenTypes(TypeInference inference) {
     var types = new LinkedHashMap<String, ColumnType>();
     for (var option : options.types()) {
       int split = option.lastIndexOf('=');
       if (split < 0) {
-        throw new DataException(
+        throw CommandFailure.usage(
             "--type " + option + " names no type",
             "Write it as --type COLUMN=TYPE, such as --type zip=text.");
       }
       var column = survey.require(option.substring(0, split), "--type");
       if (!survey.root(column).equals(column)) {
-        throw new DataException(
+        throw CommandFailure.usage(
             "--type cannot convert the nested key '" + column + "'",
             "--type '" + survey.root(column) + "=json' keeps its whole column in the payload.");
       }
@@ -191,7 +189,7 @@ record LoadPlanner(
                 root, new ColumnType(ColumnType.Kind.JSON, NumberStyle.POINT, null, true)));
   }
 
-  private @Nullable String chooseIdColumn(Set<String> skipped) throws DataException {
+  private @Nullable String chooseIdColumn(Set<String> skipped) {
     if (options.id() != null) {
       return survey.require(options.id(), "--id");
     }
@@ -228,7 +226,7 @@ record LoadPlanner(
   }
 
   private @Nullable String chooseShardKeyColumn(
-      Set<String> skipped, ObjectNode config, boolean exists) throws DataException {
+      Set<String> skipped, ObjectNode config, boolean exists) {
     var column =
         options.shardKey() != null
             ? survey.require(options.shardKey(), "--shard-key")
@@ -243,10 +241,10 @@ record LoadPlanner(
     }
     if (exists) {
       throw custom
-          ? new DataException(
+          ? CommandFailure.usage(
               "Collection '" + options.collection() + "' needs a shard key for each point",
               "Name their column with --shard-key.")
-          : new DataException(
+          : CommandFailure.usage(
               "Collection '" + options.collection() + "' has no custom sharding",
               "Leave out --shard-key, pass --skip shard_key, or load into a new collection.");
     }

@@ -11,10 +11,10 @@ import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.importer.CollectionConfigRequestBuilder;
 import io.sampo.node.cli.importer.CollectionSchemaUpdateRequest;
 import io.sampo.node.cli.rows.ColumnShape;
-import io.sampo.node.cli.rows.DataException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,8 +36,7 @@ final class LoadTarget {
    * collection is assumed to be new.
    */
   LoadTarget(
-      RestClient server, Poller poller, String name, boolean dryRun, Consumer<String> warnings)
-      throws AdminException, InterruptedException {
+      RestClient server, Poller poller, String name, boolean dryRun, Consumer<String> warnings) {
     this.server = server;
     this.poller = poller;
     this.warnings = warnings;
@@ -57,7 +56,7 @@ final class LoadTarget {
     return collection;
   }
 
-  Optional<CollectionDefinition> find() throws AdminException, InterruptedException {
+  Optional<CollectionDefinition> find() {
     if (offline
         || !poller
             .retry(() -> server.get(collection.path() + "/exists"))
@@ -68,12 +67,12 @@ final class LoadTarget {
     return Optional.of(readDefinition());
   }
 
-  private CollectionDefinition readDefinition() throws AdminException, InterruptedException {
+  private CollectionDefinition readDefinition() {
     return poller.retry(() -> CollectionDefinition.readVisible(server, collection.name()));
   }
 
   /** Returns the models that the server lists. Qdrant lists none. */
-  List<String> embeddingModels() throws AdminException, InterruptedException {
+  List<String> embeddingModels() {
     if (offline) {
       return List.of();
     }
@@ -82,39 +81,32 @@ final class LoadTarget {
           .retry(() -> server.get("/inference/models", InferenceApi.Models.class))
           .embedding();
     } catch (AdminException e) {
-      if (isUnknownRoute(e)) {
-        return List.of();
-      }
-      throw e;
+      throwUnlessUnknownRoute(e);
+      return List.of();
     }
   }
 
-  ColumnShape describeModel(String model)
-      throws AdminException, DataException, InterruptedException {
+  ColumnShape describeModel(String model) {
     try {
       return collection.describeModel(
           model, "Check --model and the server's inference settings, or pass --model none.");
     } catch (AdminException e) {
-      if (isUnknownRoute(e)) {
-        throw new DataException(
-            "The server does not report the size of the vectors of '" + model + "'",
-            "Pass it with --dimensions.");
-      }
-      throw e;
+      throwUnlessUnknownRoute(e);
+      throw CommandFailure.usage(
+          "The server does not report the size of the vectors of '" + model + "'",
+          "Pass it with --dimensions.");
     }
   }
 
-  private static boolean isUnknownRoute(AdminException failure) {
-    return failure.kind() == AdminException.Kind.BAD_RESPONSE
-        || failure.kind() == AdminException.Kind.NOT_FOUND;
+  private static void throwUnlessUnknownRoute(AdminException failure) {
+    failure.throwUnless(AdminException.Kind.BAD_RESPONSE, AdminException.Kind.NOT_FOUND);
   }
 
   /**
    * Creates the collection, or adds the vectors, indexes and settings that it lacks. Returns its
    * definition afterwards.
    */
-  CollectionDefinition prepare(LoadPlan plan)
-      throws AdminException, DataException, InterruptedException {
+  CollectionDefinition prepare(LoadPlan plan) {
     var wanted = plan.collection();
     if (plan.present().isEmpty()) {
       if (CollectionDefinition.hasCustomSharding(wanted.config())
@@ -123,7 +115,7 @@ final class LoadTarget {
               .path("status")
               .asText()
               .equals("disabled")) {
-        throw new DataException(
+        throw CommandFailure.usage(
             "Shard keys need a server in cluster mode",
             "Start it with cluster.enabled and --uri; one peer is enough. Or load without shard keys.");
       }
@@ -144,8 +136,7 @@ final class LoadTarget {
   }
 
   /** Adds the wanted vectors that the collection lacks, and returns true if there were any. */
-  private boolean addVectors(CollectionDefinition wanted, CollectionDefinition present)
-      throws AdminException, InterruptedException {
+  private boolean addVectors(CollectionDefinition wanted, CollectionDefinition present) {
     var missing = ColumnShape.ofCollection(wanted.config());
     missing.keySet().removeAll(ColumnShape.ofCollection(present.config()).keySet());
     for (var vector : missing.entrySet()) {
@@ -182,19 +173,17 @@ final class LoadTarget {
         .isPresent();
   }
 
-  void createShardKey(JsonNode key) throws AdminException, InterruptedException {
+  void createShardKey(JsonNode key) {
     try {
       create("/shards", JsonNodeFactory.instance.objectNode().set("shard_key", key));
     } catch (AdminException e) {
-      if (e.kind() != AdminException.Kind.DENIED) {
-        throw e;
-      }
+      e.throwUnless(AdminException.Kind.DENIED);
       throw new AdminException(
           e.kind(), "The token does not cover shard key %s, or may not create it".formatted(key));
     }
   }
 
-  private void create(String resource, JsonNode body) throws AdminException, InterruptedException {
+  private void create(String resource, JsonNode body) {
     try {
       collection.send("PUT", resource, body);
     } catch (AdminException e) {

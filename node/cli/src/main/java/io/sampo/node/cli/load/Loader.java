@@ -8,7 +8,7 @@ import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
 import io.sampo.node.cli.admin.RestClient;
 import io.sampo.node.cli.collection.CollectionDefinition;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
@@ -46,9 +46,6 @@ public final class Loader {
   /** The most rows in a batch that is compared first, and may then need a model for each. */
   private static final int MAX_COMPARED_MODEL_ROWS = 256;
 
-  /** What a load needs from its surroundings: the server and the receiver of warnings. */
-  public record Context(RestClient client, Poller poller, Consumer<String> warnings) {}
-
   /**
    * The options that do not affect how a row becomes a point.
    *
@@ -66,7 +63,8 @@ public final class Loader {
   private final Input input;
   private final LoadOptions options;
   private final Settings settings;
-  private final Context context;
+  private final Poller poller;
+  private final Consumer<String> warnings;
   private final LoadTarget target;
   private final LoadPlan plan;
   private final PointMapper mapper;
@@ -83,32 +81,32 @@ public final class Loader {
   private long rejectedRows;
 
   /** Surveys the input and makes the plan. */
-  public Loader(Input input, LoadOptions options, Settings settings, Context context)
-      throws DataException, AdminException, InterruptedException {
+  public Loader(
+      Input input,
+      LoadOptions options,
+      Settings settings,
+      RestClient client,
+      Poller poller,
+      Consumer<String> warnings) {
     this.input = input;
     this.options = options;
     this.settings = settings;
-    this.context = context;
-    target =
-        new LoadTarget(
-            context.client(),
-            context.poller(),
-            options.collection(),
-            settings.dryRun(),
-            context.warnings());
+    this.poller = poller;
+    this.warnings = warnings;
+    target = new LoadTarget(client, poller, options.collection(), settings.dryRun(), warnings);
     var survey =
         new Surveyor(
                 input,
                 SurveyFocus.of(options, target.find()),
                 settings.rejects() == null ? settings.limit() : 0,
-                context.poller())
-            .run(context.warnings());
-    plan = LoadPlanner.plan(survey, options, target, context.warnings());
+                poller)
+            .run(warnings);
+    plan = LoadPlanner.plan(survey, options, target, warnings);
     mapper = new PointMapper(plan);
     pruner =
         settings.prune() == null
             ? null
-            : new Pruner(plan, settings.prune(), target.client(), context.warnings());
+            : new Pruner(plan, settings.prune(), target.client(), warnings);
     total = Math.min(survey.rows(), settings.limit());
     isTrial = total < survey.rows();
     recorded = IdRecord.of(plan.present());
@@ -119,12 +117,12 @@ public final class Loader {
    * Refuses an input that lacks the recorded column of ids. One with other ids may still add or
    * correct points, but must not prune the rest.
    */
-  private void requireRecordedIds() throws DataException {
+  private void requireRecordedIds() {
     var missing = recorded.column().filter(column -> plan.survey().find(column).isEmpty());
     boolean isChosen = options.id() != null || options.firstId() != null;
     boolean isSafe = plan.idColumn() != null && (pruner == null || plan.survey().points());
     if (missing.isPresent() && !isChosen && !isSafe) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The collection has its ids from the column '%s', which the input lacks"
               .formatted(missing.get()),
           "Name another with --id COLUMN, or number the rows with --first-id N.");
@@ -132,14 +130,14 @@ public final class Loader {
   }
 
   /** Rejects a prune with default row numbers as ids, unless the stored points are numbered. */
-  private void requireNumberedPoints() throws DataException, AdminException, InterruptedException {
+  private void requireNumberedPoints() {
     if (!numbersByDefault() || prunedIds().isEmpty()) {
       return;
     }
     var first = List.of(PointId.num(0));
     if (!recorded.hasNumberedRows()
         || target.client().lookUp(NullNode.getInstance(), first, false, false).isEmpty()) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The rows would be numbered from 0, unlike the points that --prune would then delete",
           "Name their ids with --id COLUMN, or pass --first-id N, which may be 0.");
     }
@@ -154,7 +152,7 @@ public final class Loader {
    * collected. A dry run converts all rows, and compares them with the stored points. A load that
    * prunes converts all rows too, and lists the other points.
    */
-  public LoadPreview check() throws DataException, AdminException, InterruptedException {
+  public LoadPreview check() {
     long maxRows = settings.dryRun() || pruner != null ? total : Math.min(total, CHECKED_ROWS);
     var present = plan.present().orElse(plan.collection());
     var updater = new PointUpdater(plan, mapper, target, present, true);
@@ -164,7 +162,7 @@ public final class Loader {
     long rejected = 0;
     try (var cursor = input.read();
         var comparison = newUploader(updater, repeatedRows, List.of(), present, (_, _) -> {});
-        var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
+        var repeats = new RepeatCounter(settings.temporaryFolder(), warnings)) {
       for (long position = 0; position < maxRows; position++) {
         try {
           var point = mapper.map(next(cursor), position);
@@ -187,15 +185,15 @@ public final class Loader {
           if (settings.rejects() == null) {
             throw e.row().error();
           } else if (++rejected == maxRows) {
-            throw new DataException(
+            throw CommandFailure.usage(
                 e.row().error().getMessage(),
                 "None of the first " + rejected + " rows can be loaded. Check the options.");
           }
         }
-        context.poller().checkTimeout();
+        poller.checkTimeout();
       }
       comparison.flush();
-      dropped.report(context.warnings());
+      dropped.report(warnings);
       if (pruner != null && rejected == 0) {
         pruner.list();
         requireNumberedPoints();
@@ -213,7 +211,7 @@ public final class Loader {
   }
 
   /** Reads the ids of all rows, if there are stored points to compare the rows with. */
-  private RepeatedRows findRepeatedRows() throws DataException, AdminException {
+  private RepeatedRows findRepeatedRows() {
     var column = plan.idColumn();
     if (column == null || !plan.hasPoints()) {
       return new RepeatedRows(0);
@@ -225,7 +223,7 @@ public final class Loader {
         if (id.isPresent()) {
           repeated.note(id.getAsLong(), position);
         }
-        context.poller().checkTimeout();
+        poller.checkTimeout();
       }
     }
     return repeated;
@@ -235,7 +233,7 @@ public final class Loader {
    * Returns the next row. The survey has counted it, so its absence means that the input has
    * changed.
    */
-  private static Row next(Input.Cursor cursor) throws DataException {
+  private static Row next(Input.Cursor cursor) {
     var row = cursor.next();
     if (row == null) {
       throw changedInput();
@@ -243,8 +241,8 @@ public final class Loader {
     return row;
   }
 
-  private static DataException changedInput() {
-    return new DataException(
+  private static CommandFailure changedInput() {
+    return CommandFailure.usage(
         "The rows changed while the input was read",
         "Wait until its files are complete, and run the command again.");
   }
@@ -270,7 +268,7 @@ public final class Loader {
 
   /** Warns with a count, followed by the text. */
   private void warn(long count, String text) {
-    context.warnings().accept(String.format(Locale.ROOT, "%,d %s", count, text));
+    warnings.accept(String.format(Locale.ROOT, "%,d %s", count, text));
   }
 
   private static JsonNode toTree(LoadPoint point) {
@@ -300,12 +298,12 @@ public final class Loader {
     return pruner == null ? List.of() : pruner.listed();
   }
 
-  public LoadReport run() throws DataException, AdminException, InterruptedException {
+  public LoadReport run() {
     var repeatedRows = findRepeatedRows();
     PointUpdater updater;
     long repeated;
     try (var rejects = settings.rejects() == null ? null : new RejectsFile(settings.rejects());
-        var repeats = new RepeatCounter(settings.temporaryFolder(), context.warnings())) {
+        var repeats = new RepeatCounter(settings.temporaryFolder(), warnings)) {
       var collection = target.prepare(plan);
       updater = new PointUpdater(plan, mapper, target, collection, false);
       recordIds();
@@ -320,8 +318,8 @@ public final class Loader {
                 advance(written.size() + rejected.size(), rejected, rejects);
               })) {
         upload(uploader);
-      } catch (DataException e) {
-        throw new DataException(
+      } catch (CommandFailure e) {
+        throw CommandFailure.usage(
             e.getMessage(),
             String.format(Locale.ROOT, "%s So far, %,d rows are done.", e.hint(), doneRows));
       }
@@ -330,7 +328,7 @@ public final class Loader {
     long loaded = doneRows - rejectedRows;
     warnOfMissingVectors(updater, loaded - repeated);
     if (!isTrial && pruner == null) {
-      new RemainingPoints(plan, target, context.warnings()).report(doneRows - repeated);
+      new RemainingPoints(plan, target, warnings).report(doneRows - repeated);
     }
     return new LoadReport(
         options.collection(),
@@ -344,7 +342,7 @@ public final class Loader {
         updater.counts(loaded, prune()));
   }
 
-  private long prune() throws AdminException, InterruptedException {
+  private long prune() {
     if (pruner == null || rejectedRows > 0) {
       return 0;
     }
@@ -356,8 +354,7 @@ public final class Loader {
     return removed;
   }
 
-  private void warnOfMissingVectors(PointUpdater updater, long written)
-      throws InterruptedException {
+  private void warnOfMissingVectors(PointUpdater updater, long written) {
     var kept = LoadPlan.withoutHashes(updater.keptVectors());
     if (!plan.merge() && !kept.isEmpty()) {
       warn(
@@ -417,8 +414,7 @@ public final class Loader {
         listener);
   }
 
-  private void upload(Uploader uploader)
-      throws DataException, AdminException, InterruptedException {
+  private void upload(Uploader uploader) {
     var vectors = plan.filledVectors();
     long incomplete = 0;
     var firstIncomplete = "";
@@ -456,15 +452,14 @@ public final class Loader {
     }
   }
 
-  private void advance(int rows, List<Row> rejected, @Nullable RejectsFile rejects)
-      throws DataException {
+  private void advance(int rows, List<Row> rejected, @Nullable RejectsFile rejects) {
     for (var row : rejected) {
       Objects.requireNonNull(rejects).add(row);
     }
     doneRows += rows;
     rejectedRows += rejected.size();
     if (doneRows < total) {
-      context.poller().report(Progress.percent(doneRows, total, "Loaded %d%% of %,d rows"));
+      poller.report(Progress.percent(doneRows, total, "Loaded %d%% of %,d rows"));
     }
   }
 
@@ -472,7 +467,7 @@ public final class Loader {
    * Updates the {@link IdRecord}. A failure is only a warning, because a token for points can load
    * without it.
    */
-  private void recordIds() throws InterruptedException {
+  private void recordIds() {
     var changes = new HashMap<String, JsonNode>();
     var column = plan.idColumn();
     if (column == null) {
@@ -490,7 +485,7 @@ public final class Loader {
         target.client().putMetadata(changes);
       }
     } catch (AdminException e) {
-      context.warnings().accept("cannot record where the ids come from: " + e.getMessage());
+      warnings.accept("cannot record where the ids come from: " + e.getMessage());
     }
   }
 }

@@ -32,16 +32,14 @@ record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors
   private static final String NO_VECTORS = PointJsonWriter.vectorHash(Map.of());
 
   /** Reads the payloads and text hashes of those points that exist, by the text of each id. */
-  Map<String, StoredPoint> find(List<LoadPoint> points)
-      throws AdminException, InterruptedException {
+  Map<String, StoredPoint> find(List<LoadPoint> points) {
     var hashes =
         plan.texts().stream().map(LoadPlan.Text::hashVector).filter(vectors::contains).toList();
     return lookUp(client, points, true, hashes.isEmpty() ? false : hashes);
   }
 
   private static Map<String, StoredPoint> lookUp(
-      CollectionClient reader, List<LoadPoint> points, boolean payload, Object vectors)
-      throws AdminException, InterruptedException {
+      CollectionClient reader, List<LoadPoint> points, boolean payload, Object vectors) {
     var found = new HashMap<String, StoredPoint>();
     if (!points.isEmpty()) {
       var ids = points.stream().map(LoadPoint::id).distinct().toList();
@@ -53,8 +51,7 @@ record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors
   }
 
   /** Returns the changes that would alter their points, as {@link #find} read them. */
-  List<Change> differing(List<Change> changes, Map<String, StoredPoint> stored)
-      throws AdminException, InterruptedException {
+  List<Change> differing(List<Change> changes, Map<String, StoredPoint> stored) {
     var digests = new HashMap<String, Map<String, StoredPoint>>();
     for (var name : vectors) {
       var points = changes.stream().filter(change -> needsDigest(change, name)).map(Change::point);
@@ -90,8 +87,7 @@ record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors
    *
    * @param stored what {@link #find} has read
    */
-  void reuseVectors(List<LoadPoint> points, Map<String, StoredPoint> stored)
-      throws AdminException, InterruptedException {
+  void reuseVectors(List<LoadPoint> points, Map<String, StoredPoint> stored) {
     for (var text : plan.texts().stream().filter(LoadPlan.Text::needsModel).toList()) {
       var name = text.vector();
       var unchanged =
@@ -111,7 +107,7 @@ record PointComparer(LoadPlan plan, CollectionClient client, Set<String> vectors
   }
 
   /** Returns what to send for a stored vector, so that it keeps its bits. */
-  private RowVector asInput(String name, @Nullable Object stored) throws AdminException {
+  private RowVector asInput(String name, @Nullable Object stored) {
     try {
       var vector = RowVector.of(stored);
       var encoding = plan.collection().cosineEncodings().get(name);

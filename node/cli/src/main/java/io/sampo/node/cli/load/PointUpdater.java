@@ -119,8 +119,7 @@ final class PointUpdater {
    *
    * @param effects what earlier, failed calls have found, since they may have written some points
    */
-  void write(List<LoadPoint> points, Map<PointId, Effect> effects)
-      throws AdminException, InterruptedException {
+  void write(List<LoadPoint> points, Map<PointId, Effect> effects) {
     var partial = new HashSet<PointId>();
     for (var point : points) {
       boolean mayRepeat = plan.idColumn() != null && seen.add(point.id());
@@ -150,8 +149,7 @@ final class PointUpdater {
    * If a request has failed because {@code sampo embed} has deleted its vector of hashes, this
    * notes that vector and returns true, so that the request is repeated without it.
    */
-  private boolean noteDeletedHashes(AdminException failure)
-      throws AdminException, InterruptedException {
+  private boolean noteDeletedHashes(AdminException failure) {
     if (failure.kind() != AdminException.Kind.REJECTED
         || !failure.getMessage().contains(TextSearch.HASH_PREFIX)) {
       return false;
@@ -172,13 +170,11 @@ final class PointUpdater {
     return isDryRun ? List.of() : items.stream().gather(Gatherers.windowFixed(size)).toList();
   }
 
-  private void send(String method, String resource, Map<String, ?> request)
-      throws AdminException, InterruptedException {
+  private void send(String method, String resource, Map<String, ?> request) {
     target.client().once().update(method, resource, request);
   }
 
-  private void upsert(List<LoadPoint> points, Map<String, StoredPoint> stored)
-      throws AdminException, InterruptedException {
+  private void upsert(List<LoadPoint> points, Map<String, StoredPoint> stored) {
     points.forEach(point -> dropMissingHashes(point.vectors().keySet()));
     int size = plan.modelTexts().isEmpty() ? Math.max(1, points.size()) : MAX_MODEL_ROWS;
     for (var part : split(points, size)) {
@@ -193,8 +189,7 @@ final class PointUpdater {
    *
    * @param partial the ids whose rows may lack something that a stored point has
    */
-  private void update(List<LoadPoint> points, Set<PointId> partial, Map<PointId, Effect> effects)
-      throws AdminException, InterruptedException {
+  private void update(List<LoadPoint> points, Set<PointId> partial, Map<PointId, Effect> effects) {
     var stored =
         comparer.find(
             points.stream()
@@ -248,7 +243,7 @@ final class PointUpdater {
   }
 
   private PointMerger.Change combine(
-      List<LoadPoint> rows, @Nullable Map<String, @Nullable Object> stored) throws AdminException {
+      List<LoadPoint> rows, @Nullable Map<String, @Nullable Object> stored) {
     try {
       var change = merger.combine(rows, stored);
       dropMissingHashes(change.point().vectors().keySet());

@@ -2,13 +2,12 @@ package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.TextHash;
 import io.sampo.node.cli.collection.CollectionClient;
 import io.sampo.node.cli.collection.PointPager;
 import io.sampo.node.cli.collection.StoredPoint;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.BadValueException;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.node.cli.rows.JsonValues;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,14 +56,13 @@ public final class Pruner {
   /** The sorted {@link #inputIds}, once the other points are listed. */
   private long[] kept = {};
 
-  Pruner(LoadPlan plan, Scope scope, CollectionClient client, Consumer<String> warnings)
-      throws DataException {
+  Pruner(LoadPlan plan, Scope scope, CollectionClient client, Consumer<String> warnings) {
     this.plan = plan;
     this.scope = scope;
     this.client = client;
     this.warnings = warnings;
     if (plan.survey().rows() == 0) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The input has no rows, so --prune would delete every point",
           "Check what wrote the input.");
     }
@@ -76,7 +74,7 @@ public final class Pruner {
   }
 
   /** Lists the points that the input lacks. Call it once, after the input's last point. */
-  void list() throws AdminException, DataException, InterruptedException {
+  void list() {
     kept = inputIds.build().toArray();
     Arrays.sort(kept);
     var request = new HashMap<String, Object>(Map.of("with_payload", false));
@@ -113,7 +111,7 @@ public final class Pruner {
   }
 
   /** Returns the keys to prune. One tenant's file must not empty the keys of the others. */
-  private List<JsonNode> shardKeys() throws DataException {
+  private List<JsonNode> shardKeys() {
     if (plan.present().isEmpty()) {
       return List.of();
     } else if (!scope.shardKeys().isEmpty()) {
@@ -137,8 +135,7 @@ public final class Pruner {
     }
   }
 
-  private List<StoredPoint> read(JsonNode shardKey, List<Object> ids)
-      throws AdminException, InterruptedException {
+  private List<StoredPoint> read(JsonNode shardKey, List<Object> ids) {
     return client.hashingVectors().lookUp(shardKey, ids, true, true);
   }
 
@@ -153,7 +150,7 @@ public final class Pruner {
   }
 
   /** Deletes the listed points that have not changed since, and returns their number. */
-  long delete() throws AdminException, InterruptedException {
+  long delete() {
     long deleted = 0;
     for (var batch : batches) {
       var same =

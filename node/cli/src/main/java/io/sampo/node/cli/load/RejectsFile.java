@@ -2,7 +2,7 @@ package io.sampo.node.cli.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
 import java.io.IOException;
@@ -21,7 +21,7 @@ final class RejectsFile implements AutoCloseable {
   private final FileChannel channel;
 
   /** Creates the file, or empties it. */
-  RejectsFile(Path path) throws DataException {
+  RejectsFile(Path path) {
     this.path = path;
     try {
       channel =
@@ -35,7 +35,7 @@ final class RejectsFile implements AutoCloseable {
     }
   }
 
-  void add(Row row) throws DataException {
+  void add(Row row) {
     var fault = Objects.requireNonNull(row.fault());
     var entry = new LinkedHashMap<String, @Nullable Object>();
     entry.put("file", row.origin().file());
@@ -53,12 +53,13 @@ final class RejectsFile implements AutoCloseable {
     }
   }
 
-  private static DataException failure(Path path, IOException cause) {
-    return DataException.of("Cannot write " + path, cause, "Name another file with --rejects.");
+  private static CommandFailure failure(Path path, IOException cause) {
+    return CommandFailure.ofFile(
+        "Cannot write " + path, cause, "Name another file with --rejects.");
   }
 
   @Override
-  public void close() throws DataException {
+  public void close() {
     try {
       channel.close();
     } catch (IOException e) {

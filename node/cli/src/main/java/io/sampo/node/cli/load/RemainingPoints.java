@@ -14,7 +14,7 @@ record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnin
    *
    * @param ids the number of different ids in that input
    */
-  void report(long ids) throws InterruptedException {
+  void report(long ids) {
     try {
       if (plan.hasPoints() && (plan.idColumn() == null ? followLastRow(ids) : areFew(ids))) {
         warnings.accept(
@@ -26,13 +26,13 @@ record RemainingPoints(LoadPlan plan, LoadTarget target, Consumer<String> warnin
   }
 
   /** Points after a break in the ids belong to an input with another {@code --first-id}. */
-  private boolean followLastRow(long ids) throws AdminException, InterruptedException {
+  private boolean followLastRow(long ids) {
     var next = List.of(PointId.num(plan.firstId() + ids));
     return !target.client().once().lookUp(NullNode.getInstance(), next, false, false).isEmpty();
   }
 
   /** An input that lacks most of the points is probably meant to add to them or to correct them. */
-  private boolean areFew(long ids) throws AdminException, InterruptedException {
+  private boolean areFew(long ids) {
     long before = plan.present().map(CollectionDefinition::points).orElse(0L);
     long remaining = target.find().map(CollectionDefinition::points).orElse(0L) - ids;
     return !plan.merge() && remaining > 0 && 2 * remaining <= before;

@@ -1,13 +1,15 @@
 package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.storage.hash.SplitMix64;
 import io.sampo.storage.model.PointId;
-import java.io.EOFException;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
+import java.nio.LongBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileChannel.MapMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -25,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RepeatCounter implements AutoCloseable {
   private static final int RUN_IDS = 1 << 18;
-  private static final int BUFFER_BYTES = 4096;
 
   private final Path folder;
   private final int runIds;
@@ -106,32 +107,32 @@ final class RepeatCounter implements AutoCloseable {
   private void fail(IOException cause) {
     failed = true;
     warnings.accept(
-        DataException.of(
-                "repeated ids are not all counted, because " + folder + " cannot be used",
-                cause,
-                "")
-            .getMessage());
+        "repeated ids are not all counted, because %s cannot be used: %s"
+            .formatted(folder, CommandFailure.reason(cause)));
   }
 
   /** Returns the number of repeats. Call it once, after the last id. */
   long count() {
     Arrays.sort(hashes, 0, size);
-    var queue = new PriorityQueue<Run>(Comparator.comparingLong(run -> run.head));
+    var queue = new PriorityQueue<LongBuffer>(Comparator.comparingLong(RepeatCounter::head));
+    if (size > 0) {
+      queue.add(LongBuffer.wrap(hashes, 0, size));
+    }
     long repeats = 0;
-    try {
-      for (long i = 0; i <= runs; i++) {
-        var run = new Run(i * runIds, i == runs ? size : runIds, i == runs);
-        if (run.advance()) {
-          queue.add(run);
-        }
+    try (var arena = Arena.ofConfined()) {
+      long runBytes = (long) runIds * Long.BYTES;
+      for (long i = 0; i < runs; i++) {
+        var run =
+            Objects.requireNonNull(file).map(MapMode.READ_ONLY, i * runBytes, runBytes, arena);
+        queue.add(run.asByteBuffer().asLongBuffer());
       }
       while (!queue.isEmpty()) {
         var run = queue.remove();
-        long hash = run.head;
-        if (run.advance()) {
+        long hash = run.get();
+        if (run.hasRemaining()) {
           queue.add(run);
         }
-        repeats += !queue.isEmpty() && queue.element().head == hash ? 1 : 0;
+        repeats += !queue.isEmpty() && head(queue.element()) == hash ? 1 : 0;
       }
     } catch (IOException e) {
       fail(e);
@@ -139,43 +140,8 @@ final class RepeatCounter implements AutoCloseable {
     return repeats;
   }
 
-  /**
-   * A cursor over one sorted run. All runs are in the file, except the last, which is still in
-   * memory.
-   */
-  private final class Run {
-    private final long first;
-    private final int length;
-    private final boolean inMemory;
-    private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES).limit(0);
-    private int next;
-    private long head;
-
-    Run(long first, int length, boolean inMemory) {
-      this.first = first;
-      this.length = length;
-      this.inMemory = inMemory;
-    }
-
-    boolean advance() throws IOException {
-      if (next == length) {
-        return false;
-      }
-      if (!inMemory && !buffer.hasRemaining()) {
-        buffer.clear().limit(Math.min(BUFFER_BYTES, (length - next) * Long.BYTES));
-        while (buffer.hasRemaining()) {
-          if (Objects.requireNonNull(file)
-                  .read(buffer, (first + next) * Long.BYTES + buffer.position())
-              < 0) {
-            throw new EOFException();
-          }
-        }
-        buffer.flip();
-      }
-      head = inMemory ? hashes[next] : buffer.getLong();
-      next++;
-      return true;
-    }
+  private static long head(LongBuffer run) {
+    return run.get(run.position());
   }
 
   @Override

@@ -50,8 +50,7 @@ record StoredPayloads(
 
   /** Reads the first points, and further ones that have any of the {@code wanted} keys. */
   static StoredPayloads read(
-      LoadTarget target, CollectionDefinition collection, List<String> wanted)
-      throws AdminException, InterruptedException {
+      LoadTarget target, CollectionDefinition collection, List<String> wanted) {
     int limit = collection.pagePoints(SAMPLE_POINTS);
     var first = readSample(target.client(), List.of(), limit);
     var sample = new ArrayList<>(first.orElse(List.of()));
@@ -78,8 +77,7 @@ record StoredPayloads(
    * index.
    */
   private static Optional<List<Map<String, @Nullable Object>>> readSample(
-      CollectionClient client, List<String> keys, int limit)
-      throws AdminException, InterruptedException {
+      CollectionClient client, List<String> keys, int limit) {
     var request = new HashMap<String, Object>(Map.of("with_payload", true));
     var reader = client;
     if (!keys.isEmpty()) {

@@ -1,7 +1,7 @@
 package io.sampo.node.cli.load;
 
 import io.sampo.node.cli.admin.PayloadKey;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.PandasIndex;
 import java.util.Comparator;
 import java.util.List;
@@ -49,10 +49,10 @@ record Survey(
    * Returns the column that an option names. Case, spaces and underscores matter only where they
    * tell columns apart.
    */
-  String require(String name, String option) throws DataException {
+  String require(String name, String option) {
     return find(name)
         .orElseThrow(() ->
-            new DataException(
+            CommandFailure.usage(
                 "%s has no values in a column '%s'".formatted(file, name),
                 "%s takes one of: %s."
                     .formatted(

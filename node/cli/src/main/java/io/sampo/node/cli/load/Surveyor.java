@@ -1,9 +1,8 @@
 package io.sampo.node.cli.load;
 
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.PayloadKey;
 import io.sampo.node.cli.admin.Poller;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.Input;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.PandasIndex;
@@ -74,7 +73,7 @@ final class Surveyor {
     this.poller = poller;
   }
 
-  Survey run(Consumer<String> warnings) throws DataException, AdminException {
+  Survey run(Consumer<String> warnings) {
     for (var table : input.tables()) {
       var schema = table.schema();
       long size = schema.isPresent() ? sample(table, schema.get()) : read(table, Long.MAX_VALUE);
@@ -129,11 +128,12 @@ final class Surveyor {
     }
   }
 
-  private void requireRows() throws DataException {
+  private void requireRows() {
     if (columns.isEmpty() && firstFault != null) {
-      throw new DataException(firstFault.error().getMessage(), "No row of the input can be read.");
+      throw CommandFailure.usage(
+          firstFault.error().getMessage(), "No row of the input can be read.");
     } else if (rows == 0 && exportHeader == null) {
-      throw new DataException(
+      throw CommandFailure.usage(
           input.firstName() + " has no rows",
           "Check the file. A table needs a row below its header.");
     }
@@ -142,7 +142,7 @@ final class Surveyor {
   /**
    * Adds up to {@code maxRows} rows of a file to the profiles, and returns how many it has read.
    */
-  private long read(Input.Part file, long maxRows) throws DataException, AdminException {
+  private long read(Input.Part file, long maxRows) {
     long count = 0;
     try (var cursor = file.read(Set.of())) {
       for (var row = cursor.next(); row != null; row = count < maxRows ? cursor.next() : null) {
@@ -167,7 +167,7 @@ final class Surveyor {
   }
 
   /** Surveys a file with a schema, and returns the number of its rows. */
-  private long sample(Input.Part file, Input.Schema schema) throws DataException, AdminException {
+  private long sample(Input.Part file, Input.Schema schema) {
     index = index == null ? schema.index() : index;
     long sampled = 0;
     if (!sampledSchemas.contains(schema.types())) {
@@ -240,9 +240,9 @@ final class Surveyor {
         : column;
   }
 
-  private void classify(Row row) throws DataException {
+  private void classify(Row row) {
     if (PointRows.isChange(row, focus.skipped())) {
-      throw new DataException(
+      throw CommandFailure.usage(
           row.location() + ": this is a change, as 'sampo changes' prints it, and not a point",
           "Keep only the lines whose op is 'upsert', and load them with --skip op.");
     }

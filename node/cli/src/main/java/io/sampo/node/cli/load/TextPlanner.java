@@ -5,12 +5,11 @@ import static io.sampo.node.cli.admin.TextSearch.BM25_VECTOR;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.PayloadKey;
 import io.sampo.node.cli.admin.TextSearch;
 import io.sampo.node.cli.admin.TextSource;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.ColumnShape;
-import io.sampo.node.cli.rows.DataException;
 import io.sampo.storage.schema.TextIndexLanguages;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -53,13 +52,13 @@ record TextPlanner(
    * Returns the embedding model for a collection that has no text search yet: that of {@code
    * --model}, or else the server's only one.
    */
-  Optional<String> chooseModel() throws DataException, AdminException, InterruptedException {
+  Optional<String> chooseModel() {
     if (options.model() != null) {
       return Optional.of(options.model()).filter(model -> !model.equals(LoadOptions.NO_MODEL));
     }
     var models = options.texts().isEmpty() ? List.<String>of() : target.embeddingModels();
     if (models.size() > 1) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The server has several embedding models",
           "Pass --model with one of: " + String.join(", ", models) + ", or none.");
     }
@@ -67,7 +66,7 @@ record TextPlanner(
   }
 
   /** Returns the columns of {@code --text}. */
-  private List<String> columns() throws DataException {
+  private List<String> columns() {
     var columns = new LinkedHashSet<String>();
     for (var option : options.texts()) {
       for (var name :
@@ -78,12 +77,12 @@ record TextPlanner(
     return List.copyOf(columns);
   }
 
-  private TextSource source() throws DataException {
+  private TextSource source() {
     return new TextSource(columns().stream().map(survey::payloadKey).toList());
   }
 
   /** Checks that the options agree with a collection that is set up for text. */
-  void requireSame(TextSearch recorded) throws DataException {
+  void requireSame(TextSearch recorded) {
     var documents = recorded.vectors().values();
     var models =
         documents.stream()
@@ -102,7 +101,7 @@ record TextPlanner(
                 .anyMatch(options.language()::equalsIgnoreCase);
     var sources = recorded.vectors().keySet().stream().map(recorded::source).toList();
     if (!sameModel || !sameLanguage || !(options.texts().isEmpty() || sources.contains(source()))) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "Collection '%s' is already set up to search its field %s with %s"
               .formatted(options.collection(), sources.getFirst(), documents),
           "Leave out --text, --model and --language, or load into a new collection. 'sampo embed' adds a model.");
@@ -121,8 +120,7 @@ record TextPlanner(
       ObjectNode config,
       Set<String> present,
       boolean hasPoints,
-      String distance)
-      throws DataException, AdminException, InterruptedException {
+      String distance) {
     boolean isUnused = !hasPoints || !present.contains(BM25_VECTOR);
     var search = TextSearch.of(BM25_VECTOR, newBm25Document(isUnused), source());
     add(config, new LoadPlan.Vector(BM25_VECTOR, ColumnShape.SPARSE), present, distance);
@@ -147,7 +145,7 @@ record TextPlanner(
     return search;
   }
 
-  private ObjectNode newBm25Document(boolean choosesTokens) throws DataException {
+  private ObjectNode newBm25Document(boolean choosesTokens) {
     var profiles = columns().stream().map(survey::profile).toList();
     double share =
         profiles.stream()
@@ -177,14 +175,14 @@ record TextPlanner(
     return document;
   }
 
-  private static String requireLanguage(String language) throws DataException {
+  private static String requireLanguage(String language) {
     // Check the name here, because the server accepts any. For one that it does not know, it would
     // silently use neither stop words nor a stemmer.
     if (!language.equals("none")
         && !UNSPACED_LANGUAGES.contains(language)
         && !TextIndexLanguages.STOPWORDS.containsKey(language)
         && !TextIndexLanguages.SNOWBALL.containsKey(language)) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "BM25 does not know the language '" + language + "'",
           "Name it in English, such as --language german, or pass --language none.");
     }
@@ -192,16 +190,15 @@ record TextPlanner(
   }
 
   private static void add(
-      ObjectNode config, LoadPlan.Vector vector, Set<String> present, String distance)
-      throws DataException {
+      ObjectNode config, LoadPlan.Vector vector, Set<String> present, String distance) {
     var shape = ColumnShape.ofCollection(config).get(vector.name());
     if (shape != null && !present.contains(vector.name())) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "--text needs the vector '%s' (%s), which the input has too"
               .formatted(vector.name(), vector.shape()),
           "Rename the input's vector with --vector NAME=COLUMN, or --skip it.");
     } else if (shape != null && !shape.equals(vector.shape())) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "--text needs the vector '%s' (%s), but the collection's is another (%s)"
               .formatted(vector.name(), vector.shape(), shape),
           "Load into a new collection"

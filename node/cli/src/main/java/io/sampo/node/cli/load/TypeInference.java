@@ -1,7 +1,7 @@
 package io.sampo.node.cli.load;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.load.ColumnType.Kind;
-import io.sampo.node.cli.rows.DataException;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -60,7 +60,7 @@ final class TypeInference {
   }
 
   /** Returns the type that the user named for a column. */
-  ColumnType parse(String column, String type) throws DataException {
+  ColumnType parse(String column, String type) {
     return ColumnType.parse(
         type, type.matches("(?i)integer|float") ? chooseStyle(column) : NumberStyle.POINT);
   }
@@ -69,7 +69,7 @@ final class TypeInference {
    * Returns a column's type: the one that the collection has under its key if the column's values
    * fit that, and otherwise the type of those values.
    */
-  ColumnType infer(String name) throws DataException {
+  ColumnType infer(String name) {
     var column = survey.profile(name);
     var earlier = stored.type(survey.payloadKey(name)).orElse(null);
     boolean isCsv = column.delimiter() != 0;
@@ -111,7 +111,7 @@ final class TypeInference {
     }
   }
 
-  private ColumnType inferFromValues(String name) throws DataException {
+  private ColumnType inferFromValues(String name) {
     var column = survey.profile(name);
     var kind =
         KINDS.entrySet().stream()
@@ -135,7 +135,7 @@ final class TypeInference {
     return type;
   }
 
-  private ColumnType inferNumber(String name) throws DataException {
+  private ColumnType inferNumber(String name) {
     var column = survey.profile(name);
     var style = chooseStyle(name);
     var foreign =
@@ -153,7 +153,7 @@ final class TypeInference {
         column.hasFraction(style) ? Kind.FLOAT : Kind.INTEGER, style, null, false);
   }
 
-  private NumberStyle chooseStyle(String name) throws DataException {
+  private NumberStyle chooseStyle(String name) {
     if (chosenStyle != null) {
       return chosenStyle;
     }
@@ -172,7 +172,7 @@ final class TypeInference {
             ? Set.of(ValueKind.AMBIGUOUS_COMMA, ValueKind.AMBIGUOUS_POINT)
             : Set.of(ValueKind.AMBIGUOUS_COMMA);
     if (styles(column).isEmpty() && column.count(ambiguous) > 0) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "Column '%s': %s may have a decimal mark or a thousands separator"
               .formatted(name, column.example(ambiguous::contains)),
           "Pass --decimal point or --decimal comma, or --type '" + name + "=text'.");

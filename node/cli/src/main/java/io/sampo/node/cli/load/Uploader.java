@@ -2,10 +2,9 @@ package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.collection.BatchPool;
 import io.sampo.node.cli.collection.BatchSender;
-import io.sampo.node.cli.rows.DataException;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.JsonValues;
 import io.sampo.node.cli.rows.Row;
 import io.sampo.storage.model.PointId;
@@ -40,7 +39,7 @@ final class Uploader implements AutoCloseable {
   /** Receives each batch when it and all earlier ones are done. */
   @FunctionalInterface
   interface Listener {
-    void onDone(List<LoadPoint> written, List<Row> rejected) throws DataException;
+    void onDone(List<LoadPoint> written, List<Row> rejected);
   }
 
   private static final class Batch {
@@ -101,8 +100,7 @@ final class Uploader implements AutoCloseable {
   }
 
   /** Adds the row that has this position in the input. */
-  void add(LoadPoint point, long position)
-      throws DataException, AdminException, InterruptedException {
+  void add(LoadPoint point, long position) {
     if (!point.shardKey().isNull() && shardKeys.add(point.shardKey())) {
       target.createShardKey(point.shardKey());
     }
@@ -110,8 +108,7 @@ final class Uploader implements AutoCloseable {
   }
 
   /** Adds rows with one id to one batch, in which they count as one. */
-  private void addTogether(List<LoadPoint> rows)
-      throws DataException, AdminException, InterruptedException {
+  private void addTogether(List<LoadPoint> rows) {
     if (!rows.isEmpty()) {
       reserve(RepeatedRows.estimateBytes(rows));
       batch.points.addAll(rows);
@@ -120,12 +117,12 @@ final class Uploader implements AutoCloseable {
   }
 
   /** Adds a row with a fault, which the listener gets with its batch. */
-  void reject(Row row) throws DataException, AdminException, InterruptedException {
+  void reject(Row row) {
     reserve(JsonValues.estimateBytes(row.values()));
     batch.rejected.add(row);
   }
 
-  private void reserve(long bytes) throws DataException, AdminException, InterruptedException {
+  private void reserve(long bytes) {
     if (batch.rows == maxRows || batch.bytes + bytes > MAX_BATCH_BYTES) {
       submit();
     }
@@ -134,7 +131,7 @@ final class Uploader implements AutoCloseable {
   }
 
   /** Returns when all rows are done. */
-  void flush() throws DataException, AdminException, InterruptedException {
+  void flush() {
     for (var rows : repeated.releaseAll()) {
       addTogether(rows);
     }
@@ -144,7 +141,7 @@ final class Uploader implements AutoCloseable {
     }
   }
 
-  private void submit() throws DataException, AdminException, InterruptedException {
+  private void submit() {
     var full = batch;
     if (full.rows == 0) {
       return;
@@ -167,7 +164,7 @@ final class Uploader implements AutoCloseable {
     return uploads.isEmpty() || (uploads.size() < parallel && bytes <= parallel * MAX_BATCH_BYTES);
   }
 
-  private Batch send(Batch full) throws DataException, AdminException, InterruptedException {
+  private Batch send(Batch full) {
     var byKey =
         full.points.stream()
             .collect(
@@ -188,12 +185,12 @@ final class Uploader implements AutoCloseable {
   }
 
   /** Returns a row that the server has rejected, or throws if the load cannot go on without it. */
-  private Row toReject(LoadPoint point, String reason) throws DataException {
+  private Row toReject(LoadPoint point, String reason) {
     var row = point.row().withFault(null, "the server rejected the row: " + reason);
     if (!collectsRejects) {
       throw row.error();
     } else if (serverRejections.incrementAndGet() > MAX_SERVER_REJECTIONS) {
-      throw new DataException(
+      throw CommandFailure.usage(
           row.error().getMessage(),
           "The server has rejected more than "
               + MAX_SERVER_REJECTIONS
@@ -202,9 +199,9 @@ final class Uploader implements AutoCloseable {
     return row;
   }
 
-  private void awaitOldest() throws DataException, AdminException, InterruptedException {
+  private void awaitOldest() {
     uploads.removeFirst();
-    var done = pool.take(DataException.class, AdminException.class);
+    var done = pool.take();
     listener.onDone(done.written, done.rejected);
   }
 

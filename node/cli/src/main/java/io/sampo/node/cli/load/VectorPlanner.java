@@ -2,8 +2,8 @@ package io.sampo.node.cli.load;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sampo.node.cli.admin.TextSearch;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.ColumnShape;
-import io.sampo.node.cli.rows.DataException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,8 +43,7 @@ record VectorPlanner(
    * @param payload columns that are not inferred to be vectors
    * @param needsName true if the collection cannot get an unnamed vector
    */
-  Map<String, LoadPlan.Vector> plan(List<String> chosen, Set<String> payload, boolean needsName)
-      throws DataException {
+  Map<String, LoadPlan.Vector> plan(List<String> chosen, Set<String> payload, boolean needsName) {
     var names = chosen.isEmpty() ? infer(payload) : parse(chosen);
     long dense =
         names.keySet().stream()
@@ -57,7 +56,7 @@ record VectorPlanner(
       var vector =
           match(entry.getKey(), entry.getValue(), dense == 1 && !needsName, !chosen.isEmpty());
       if (survey.profile(entry.getKey()).values() > 0 && !taken.add(vector.name())) {
-        throw new DataException(
+        throw CommandFailure.usage(
             "Two columns would both be the vector '" + vector.name() + "'",
             "Name each with --vector NAME=COLUMN.");
       }
@@ -76,7 +75,7 @@ record VectorPlanner(
     return vectors;
   }
 
-  private Map<String, Optional<String>> parse(List<String> chosen) throws DataException {
+  private Map<String, Optional<String>> parse(List<String> chosen) {
     var names = new LinkedHashMap<String, Optional<String>>();
     for (var option : chosen) {
       var parts = option.split("=", 2);
@@ -149,7 +148,7 @@ record VectorPlanner(
   }
 
   /** Reports a column that stays payload although its name or its values suggest vectors. */
-  private void explainPayload(String column, boolean inferred) throws DataException {
+  private void explainPayload(String column, boolean inferred) {
     var profile = survey.profile(column).vectors();
     var problem = profile.problem();
     boolean isNamed = ColumnNames.mentionsVector(column);
@@ -158,7 +157,7 @@ record VectorPlanner(
     // other meaning.
     boolean isEmbedding = column.matches("(?is).*embeddings?");
     if (inferred && problem.isPresent() && (isCertain || (isNamed && profile.isShortened()))) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "Column '%s' cannot be read as vectors: %s".formatted(column, problem.get()),
           "Save them as lists of numbers, such as with tolist() in Python. Or pass --skip '%s', or --type '%s=text'."
               .formatted(column, column));
@@ -191,8 +190,7 @@ record VectorPlanner(
   }
 
   private LoadPlan.Vector match(
-      String column, Optional<String> givenName, boolean mayBeUnnamed, boolean isChosen)
-      throws DataException {
+      String column, Optional<String> givenName, boolean mayBeUnnamed, boolean isChosen) {
     var profile = survey.profile(column);
     var shape =
         profile
@@ -200,7 +198,7 @@ record VectorPlanner(
             .shape()
             .or(() -> givenName.map(defined::get))
             .orElseThrow(() ->
-                new DataException(
+                CommandFailure.usage(
                     "Column '%s' holds no vectors, but %s"
                         .formatted(
                             column, profile.vectors().problem().orElse(profile.example(_ -> true))),
@@ -212,7 +210,7 @@ record VectorPlanner(
           defined.entrySet().stream()
               .map(vector -> "'%s' (%s)".formatted(vector.getKey(), vector.getValue()))
               .collect(Collectors.joining(", "));
-      throw new DataException(
+      throw CommandFailure.usage(
           "Column '%s' (%s) matches no vector of the collection, which has %s"
               .formatted(column, shape, others.isEmpty() ? "none" : others),
           "Map it to a present or a new vector with --vector NAME=COLUMN, or leave it out with --skip.");

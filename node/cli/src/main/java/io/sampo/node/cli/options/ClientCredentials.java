@@ -1,7 +1,8 @@
 package io.sampo.node.cli.options;
 
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandFailure;
+import io.sampo.node.cli.failure.ConnectionOptionNames;
 import io.sampo.node.network.ClientSslContexts;
 import io.sampo.node.network.ProxyVariables;
 import io.sampo.node.network.SystemAuthorities;
@@ -35,8 +36,7 @@ record ClientCredentials(
   private static final int MAX_KEY_BYTES = 64 << 10;
 
   /** Validates the options, reads their files and creates a client. */
-  RestClient client(URI base, Map<String, String> environment, Duration requestTimeout)
-      throws CommandFailure {
+  RestClient client(URI base, Map<String, String> environment, Duration requestTimeout) {
     try {
       var proxy = ProxyVariables.of(environment).select(base);
       return new RestClient(base, key(environment), tls(base, environment), proxy, requestTimeout);
@@ -45,7 +45,7 @@ record ClientCredentials(
     }
   }
 
-  private Optional<String> key(Map<String, String> environment) throws CommandFailure {
+  private Optional<String> key(Map<String, String> environment) {
     var variables = apiKey == null && apiKeyFile == null ? environment : Map.<String, String>of();
     var text = Optional.ofNullable(apiKey).or(() -> variable(variables, "SAMPO_API_KEY"));
     var file = file(apiKeyFile, variables, "SAMPO_API_KEY_FILE");
@@ -60,7 +60,7 @@ record ClientCredentials(
     return key;
   }
 
-  private String readKey(Path file) throws CommandFailure {
+  private String readKey(Path file) {
     try (var in = Files.newInputStream(file)) {
       return new String(in.readNBytes(MAX_KEY_BYTES + 1), StandardCharsets.UTF_8);
     } catch (IOException e) {
@@ -70,8 +70,7 @@ record ClientCredentials(
     }
   }
 
-  private Optional<SSLContext> tls(URI base, Map<String, String> environment)
-      throws CommandFailure {
+  private Optional<SSLContext> tls(URI base, Map<String, String> environment) {
     var authority = file(caCert, environment, "SAMPO_CA_CERT");
     var certificate = file(clientCert, environment, "SAMPO_CLIENT_CERT");
     var key = file(clientKey, environment, "SAMPO_CLIENT_KEY");

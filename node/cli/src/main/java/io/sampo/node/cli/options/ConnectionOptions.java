@@ -1,7 +1,8 @@
 package io.sampo.node.cli.options;
 
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandFailure;
+import io.sampo.node.cli.failure.ConnectionOptionNames;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ public final class ConnectionOptions {
       description = "Limit for each short request. Default: 30s")
   private Duration requestTimeout = Duration.ofSeconds(30);
 
-  public RestClient client(Map<String, String> environment) throws CommandFailure {
+  public RestClient client(Map<String, String> environment) {
     return new ClientCredentials(
             ConnectionOptionNames.SERVER, apiKey, apiKeyFile, caCert, clientCert, clientKey)
         .client(url(environment), environment, requestTimeout);
@@ -70,14 +71,14 @@ public final class ConnectionOptions {
    * Returns the server's URL. An empty {@code SAMPO_URL} is rejected, so that a script with an
    * unset variable does not accidentally use the default server.
    */
-  public URI url(Map<String, String> environment) throws CommandFailure {
+  private URI url(Map<String, String> environment) {
     return url != null
         ? parseUrl(url, "--url")
         : parseUrl(environment.getOrDefault("SAMPO_URL", DEFAULT_URL), "SAMPO_URL");
   }
 
   /** Parses a server's address; {@code origin} is the option or variable that it comes from. */
-  static URI parseUrl(String text, String origin) throws CommandFailure {
+  static URI parseUrl(String text, String origin) {
     try {
       var uri = new URI(text);
       if (("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))

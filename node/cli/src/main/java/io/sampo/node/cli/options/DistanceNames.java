@@ -1,6 +1,6 @@
 package io.sampo.node.cli.options;
 
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ public final class DistanceNames {
   private DistanceNames() {}
 
   /** Returns the distance as the API spells it, or empty if the option is not given. */
-  public static Optional<String> parse(@Nullable String option) throws CommandFailure {
+  public static Optional<String> parse(@Nullable String option) {
     var known = NAMES.stream().filter(name -> name.equalsIgnoreCase(option)).findFirst();
     if (option != null && known.isEmpty()) {
       throw CommandFailure.usage(

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.session.Session;
 import io.sampo.runtime.JsonMappers;
 import java.util.Optional;
@@ -23,8 +23,7 @@ public final class FilterOption {
   private @Nullable String filter;
 
   /** Returns the filter. For the short form, it reads the collection's indexes. */
-  public Optional<JsonNode> parse(Session session, String collection)
-      throws CommandFailure, AdminException, InterruptedException {
+  public Optional<JsonNode> parse(Session session, String collection) {
     if (filter == null) {
       return Optional.empty();
     } else if (!filter.strip().startsWith("{")) {
@@ -43,15 +42,12 @@ public final class FilterOption {
     }
   }
 
-  private static JsonNode indexes(Session session, String collection)
-      throws AdminException, InterruptedException {
+  private static JsonNode indexes(Session session, String collection) {
     try {
       return session.client().get(RestClient.collectionPath(collection)).path("payload_schema");
     } catch (AdminException e) {
       // A load creates its collection, and the other commands report its absence themselves.
-      if (e.kind() != AdminException.Kind.NOT_FOUND) {
-        throw e;
-      }
+      e.throwUnless(AdminException.Kind.NOT_FOUND);
       return MissingNode.getInstance();
     }
   }

@@ -1,7 +1,7 @@
 package io.sampo.node.cli.options;
 
 import io.sampo.node.cli.admin.RestClient;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.ConnectionOptionNames;
 import io.sampo.node.cli.session.Session;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ public final class ImportSourceOptions {
       description = "Its private key (SAMPO_SOURCE_CLIENT_KEY).")
   private @Nullable Path clientKey;
 
-  public RestClient client(String url, Session session) throws CommandFailure {
+  public RestClient client(String url, Session session) {
     return new ClientCredentials(
             ConnectionOptionNames.SOURCE, apiKey, apiKeyFile, caCert, clientCert, clientKey)
         .client(

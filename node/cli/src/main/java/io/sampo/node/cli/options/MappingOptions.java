@@ -1,8 +1,8 @@
 package io.sampo.node.cli.options;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.load.LoadOptions;
 import io.sampo.node.cli.load.NumberStyle;
-import io.sampo.node.cli.session.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +88,7 @@ public final class MappingOptions {
       description = "Create a payload index for this column.")
   private List<String> indexes = new ArrayList<>();
 
-  public LoadOptions parse(String collection, boolean merge) throws CommandFailure {
+  public LoadOptions parse(String collection, boolean merge) {
     if (id != null && firstId != null) {
       throw CommandFailure.usage(
           "--id and --first-id exclude each other", "--first-id is for rows without ids.");

@@ -4,7 +4,8 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
 /**
- * Rejects an empty name argument. In a URL path, an empty name would address the wrong resource.
+ * Rejects an empty name in an option. In a URL path, an empty name would address the wrong
+ * resource.
  */
 public final class NonEmptyNameConverter implements ITypeConverter<String> {
   @Override

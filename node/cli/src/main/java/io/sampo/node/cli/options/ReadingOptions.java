@@ -1,7 +1,7 @@
 package io.sampo.node.cli.options;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.node.cli.rows.TextOptions;
-import io.sampo.node.cli.session.CommandFailure;
 import java.nio.charset.Charset;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class ReadingOptions {
       description = "The key of a JSON document that holds the rows.")
   private @Nullable String rows;
 
-  public TextOptions parse() throws CommandFailure {
+  public TextOptions parse() {
     var separator = "tab".equals(delimiter) || "\\t".equals(delimiter) ? "\t" : delimiter;
     if (separator != null && !separator.matches("[^\"\\\\\r\n\0\\x{10000}-\\x{10FFFF}]")) {
       throw CommandFailure.usage(

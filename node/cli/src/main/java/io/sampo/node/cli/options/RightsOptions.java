@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class RightsOptions {
   }
 
   /** Validates the options, and returns the claim. */
-  public JsonNode claim() throws CommandFailure {
+  public JsonNode claim() {
     validate();
     if (readAll || manageAll) {
       return TextNode.valueOf(readAll ? "r" : "m");
@@ -71,7 +71,7 @@ public final class RightsOptions {
     return entries;
   }
 
-  private void validate() throws CommandFailure {
+  private void validate() {
     var collections = collections();
     if (Stream.of(readAll, manageAll, !collections.isEmpty()).filter(given -> given).count() != 1) {
       throw CommandFailure.usage(

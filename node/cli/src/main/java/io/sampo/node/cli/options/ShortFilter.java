@@ -1,7 +1,7 @@
 package io.sampo.node.cli.options;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sampo.node.cli.session.CommandFailure;
+import io.sampo.node.cli.failure.CommandFailure;
 import io.sampo.runtime.JsonMappers;
 import io.sampo.storage.model.PointId;
 import java.math.BigInteger;
@@ -36,7 +36,7 @@ final class ShortFilter {
   private ShortFilter() {}
 
   /** Returns the API's filter; {@code indexes} is the collection's {@code payload_schema}. */
-  static JsonNode parse(String text, JsonNode indexes) throws CommandFailure {
+  static JsonNode parse(String text, JsonNode indexes) {
     var must = new ArrayList<Map<String, ?>>();
     var term = TERM.matcher(text);
     int end = 0;
@@ -59,7 +59,7 @@ final class ShortFilter {
     return JsonMappers.PLAIN.valueToTree(Map.of("must", must));
   }
 
-  private static Object id(String text) throws CommandFailure {
+  private static Object id(String text) {
     if (PointId.parseUuid(text).isPresent()) {
       return text;
     } else if (text.matches("0|[1-9]\\d*") && new BigInteger(text).bitLength() <= Long.SIZE) {
@@ -68,7 +68,7 @@ final class ShortFilter {
     throw mistake("an id, which is a number from 0 or a UUID,", text);
   }
 
-  private static Object bound(String text) throws CommandFailure {
+  private static Object bound(String text) {
     var number = NUMBER.matcher(text);
     if (number.matches()) {
       return number.group(1) == null ? Double.valueOf(text) : new BigInteger(text);

@@ -1,5 +1,6 @@
 package io.sampo.node.cli.rows;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -46,7 +47,7 @@ final class CsvRowReader implements RowReader {
   private boolean hasRepeatedHeader;
 
   CsvRowReader(String file, BufferedReader in, TextOptions options, Consumer<String> warnings)
-      throws IOException, DataException {
+      throws IOException {
     this.warnings = warnings;
     doubtsQuotes = options.quotes() == null;
     var start = TextDecoder.peek(in, SAMPLE_CHARS);
@@ -75,16 +76,16 @@ final class CsvRowReader implements RowReader {
     name(options.columns().isEmpty() ? readHeader(options) : options.columns());
   }
 
-  private List<String> readHeader(TextOptions options) throws IOException, DataException {
+  private List<String> readHeader(TextOptions options) throws IOException {
     var header = Objects.requireNonNullElse(nextCells(), List.<String>of());
     if (!TextDecoder.isValid(header)) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "%s, line %s: the header is not valid UTF-8".formatted(origin.file(), line),
           "Name the file's encoding, such as --encoding windows-1252.");
     }
     var data = CsvLayout.dataCell(header);
     if (options.headerLine() == null && data.isPresent()) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "%s, line %s: this does not look like a header, because it holds %s"
               .formatted(origin.file(), line, JsonValues.quote(data.get())),
           "Name the columns with --columns A,B,C, or the header's line with --header N.");
@@ -111,7 +112,7 @@ final class CsvRowReader implements RowReader {
   }
 
   @Override
-  public @Nullable Row next() throws IOException, DataException {
+  public @Nullable Row next() throws IOException {
     var cells = nextCells();
     if (cells == null) {
       if (last != null
@@ -172,7 +173,7 @@ final class CsvRowReader implements RowReader {
   /**
    * Reports fields that are more likely several rows, or the header of a file that was appended.
    */
-  private void checkForOtherRows(List<String> cells) throws DataException {
+  private void checkForOtherRows(List<String> cells) {
     if (!hasRepeatedHeader && width > 1 && cells.equals(names)) {
       hasRepeatedHeader = true;
       warnings.accept(
@@ -185,7 +186,7 @@ final class CsvRowReader implements RowReader {
           "%s, line %s: a quote joins the lines up to %s into one row, although each looks like a row"
               .formatted(origin.file(), line, lastLine);
       if (layout.delimiter() == '\t' && width > 1) {
-        throw new DataException(
+        throw CommandFailure.usage(
             problem, "Pass --quotes none if they are rows, or else --quotes doubled.");
       }
       doubtsQuotes = false;
@@ -194,7 +195,7 @@ final class CsvRowReader implements RowReader {
   }
 
   /** Returns the fields of the next row that is not empty. */
-  private @Nullable List<String> nextCells() throws IOException, DataException {
+  private @Nullable List<String> nextCells() throws IOException {
     try {
       while (true) {
         text.startRow();
@@ -209,9 +210,9 @@ final class CsvRowReader implements RowReader {
       }
     } catch (UncheckedIOException e) {
       if (!(e.getCause() instanceof CSVException)) {
-        throw new IOException("line " + line + ": " + DataException.reason(e), e);
+        throw new IOException("line " + line + ": " + CommandFailure.reason(e), e);
       }
-      throw new DataException(
+      throw CommandFailure.usage(
           "%s, line %s: %s"
               .formatted(
                   origin.file(),

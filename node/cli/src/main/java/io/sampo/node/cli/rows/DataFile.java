@@ -1,5 +1,6 @@
 package io.sampo.node.cli.rows;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -66,8 +67,7 @@ final class DataFile implements AutoCloseable {
    * Opens a file, or standard input for "-". Pipes, and binary formats that are compressed, are
    * first copied.
    */
-  static DataFile open(String argument, InputStream standardInput, Path temporaryFolder)
-      throws DataException {
+  static DataFile open(String argument, InputStream standardInput, Path temporaryFolder) {
     var file = new DataFile(argument.equals("-") ? "standard input" : argument, temporaryFolder);
     boolean opened = false;
     try {
@@ -79,7 +79,7 @@ final class DataFile implements AutoCloseable {
       opened = true;
       return file;
     } catch (InvalidPathException e) {
-      throw DataException.of(
+      throw CommandFailure.ofFile(
           file.name, e, "A path beyond ASCII needs a UTF-8 locale, such as LC_ALL=C.UTF-8.");
     } catch (IOException e) {
       throw file.failure(e);
@@ -90,8 +90,7 @@ final class DataFile implements AutoCloseable {
     }
   }
 
-  private void locate(String argument, InputStream standardInput)
-      throws IOException, DataException {
+  private void locate(String argument, InputStream standardInput) throws IOException {
     path = Path.of(argument);
     if (argument.equals("-")) {
       identity = copy(standardInput);
@@ -105,12 +104,12 @@ final class DataFile implements AutoCloseable {
   }
 
   /** Makes a temporary copy the file to read, and returns its checksum. */
-  private String copy(InputStream content) throws IOException, DataException {
+  private String copy(InputStream content) throws IOException {
     Path copy;
     try {
       copy = Files.createTempFile(temporaryFolder, "sampo-load-", "");
     } catch (IOException e) {
-      throw DataException.of(
+      throw CommandFailure.ofFile(
           "Cannot create a temporary file in " + temporaryFolder,
           e,
           "Set TMPDIR to a folder with room for the data.");
@@ -125,7 +124,7 @@ final class DataFile implements AutoCloseable {
     }
   }
 
-  private void detectFormat() throws IOException, DataException {
+  private void detectFormat() throws IOException {
     try (var content = content()) {
       var start = peek(content, 512);
       reject(ForeignFormats.ofStart(start));
@@ -141,9 +140,9 @@ final class DataFile implements AutoCloseable {
     }
   }
 
-  private void reject(Optional<String> foreignFormat) throws DataException {
+  private void reject(Optional<String> foreignFormat) {
     if (foreignFormat.isPresent()) {
-      throw new DataException(name + " is " + foreignFormat.get(), ForeignFormats.HINT);
+      throw CommandFailure.usage(name + " is " + foreignFormat.get(), ForeignFormats.HINT);
     }
   }
 
@@ -162,7 +161,7 @@ final class DataFile implements AutoCloseable {
   }
 
   /** Returns the decompressed bytes. */
-  private BufferedInputStream content() throws IOException, DataException {
+  private BufferedInputStream content() throws IOException {
     var magic = magic();
     if (magic.startsWith(ZIP)) {
       return onlyEntry();
@@ -184,7 +183,7 @@ final class DataFile implements AutoCloseable {
     return raw;
   }
 
-  private BufferedInputStream onlyEntry() throws IOException, DataException {
+  private BufferedInputStream onlyEntry() throws IOException {
     var zip = new ZipFile(path.toFile(), StandardCharsets.ISO_8859_1);
     var entries =
         zip.stream()
@@ -194,7 +193,7 @@ final class DataFile implements AutoCloseable {
     if (entries.size() != 1) {
       try (zip) {
         reject(ForeignFormats.ofArchive(zip));
-        throw new DataException(
+        throw CommandFailure.usage(
             name + " is a ZIP archive that does not hold exactly one file",
             "Unpack it, and name the folder.");
       }
@@ -218,7 +217,7 @@ final class DataFile implements AutoCloseable {
    * Returns a reader. It may leave out all but the {@code wanted} columns, unless that is empty.
    */
   RowReader read(TextOptions options, Set<String> wanted, Consumer<String> warnings)
-      throws IOException, DataException {
+      throws IOException {
     return switch (format) {
       case PARQUET -> new ParquetRowReader(name, path, wanted, options.encoding());
       case NPY -> new NpyRowReader(name, path);
@@ -226,7 +225,7 @@ final class DataFile implements AutoCloseable {
         var content = content();
         try {
           yield readText(TextDecoder.open(content, options.encoding()), options, warnings);
-        } catch (IOException | DataException e) {
+        } catch (IOException | CommandFailure e) {
           content.close();
           throw e;
         }
@@ -235,7 +234,7 @@ final class DataFile implements AutoCloseable {
   }
 
   private RowReader readText(BufferedReader text, TextOptions options, Consumer<String> warnings)
-      throws IOException, DataException {
+      throws IOException {
     var start = TextDecoder.peek(text, SAMPLE_CHARS);
     int toleratedControls = name.matches("(?is).*\\.(npy|parquet)") ? 0 : 8 + start.length() / 20;
     if (start.chars().filter(c -> c < '\t').count() > toleratedControls) {
@@ -251,7 +250,7 @@ final class DataFile implements AutoCloseable {
             .toList();
     var first = lines.isEmpty() ? "" : lines.getFirst();
     if (first.startsWith("```")) {
-      throw new DataException(
+      throw CommandFailure.usage(
           name + " starts with a Markdown code fence", "Delete the lines with ```.");
     }
     boolean isJson =
@@ -289,13 +288,16 @@ final class DataFile implements AutoCloseable {
     return isTable;
   }
 
-  DataException failure(Exception cause) {
-    return DataException.of(
-        "Cannot read " + name,
-        cause,
-        cause instanceof FileSystemException
-            ? "Check the path and its permissions."
-            : "Check that the file is complete and undamaged.");
+  /** Describes any failure to read this file, unless the reader has done that. */
+  CommandFailure failure(Exception cause) {
+    return cause instanceof CommandFailure described
+        ? described
+        : CommandFailure.ofFile(
+            "Cannot read " + name,
+            cause,
+            cause instanceof FileSystemException
+                ? "Check the path and its permissions."
+                : "Check that the file is complete and undamaged.");
   }
 
   String name() {

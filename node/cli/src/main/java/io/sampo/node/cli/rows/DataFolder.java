@@ -2,6 +2,7 @@ package io.sampo.node.cli.rows;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,8 +44,7 @@ final class DataFolder {
   private DataFolder() {}
 
   /** Returns the files in natural order, without hidden ones and markers such as _SUCCESS. */
-  static List<Entry> list(Path folder, Predicate<String> excluded, Consumer<String> warnings)
-      throws DataException {
+  static List<Entry> list(Path folder, Predicate<String> excluded, Consumer<String> warnings) {
     var data = new ArrayList<Path>();
     var others = new ArrayList<Path>();
     for (var file : walk(folder)) {
@@ -61,7 +61,7 @@ final class DataFolder {
       requireNoTable(parent);
     }
     if (data.isEmpty()) {
-      throw new DataException(
+      throw CommandFailure.usage(
           folder + " holds no data files",
           "Their names end in .csv, .tsv, .json, .jsonl, .parquet or .npy. Name other files one by one.");
     } else if (!others.isEmpty()) {
@@ -74,12 +74,12 @@ final class DataFolder {
   }
 
   /** Rejects a part of a table whose log says which of its files and rows are current. */
-  static void requireNoTable(Path path) throws DataException {
+  static void requireNoTable(Path path) {
     try {
       for (var start : List.of(path.toAbsolutePath().normalize(), path.toRealPath())) {
         for (var folder = start; folder != null; folder = folder.getParent()) {
           if (isTable(folder.toFile())) {
-            throw new DataException(
+            throw CommandFailure.usage(
                 folder
                     + " is a Delta Lake, Hudi or Iceberg table, whose files also hold deleted rows",
                 "Export its current rows to Parquet, in a folder outside of it.");
@@ -87,7 +87,7 @@ final class DataFolder {
         }
       }
     } catch (IOException e) {
-      throw DataException.of("Cannot read " + path, e, "Check its permissions and its links.");
+      throw CommandFailure.ofFile("Cannot read " + path, e, "Check its permissions and its links.");
     }
   }
 
@@ -100,18 +100,19 @@ final class DataFolder {
         || (iceberg != null && iceberg.length > 0);
   }
 
-  private static List<Path> walk(Path folder) throws DataException {
+  private static List<Path> walk(Path folder) {
     try (var paths = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
       var files = paths.filter(path -> !Files.isDirectory(path)).limit(MAX_FILES + 1).toList();
       if (files.size() > MAX_FILES) {
-        throw new DataException(
+        throw CommandFailure.usage(
             folder + " holds more than 100,000 files", "Load its subfolders one by one.");
       }
       return files.stream()
           .sorted(Comparator.comparing(Path::toString, FileOrder.NATURAL))
           .toList();
     } catch (IOException | UncheckedIOException e) {
-      throw DataException.of("Cannot list " + folder, e, "Check its permissions and its links.");
+      throw CommandFailure.ofFile(
+          "Cannot list " + folder, e, "Check its permissions and its links.");
     }
   }
 

@@ -1,5 +1,6 @@
 package io.sampo.node.cli.rows;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,8 +57,7 @@ public final class Input implements AutoCloseable {
       InputStream standardInput,
       Path temporaryFolder,
       TextOptions options,
-      Consumer<String> warnings)
-      throws DataException {
+      Consumer<String> warnings) {
     var input = new Input(options, warnings);
     try {
       for (var name : names) {
@@ -71,7 +71,7 @@ public final class Input implements AutoCloseable {
       }
       input.arrange();
       return input;
-    } catch (DataException e) {
+    } catch (CommandFailure e) {
       input.close();
       throw e;
     }
@@ -159,14 +159,14 @@ public final class Input implements AutoCloseable {
   public record Schema(long rows, Map<String, String> types, @Nullable PandasIndex index) {}
 
   /** Checks that the arrays have a vector for each row, given the rows of each table. */
-  public void requireVectors(List<Long> rows) throws DataException {
+  public void requireVectors(List<Long> rows) {
     var vectors = new ArrayList<Long>();
     for (var array : arrays) {
       vectors.add(array.schema().orElseThrow().rows());
     }
     var hint = "Vectors and rows are matched by position, so their numbers must be equal.";
     if (!arrays.isEmpty() && sum(vectors) != sum(rows)) {
-      throw new DataException(
+      throw CommandFailure.usage(
           "The .npy files have %s vectors, but the other files have %s rows"
               .formatted(sum(vectors), sum(rows)),
           hint);
@@ -177,7 +177,7 @@ public final class Input implements AutoCloseable {
             "%s has %s vectors, but %s has %s rows"
                 .formatted(arrays.get(i).name(), vectors.get(i), tables.get(i).name(), rows.get(i));
         if (paired) {
-          throw new DataException(problem, hint);
+          throw CommandFailure.usage(problem, hint);
         }
         warn(problem + "; they are matched by their position in all files together");
         return;
@@ -237,7 +237,7 @@ public final class Input implements AutoCloseable {
     }
 
     /** Returns the schema, unless the file is text. */
-    public Optional<Schema> schema() throws DataException {
+    public Optional<Schema> schema() {
       if (file.format() == DataFile.Format.TEXT) {
         return Optional.empty();
       }
@@ -266,7 +266,7 @@ public final class Input implements AutoCloseable {
     }
 
     /** Returns the next row, or null at the end. */
-    public @Nullable Row next() throws DataException {
+    public @Nullable Row next() {
       var row = rows.next();
       while (row != null && row.values().get(EXPORT_HEADER) instanceof String header) {
         exportHeader = exportHeader == null ? header : exportHeader;
@@ -278,7 +278,7 @@ public final class Input implements AutoCloseable {
       }
       var vector = vectors.next();
       if (row.values().containsKey(NpyRowReader.COLUMN)) {
-        throw new DataException(
+        throw CommandFailure.usage(
             row.location() + " has a column 'vector', which is the name of the .npy file's column",
             "Rename the column.");
       }
@@ -294,7 +294,7 @@ public final class Input implements AutoCloseable {
     }
 
     @Override
-    public void close() throws DataException {
+    public void close() {
       try (vectors) {
         rows.close();
       }
@@ -312,7 +312,7 @@ public final class Input implements AutoCloseable {
       this.wanted = wanted;
     }
 
-    @Nullable Row next() throws DataException {
+    @Nullable Row next() {
       while (!left.isEmpty()) {
         var part = left.getFirst();
         try {
@@ -347,7 +347,7 @@ public final class Input implements AutoCloseable {
     }
 
     @Override
-    public void close() throws DataException {
+    public void close() {
       try (var _ = reader) {
         reader = null;
       } catch (IOException e) {

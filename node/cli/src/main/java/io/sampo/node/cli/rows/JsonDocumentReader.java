@@ -3,6 +3,7 @@ package io.sampo.node.cli.rows;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.Objects;
@@ -28,7 +29,7 @@ final class JsonDocumentReader implements RowReader {
   }
 
   @Override
-  public @Nullable Row next() throws IOException, DataException {
+  public @Nullable Row next() throws IOException {
     try {
       while (!ended) {
         text.startRow();
@@ -50,7 +51,7 @@ final class JsonDocumentReader implements RowReader {
       return null;
     } catch (JsonProcessingException e) {
       var at = Objects.requireNonNullElse(e.getLocation(), parser.currentLocation());
-      throw new DataException(
+      throw CommandFailure.usage(
           "%s, line %s, character %s: %s"
               .formatted(origin.file(), at.getLineNr(), at.getColumnNr(), JsonValues.describe(e)),
           "Correct the file. Only JSON Lines can be read beyond a syntax error.");
@@ -61,7 +62,7 @@ final class JsonDocumentReader implements RowReader {
     return token.isStructStart() && parser.getParsingContext().getParent().inRoot();
   }
 
-  private void enter(String path) throws IOException, DataException {
+  private void enter(String path) throws IOException {
     var token = parser.currentToken();
     for (var key : path.split("\\.", -1)) {
       var name = token == JsonToken.START_OBJECT ? parser.nextFieldName() : null;
@@ -74,7 +75,7 @@ final class JsonDocumentReader implements RowReader {
       token = name == null ? null : parser.nextToken();
     }
     if (token != JsonToken.START_ARRAY) {
-      throw new DataException(
+      throw CommandFailure.usage(
           origin.file() + " has no array under the key '" + path + "'", "Correct --rows.");
     }
     inArray = true;

@@ -1,5 +1,6 @@
 package io.sampo.node.cli.rows;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.Iterator;
@@ -80,7 +81,7 @@ final class JsonDumpReader implements RowReader {
   }
 
   @Override
-  public @Nullable Row next() throws IOException, DataException {
+  public @Nullable Row next() throws IOException {
     while (!unfolded.hasNext()) {
       var row = ahead != null ? ahead : objects.next();
       ahead = row == null || started ? null : objects.next();
@@ -103,7 +104,7 @@ final class JsonDumpReader implements RowReader {
     return JsonLinesReader.row(origin, ++number, unfolded.next());
   }
 
-  private boolean isStorePage(Map<String, @Nullable Object> object) throws DataException {
+  private boolean isStorePage(Map<String, @Nullable Object> object) {
     var isBatch =
         object.get("ids") instanceof List<?> ids
             && object.get("embeddings") instanceof List<?> vectors
@@ -126,18 +127,18 @@ final class JsonDumpReader implements RowReader {
     return inner.size() == 1 && CONTAINERS.contains(inner.getFirst());
   }
 
-  private static void requireNoAction(Row row) throws DataException {
+  private static void requireNoAction(Row row) {
     if (row.values().size() == 1
         && row.values().getOrDefault("index", row.values().get("create")) instanceof Map<?, ?> to
         && (to.containsKey("_id") || to.containsKey("_index"))) {
-      throw new DataException(
+      throw CommandFailure.usage(
           row.origin().file() + " is a bulk request of Elasticsearch",
           "Save the documents with their ids, one on each line, without the lines of actions.");
     }
   }
 
   /** Returns the records in an object, or null if it is a record itself. */
-  private @Nullable List<?> records(Map<String, @Nullable Object> object) throws DataException {
+  private @Nullable List<?> records(Map<String, @Nullable Object> object) {
     if (object.get("ids") instanceof List<?> ids
         && SINGULARS.keySet().stream().filter(object::containsKey).count() > 1) {
       return ofLists(object, ids.size());
@@ -169,7 +170,7 @@ final class JsonDumpReader implements RowReader {
             || map.containsKey("embedding"));
   }
 
-  private List<?> ofLists(Map<String, @Nullable Object> lists, int size) throws DataException {
+  private List<?> ofLists(Map<String, @Nullable Object> lists, int size) {
     var rows = emptyRows(size);
     for (var list : lists.entrySet()) {
       if (list.getValue() != null && !list.getKey().equals("included")) {
@@ -186,8 +187,7 @@ final class JsonDumpReader implements RowReader {
   }
 
   /** Returns an element of a list, or those of an object of lists. */
-  private @Nullable Object element(String key, @Nullable Object column, int index, int size)
-      throws DataException {
+  private @Nullable Object element(String key, @Nullable Object column, int index, int size) {
     if (column instanceof List<?> list && list.size() == size) {
       return list.get(index);
     } else if (column instanceof Map<?, ?> named) {
@@ -197,13 +197,13 @@ final class JsonDumpReader implements RowReader {
       }
       return elements;
     }
-    throw new DataException(
+    throw CommandFailure.usage(
         "%s: '%s' is not a list of %s values".formatted(origin.file(), key, size),
         "A table in one JSON object needs a value for each of its rows and columns.");
   }
 
   /** Reads pandas' orient "split". */
-  private List<?> ofSplit(List<?> names, List<?> index, List<?> data) throws DataException {
+  private List<?> ofSplit(List<?> names, List<?> index, List<?> data) {
     var rows = emptyRows(data.size());
     for (int i = 0; i < data.size(); i++) {
       for (int column = 0; column < names.size(); column++) {

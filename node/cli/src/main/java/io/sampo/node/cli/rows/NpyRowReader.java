@@ -1,5 +1,6 @@
 package io.sampo.node.cli.rows;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import java.io.EOFException;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -45,7 +46,7 @@ final class NpyRowReader implements RowReader {
   private final int size;
   private long row;
 
-  NpyRowReader(String file, Path path) throws IOException, DataException {
+  NpyRowReader(String file, Path path) throws IOException {
     origin = Row.Origin.typed(file, "row");
     try (var channel = FileChannel.open(path)) {
       var start = ByteBuffer.allocate(MAX_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -61,7 +62,7 @@ final class NpyRowReader implements RowReader {
       var type = TYPE.matcher(header);
       var shape = SHAPE.matcher(header);
       if (!type.find()) {
-        throw new DataException(
+        throw CommandFailure.usage(
             file
                 + (header.contains("|O")
                     ? " holds pickled Python objects"
@@ -69,7 +70,7 @@ final class NpyRowReader implements RowReader {
             "Save the vectors with numpy.save(FILE, numpy.asarray(vectors, dtype='float32')).");
       }
       if (!shape.find()) {
-        throw new DataException(
+        throw CommandFailure.usage(
             file + " has neither two nor three axes",
             "Save an array of the shape (rows, dimensions).");
       }
@@ -83,14 +84,14 @@ final class NpyRowReader implements RowReader {
       size = Integer.parseInt(shape.group(3));
       long numbers = (long) parts * size;
       if (numbers == 0 || numbers > MAX_ROW_NUMBERS) {
-        throw new DataException(
+        throw CommandFailure.usage(
             file + " has " + numbers + " numbers in each row",
             "Save an array of the shape (rows, dimensions).");
       }
       if (rows > (channel.size() - offset) / (numbers * bytes)) {
         throw new EOFException();
       } else if (channel.size() > offset + rows * numbers * bytes) {
-        throw new DataException(
+        throw CommandFailure.usage(
             file + " has more data than the shape of its array says",
             "Save one array in each file.");
       }

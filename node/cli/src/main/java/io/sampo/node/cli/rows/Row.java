@@ -1,5 +1,6 @@
 package io.sampo.node.cli.rows;
 
+import io.sampo.node.cli.failure.CommandFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,10 +45,10 @@ public record Row(
   }
 
   /** Returns the error that this row's fault causes. */
-  public DataException error() {
+  public CommandFailure error() {
     var cause = Objects.requireNonNull(fault);
     var column = cause.column() == null ? "" : ", column '" + cause.column() + "'";
-    return new DataException(
+    return CommandFailure.usage(
         location() + column + ": " + cause.reason(),
         "Correct the row, or pass --rejects FILE to collect such rows and load the others.");
   }

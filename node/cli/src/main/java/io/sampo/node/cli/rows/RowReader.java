@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /** A cursor over the rows of one file. */
 interface RowReader extends Closeable {
   /** Returns the next row, or null at the end. Throws only if no later row can be read either. */
-  @Nullable Row next() throws IOException, DataException;
+  @Nullable Row next() throws IOException;
 
   /** Returns the rows and columns, if the format records them. */
   default Optional<Input.Schema> schema() {

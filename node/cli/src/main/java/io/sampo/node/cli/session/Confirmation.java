@@ -1,5 +1,7 @@
 package io.sampo.node.cli.session;
 
+import io.sampo.node.cli.failure.CommandExitCode;
+import io.sampo.node.cli.failure.CommandFailure;
 import java.util.List;
 import picocli.CommandLine.Option;
 
@@ -14,9 +16,9 @@ public final class Confirmation {
    * Prints the consequences of a destructive step and asks for confirmation. Throws if the operator
    * does not confirm.
    */
-  public void require(Session session, List<String> consequences) throws CommandFailure {
+  public void require(Session session, List<String> consequences) {
     var terminal = session.terminal();
-    consequences.forEach(terminal::note);
+    consequences.forEach(session::note);
     if (yes) {
       return;
     }
@@ -26,7 +28,7 @@ public final class Confirmation {
           "This needs a confirmation, but standard input is not a terminal",
           "Pass --yes to confirm.");
     }
-    if (!terminal.ask("Continue on " + session.url() + "?")) {
+    if (!terminal.ask("Continue on " + session.client().base() + "?")) {
       throw new CommandFailure(
           CommandExitCode.NOT_CONFIRMED,
           "Not confirmed, so nothing was changed",

@@ -1,11 +1,16 @@
 package io.sampo.node.cli.session;
 
+import io.sampo.cluster.api.backup.RestoresApi;
 import io.sampo.node.cli.admin.AdminException;
 import io.sampo.node.cli.admin.Poller;
 import io.sampo.node.cli.admin.Progress;
-import io.sampo.node.cli.rows.DataException;
-import io.sampo.node.cli.terminal.ProgressDisplay;
+import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.admin.RestoreProgressClient;
 import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import picocli.CommandLine.Option;
 
 /**
@@ -19,24 +24,9 @@ public final class LongOperationRunner {
       description = "How long to wait, such as 10m. Default: 24h")
   private Duration timeout = Duration.ofDays(1);
 
-  @FunctionalInterface
-  public interface Work<T> {
-    T run(Poller poller) throws CommandFailure, AdminException, DataException, InterruptedException;
-  }
-
-  @FunctionalInterface
-  public interface InteractiveWork<T> {
-    T run(Poller poller, ProgressDisplay display)
-        throws CommandFailure, AdminException, DataException, InterruptedException;
-  }
-
-  @FunctionalInterface
-  public interface Action {
-    void run(Poller poller) throws CommandFailure, AdminException, InterruptedException;
-  }
-
-  public Duration timeout() {
-    return timeout;
+  /** Returns a client for a request that responds only when the operation has ended. */
+  public RestClient client(Session session) {
+    return session.client().withTimeout(timeout);
   }
 
   /**
@@ -45,73 +35,63 @@ public final class LongOperationRunner {
    * @param ifUnfinished the hint to print if the wait ends early because of a timeout, a lost
    *     connection or a signal
    */
-  public <T> T await(Session session, String title, String ifUnfinished, Work<T> work)
-      throws CommandFailure, InterruptedException {
-    return awaitWithDisplay(session, title, ifUnfinished, (poller, _) -> work.run(poller));
-  }
-
-  /**
-   * Like {@link #await}, but gives the work access to the progress bar, so that it can hide the bar
-   * while prompting the user.
-   */
-  public <T> T awaitWithDisplay(
-      Session session, String title, String ifUnfinished, InteractiveWork<T> work)
-      throws CommandFailure, InterruptedException {
+  public <T> T await(Session session, String title, String ifUnfinished, Function<Poller, T> work) {
     return display(
         session,
         ifUnfinished,
-        (poller, display) -> {
-          display.show(Progress.indeterminate(title));
-          return work.run(poller, display);
+        poller -> {
+          session.progress().show(Progress.indeterminate(title));
+          return work.apply(poller);
         });
-  }
-
-  /**
-   * Like {@link #run}, for a request whose progress the server reports once it has accepted it. A
-   * log gets no title, which would announce work that may then be rejected.
-   */
-  public void follow(Session session, String title, String ifUnfinished, Action action)
-      throws CommandFailure, InterruptedException {
-    display(
-        session,
-        ifUnfinished,
-        (poller, display) -> {
-          display.showOnTerminal(Progress.indeterminate(title));
-          action.run(poller);
-          return true;
-        });
-  }
-
-  private <T> T display(Session session, String ifUnfinished, InteractiveWork<T> work)
-      throws CommandFailure, InterruptedException {
-    var display = new ProgressDisplay(session.terminal(), session.ticker());
-    var onSignal =
-        new Thread(() -> {
-          display.close();
-          session.terminal().note("Interrupted. " + ifUnfinished);
-        });
-    Runtime.getRuntime().addShutdownHook(onSignal);
-    try (display) {
-      return work.run(new Poller(session.ticker(), timeout, display::show), display);
-    } catch (AdminException e) {
-      throw CommandFailure.of(e, ifUnfinished);
-    } catch (DataException e) {
-      throw CommandFailure.usage(e.getMessage(), e.hint());
-    } finally {
-      Runtime.getRuntime().removeShutdownHook(onSignal);
-    }
   }
 
   /** Like {@link #await}, for work without a result. */
-  public void run(Session session, String title, String ifUnfinished, Action action)
-      throws CommandFailure, InterruptedException {
+  public void run(Session session, String title, String ifUnfinished, Consumer<Poller> action) {
     await(
         session,
         title,
         ifUnfinished,
         poller -> {
-          action.run(poller);
+          action.accept(poller);
           return true;
         });
+  }
+
+  /**
+   * Sends a request that starts a restore, and shows the progress of the one that {@code isOwn}
+   * accepts. A log gets no title, which would announce work that may then be rejected.
+   */
+  public <T> T follow(
+      Session session,
+      String title,
+      String ifUnfinished,
+      Predicate<RestoresApi.Status> isOwn,
+      Supplier<T> request) {
+    return display(
+        session,
+        ifUnfinished,
+        poller -> {
+          session.progress().showOnTerminal(Progress.indeterminate(title));
+          return new RestoreProgressClient(session.client()).follow(request, isOwn, poller);
+        });
+  }
+
+  private <T> T display(Session session, String ifUnfinished, Function<Poller, T> work) {
+    var display = session.progress();
+    display.restart();
+    var onSignal =
+        new Thread(() -> {
+          display.close();
+          session.note("Interrupted. " + ifUnfinished);
+        });
+    Runtime.getRuntime().addShutdownHook(onSignal);
+    try {
+      return work.apply(new Poller(session.ticker(), timeout, display::show));
+    } catch (AdminException e) {
+      throw e.toFailure(ifUnfinished);
+    } finally {
+      display.hide();
+      Runtime.getRuntime().removeShutdownHook(onSignal);
+    }
   }
 }

@@ -1,26 +1,28 @@
 package io.sampo.node.cli.session;
 
 import io.sampo.node.cli.admin.RestClient;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.terminal.ProgressDisplay;
 import io.sampo.node.cli.terminal.Terminal;
 import io.sampo.runtime.Ticker;
-import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** The server connection and output settings of a running CLI command. */
 public record Session(
-    URI url,
     RestClient client,
     Terminal terminal,
+    ProgressDisplay progress,
     Map<String, String> environment,
     Ticker ticker,
     boolean json) {
+
   /**
    * Prints the command's result: {@code value} as JSON if --json is set, otherwise {@code lines}.
    */
   public void result(Object value, List<String> lines) {
+    progress.hide();
     if (json) {
       terminal.printJson(value);
     } else {
@@ -28,21 +30,27 @@ public record Session(
     }
   }
 
-  public void warn(String warning) {
-    terminal.note("warning: " + warning);
-  }
-
-  /** Returns a receiver of warnings that makes room for them in a progress display. */
-  public Consumer<String> warnings(ProgressDisplay display) {
-    return warning -> {
-      display.hide();
-      warn(warning);
-    };
-  }
-
   /** Prints the result of a command that has succeeded. */
-  public CommandExitCode succeed(Object value, String line) {
-    result(value, List.of(line));
+  public CommandExitCode succeed(Object value, List<String> lines) {
+    result(value, lines);
     return CommandExitCode.OK;
+  }
+
+  public CommandExitCode succeed(Object value, String line) {
+    return succeed(value, List.of(line));
+  }
+
+  /** Prints a line to standard error, in place of any progress bar. */
+  public void note(String line) {
+    progress.hide();
+    terminal.note(line);
+  }
+
+  public void warn(String warning) {
+    note("warning: " + warning);
+  }
+
+  public Path temporaryFolder() {
+    return Path.of(environment.getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
   }
 }

@@ -1,7 +1,6 @@
 /**
- * What every command has while it runs: its server and terminal, confirmations, long operations,
- * and its failure and exit code. Must not depend on any command or option. Start with {@link
- * Session}.
+ * What every command has while it runs: its server and terminal, confirmations and long operations.
+ * Must not depend on any command or option. Start with {@link Session}.
  */
 @NullMarked
 package io.sampo.node.cli.session;

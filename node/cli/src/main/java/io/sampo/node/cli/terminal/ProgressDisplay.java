@@ -21,11 +21,12 @@ public final class ProgressDisplay implements AutoCloseable {
 
   private final Terminal terminal;
   private final Ticker ticker;
-  private final long startNanos;
+
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
   private @Nullable Progress current;
   private boolean started;
+  private long startNanos;
   private Progress last = Progress.indeterminate("");
 
   /** The first progress of the current count, and its time. The rate is measured from there. */
@@ -37,6 +38,13 @@ public final class ProgressDisplay implements AutoCloseable {
     this.terminal = terminal;
     this.ticker = ticker;
     this.startNanos = ticker.nanoTime();
+  }
+
+  /** Restarts the clock for another operation. */
+  public synchronized void restart() {
+    startNanos = ticker.nanoTime();
+    last = Progress.indeterminate("");
+    first = last;
   }
 
   public synchronized void show(Progress progress) {

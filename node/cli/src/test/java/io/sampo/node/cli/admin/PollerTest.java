@@ -7,6 +7,7 @@ import io.sampo.node.cli.admin.AdminException.Kind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class PollerTest {
@@ -15,7 +16,7 @@ class PollerTest {
   private final List<Long> attemptSeconds = new ArrayList<>();
 
   private void retryWhileThrottled(Duration retryAfter) {
-    Poller.Request<String> request =
+    Supplier<String> request =
         () -> {
           attemptSeconds.add(Duration.ofNanos(ticker.nanoTime()).toSeconds());
           throw new AdminException(Kind.THROTTLED, "too fast", retryAfter);

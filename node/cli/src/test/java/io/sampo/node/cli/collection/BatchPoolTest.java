@@ -3,7 +3,6 @@ package io.sampo.node.cli.collection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -20,15 +19,15 @@ class BatchPoolTest {
 
       slow.complete("first");
 
-      assertThat(pool.take(IOException.class)).isEqualTo("first");
-      assertThat(pool.take(IOException.class)).isEqualTo("second");
-      assertThat(pool.take(IOException.class)).isEqualTo("third");
+      assertThat(pool.take()).isEqualTo("first");
+      assertThat(pool.take()).isEqualTo("second");
+      assertThat(pool.take()).isEqualTo("third");
     }
   }
 
   @Test
   void aFailureDropsLaterBatchesAndFollowsEarlierResults() throws Exception {
-    var failure = new IOException("rejected");
+    var failure = new IllegalStateException("rejected");
     try (var pool = new BatchPool<String>("test", 2)) {
       pool.submit(slow::get);
       pool.submit(() -> {
@@ -39,8 +38,8 @@ class BatchPoolTest {
 
       slow.complete("first");
 
-      assertThat(pool.take(IOException.class)).isEqualTo("first");
-      assertThatThrownBy(() -> pool.take(IOException.class)).isSameAs(failure);
+      assertThat(pool.take()).isEqualTo("first");
+      assertThatThrownBy(pool::take).isSameAs(failure);
       assertThat(pool.isEmpty()).isTrue();
     }
   }

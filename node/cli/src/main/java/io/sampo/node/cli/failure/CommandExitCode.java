@@ -1,4 +1,4 @@
-package io.sampo.node.cli.session;
+package io.sampo.node.cli.failure;
 
 /** The exit codes of the commands, which scripts rely on. */
 public enum CommandExitCode {

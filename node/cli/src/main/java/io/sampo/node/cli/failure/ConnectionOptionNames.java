@@ -1,4 +1,4 @@
-package io.sampo.node.cli.options;
+package io.sampo.node.cli.failure;
 
 /**
  * The names of the command-line options and environment variables that configure a connection,

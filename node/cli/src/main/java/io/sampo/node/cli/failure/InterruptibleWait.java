@@ -1,0 +1,31 @@
+package io.sampo.node.cli.failure;
+
+import io.sampo.runtime.Futures;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Future;
+
+/** A wait of a command. Its thread is interrupted only when its work is no longer wanted. */
+@FunctionalInterface
+public interface InterruptibleWait<T> {
+  T get() throws InterruptedException;
+
+  /** Waits. An interruption throws a {@link CancellationException}, and leaves its flag set. */
+  static <T> T await(InterruptibleWait<T> wait) {
+    try {
+      return wait.get();
+    } catch (InterruptedException e) {
+      throw cancel();
+    }
+  }
+
+  /** Returns the exception that takes the place of an {@link InterruptedException}. */
+  static CancellationException cancel() {
+    Thread.currentThread().interrupt();
+    return new CancellationException("interrupted");
+  }
+
+  /** Waits for a task, and returns its result or throws its failure. */
+  static <T> T resultOf(Future<T> task) {
+    return await(() -> Futures.await(task, RuntimeException.class));
+  }
+}
