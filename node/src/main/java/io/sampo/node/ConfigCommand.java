@@ -1,9 +1,8 @@
 package io.sampo.node;
 
 import io.sampo.node.cli.LocalCommand;
+import io.sampo.node.cli.failure.CommandExitCode;
 import io.sampo.node.cli.session.CommandContext;
-import io.sampo.node.cli.session.CommandExitCode;
-import io.sampo.node.config.ConfigError;
 import io.sampo.node.config.ConfigLoadResult;
 import io.sampo.node.config.ConfigLoader;
 import io.sampo.node.startup.PortAvailabilityCheck;
@@ -58,8 +57,7 @@ final class ConfigCommand {
         return switch (ConfigLoader.load(
             Path.of("").toAbsolutePath(), context.environment(), Optional.ofNullable(path))) {
           case ConfigLoadResult.Invalid(var faults) ->
-              new Result(
-                  false, faults.stream().map(ConfigError::text).toList(), List.of(), List.of());
+              new Result(false, faults, List.of(), List.of());
           case ConfigLoadResult.Valid(var settings, var notes, var warnings, var logged) -> {
             // A start only logs these errors, but the node is then open by mistake, or lacks a
             // folder.

@@ -58,7 +58,7 @@ public final class Main {
     var workingFolder = Path.of("").toAbsolutePath();
     switch (ConfigLoader.load(workingFolder, System.getenv(), arguments.configPath())) {
       case ConfigLoadResult.Invalid(var faults) -> {
-        faults.forEach(fault -> System.err.println("Error: " + fault.text()));
+        faults.forEach(fault -> System.err.println("Error: " + fault));
         System.exit(ExitCode.FAILED.number());
       }
       case ConfigLoadResult.Valid usable -> {

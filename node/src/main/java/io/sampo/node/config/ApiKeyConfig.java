@@ -32,37 +32,32 @@ final class ApiKeyConfig {
 
   private ApiKeyConfig() {}
 
-  /**
-   * Validates the API key settings. Returns an error for each setting that appears to restrict
-   * access but would have no effect.
-   */
-  static List<ConfigError> faults(MergedConfig from) {
+  /** Rejects each setting that appears to restrict access, but would have no effect. */
+  static void check(MergedConfig from) {
     if (from.get(JWT_RBAC) && full(from).isEmpty()) {
-      return List.of(
-          new ConfigError(
-              "%s is true, but %s, with which tokens are signed, is not given"
-                  .formatted(JWT_RBAC, API_KEY)));
+      from.reject(
+          "%s is true, but %s, with which tokens are signed, is not given"
+              .formatted(JWT_RBAC, API_KEY));
+    } else {
+      checkPeerPorts(from);
     }
-    return checkPeerPorts(from).map(ConfigError::new).stream().toList();
   }
 
-  /** Returns an error if clients need a key or a certificate, but the peers' ports do not. */
-  private static Optional<String> checkPeerPorts(MergedConfig from) {
+  /** Rejects peer ports that need no key or certificate, although clients do. */
+  private static void checkPeerPorts(MergedConfig from) {
     boolean isProtected = of(from).areRequired() || from.get(TlsConfig.VERIFY_CLIENTS);
     if (!isProtected || !from.get(ClusterKeys.ENABLED) || from.get(ClusterKeys.P2P_TLS)) {
-      return Optional.empty();
+      return;
     }
     if (full(from).isEmpty()) {
-      return Optional.of(
+      from.reject(
           "Clients need a key or a certificate, but any node could join this cluster without one. Set %s or %s on all peers"
               .formatted(API_KEY, ClusterKeys.P2P_TLS));
+    } else if (!from.get(ServiceKeys.ENFORCE_INTERNAL_AUTH) && !KeylessConfig.isChosen(from)) {
+      from.reject(
+          "%s is false, so a node could join this cluster without the key. Remove that setting, or set %s to those who may"
+              .formatted(ServiceKeys.ENFORCE_INTERNAL_AUTH, KeylessConfig.CLIENTS));
     }
-    var enforce = ServiceKeys.ENFORCE_INTERNAL_AUTH;
-    return from.get(enforce) || KeylessConfig.isChosen(from)
-        ? Optional.empty()
-        : Optional.of(
-            "%s is false, so a node could join this cluster without the key. Remove that setting, or set %s to those who may"
-                .formatted(enforce, KeylessConfig.CLIENTS));
   }
 
   /** Returns a warning for each key that is probably not meant as one. */

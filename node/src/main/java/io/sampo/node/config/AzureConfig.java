@@ -8,7 +8,6 @@ import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,17 +70,14 @@ record AzureConfig(MergedConfig from, Map<String, String> environment, Path work
   private Method method() {
     boolean isConfigured =
         Stream.of(ACCESS_KEY, CLIENT_SECRET, SAS_TOKEN).anyMatch(key -> from.get(key).isPresent());
-    return Stream.of(Method.values())
-        .filter(method ->
-            switch (method) {
-              case KEY -> has(ACCESS_KEY, isConfigured);
-              case WORKLOAD -> !isConfigured && variable(TOKEN_FILE).isPresent();
-              case SECRET -> has(CLIENT_SECRET, isConfigured);
-              case SAS -> has(SAS_TOKEN, isConfigured);
-              case MANAGED -> true;
-            })
-        .findFirst()
-        .orElseThrow();
+    if (has(ACCESS_KEY, isConfigured)) {
+      return Method.KEY;
+    } else if (!isConfigured && variable(TOKEN_FILE).isPresent()) {
+      return Method.WORKLOAD;
+    } else if (has(CLIENT_SECRET, isConfigured)) {
+      return Method.SECRET;
+    }
+    return has(SAS_TOKEN, isConfigured) ? Method.SAS : Method.MANAGED;
   }
 
   private boolean has(ConfigKey<Optional<String>> key, boolean ignoresVariables) {
@@ -89,48 +85,47 @@ record AzureConfig(MergedConfig from, Map<String, String> environment, Path work
   }
 
   @Override
-  public List<ConfigError> faults() {
-    var faults = new ArrayList<>(missing(List.of(ACCOUNT, CONTAINER)));
-    faults.addAll(baseUrlFaults(ENDPOINT_URL));
-    faults.addAll(unsupported("AZURE"));
-    faults.addAll(mismatch(ACCOUNT, "[A-Za-z0-9]+", "must have only letters and digits"));
-    faults.addAll(mismatch(CONTAINER, "[$a-z0-9-]+", "must have only a-z, 0-9 and hyphens"));
-    faults.addAll(
-        switch (method()) {
-          case KEY -> mismatch(ACCESS_KEY, BASE64, "must be a key of the account, in Base64");
-          case SAS ->
-              sasQuery().isPresent()
-                  ? List.of()
-                  : List.of(new ConfigError(source(SAS_TOKEN) + " must be a query with sig="));
-          case WORKLOAD, SECRET -> applicationFaults();
-          case MANAGED -> tokenFaults();
-        });
-    return faults;
-  }
-
-  private List<ConfigError> mismatch(ConfigKey<Optional<String>> key, String pattern, String rule) {
-    return value(key).filter(text -> !text.matches(pattern)).stream()
-        .map(_ -> new ConfigError(source(key) + " " + rule))
-        .toList();
-  }
-
-  private List<ConfigError> applicationFaults() {
-    var faults = new ArrayList<>(missing(List.of(CLIENT_ID, TENANT_ID)));
-    faults.addAll(mismatch(TENANT_ID, "[A-Za-z0-9.-]+", "must be the id or domain of a tenant"));
-    if (authority().isEmpty()) {
-      faults.add(new ConfigError(AUTHORITY + " must be an https URL"));
+  public void check() {
+    require(ACCOUNT);
+    require(CONTAINER);
+    checkBaseUrl(ENDPOINT_URL);
+    refuseUnsupported("AZURE");
+    match(ACCOUNT, "[A-Za-z0-9]+", "must have only letters and digits");
+    match(CONTAINER, "[$a-z0-9-]+", "must have only a-z, 0-9 and hyphens");
+    switch (method()) {
+      case KEY -> match(ACCESS_KEY, BASE64, "must be a key of the account, in Base64");
+      case SAS -> {
+        if (sasQuery().isEmpty()) {
+          from.reject(source(SAS_TOKEN) + " must be a query with sig=");
+        }
+      }
+      case WORKLOAD, SECRET -> checkApplication();
+      case MANAGED -> requireHttps();
     }
-    faults.addAll(tokenFaults());
-    return faults;
   }
 
-  private List<ConfigError> tokenFaults() {
-    return value(ENDPOINT_URL).flatMap(BucketConfig::toUrl).filter(url -> !isHttps(url)).stream()
-        .map(_ ->
-            new ConfigError(
-                "%s must be an https URL, unless %s or %s is given"
-                    .formatted(source(ENDPOINT_URL), ACCESS_KEY, SAS_TOKEN)))
-        .toList();
+  private void match(ConfigKey<Optional<String>> key, String pattern, String rule) {
+    if (value(key).filter(text -> !text.matches(pattern)).isPresent()) {
+      from.reject(source(key) + " " + rule);
+    }
+  }
+
+  private void checkApplication() {
+    require(CLIENT_ID);
+    require(TENANT_ID);
+    match(TENANT_ID, "[A-Za-z0-9.-]+", "must be the id or domain of a tenant");
+    if (authority().isEmpty()) {
+      from.reject(AUTHORITY + " must be an https URL");
+    }
+    requireHttps();
+  }
+
+  private void requireHttps() {
+    if (url(ENDPOINT_URL).filter(url -> !isHttps(url)).isPresent()) {
+      from.reject(
+          "%s must be an https URL, unless %s or %s is given"
+              .formatted(source(ENDPOINT_URL), ACCESS_KEY, SAS_TOKEN));
+    }
   }
 
   @Override
@@ -141,8 +136,7 @@ record AzureConfig(MergedConfig from, Map<String, String> environment, Path work
         value(CONTAINER).orElseThrow(),
         value(PREFIX).orElse(""),
         credentials(),
-        value(ENDPOINT_URL)
-            .flatMap(BucketConfig::toUrl)
+        url(ENDPOINT_URL)
             .orElseGet(() -> URI.create("https://" + account + ".blob.core.windows.net")));
   }
 

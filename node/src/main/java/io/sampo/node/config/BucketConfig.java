@@ -35,9 +35,10 @@ sealed interface BucketConfig permits S3Config, GcsConfig, AzureConfig {
   /** Returns the environment variables for each key; the first one that is set wins. */
   Map<ConfigKey<Optional<String>>, List<String>> variables();
 
-  List<ConfigError> faults();
+  /** Notes the errors of the section and its variables in {@link #from}. */
+  void check();
 
-  /** Reads a section that has no {@link #faults}. */
+  /** Reads a section that has passed {@link #check}. */
   BucketSettings settings();
 
   default Optional<String> value(ConfigKey<Optional<String>> key) {
@@ -57,23 +58,21 @@ sealed interface BucketConfig permits S3Config, GcsConfig, AzureConfig {
         .map(text -> text.matches("(?i)1|true|on|yes|y"));
   }
 
-  /** Returns an error for each variable that is set and has such a name. It shows no value. */
-  default List<ConfigError> refused(Predicate<String> names, String reason) {
-    return environment().keySet().stream()
+  /** Rejects each variable that is set and has such a name. The error shows no value. */
+  default void refuse(Predicate<String> names, String reason) {
+    environment().keySet().stream()
         .filter(name -> names.test(name) && flag(name).orElse(variable(name).isPresent()))
         .sorted()
-        .map(name -> new ConfigError(name + " " + reason))
-        .toList();
+        .forEach(name -> from().reject(name + " " + reason));
   }
 
   /**
    * Refuses the variables with which Qdrant's library protects a cloud's data, and Sampo cannot.
    */
-  default List<ConfigError> unsupported(String cloud) {
-    return refused(
-        name ->
-            name.matches(
-                cloud + "_(PROXY_URL|DISABLE_SYSTEM_CERTIFICATES|(STORAGE_)?ENCRYPTION_KEY)"),
+  default void refuseUnsupported(String cloud) {
+    var names = cloud + "_(PROXY_URL|DISABLE_SYSTEM_CERTIFICATES|(STORAGE_)?ENCRYPTION_KEY)";
+    refuse(
+        name -> name.matches(names),
         "is not supported: use HTTPS_PROXY, a trust store or the bucket's own encryption, and unset it");
   }
 
@@ -88,33 +87,35 @@ sealed interface BucketConfig permits S3Config, GcsConfig, AzureConfig {
         .findFirst();
   }
 
-  /** Returns an error for each of the keys that has no value. */
-  default List<ConfigError> missing(List<ConfigKey<Optional<String>>> keys) {
-    var cloud = from().get(StorageKeys.SNAPSHOTS_STORAGE).name().toLowerCase(Locale.ROOT);
-    return keys.stream()
-        .filter(key -> value(key).isEmpty())
-        .map(key ->
-            new ConfigError(
-                "%s is \"%s\", but %s is not given"
-                    .formatted(StorageKeys.SNAPSHOTS_STORAGE, cloud, key)))
-        .toList();
+  /** Rejects a key without a value. */
+  default void require(ConfigKey<Optional<String>> key) {
+    if (value(key).isEmpty()) {
+      var cloud = from().get(StorageKeys.SNAPSHOTS_STORAGE).name().toLowerCase(Locale.ROOT);
+      from()
+          .reject(
+              "%s is \"%s\", but %s is not given"
+                  .formatted(StorageKeys.SNAPSHOTS_STORAGE, cloud, key));
+    }
   }
 
-  /** Returns an error if the key has a value that is no URL. */
-  default List<ConfigError> urlFaults(ConfigKey<Optional<String>> key) {
-    return value(key).filter(text -> toUrl(text).isEmpty()).stream()
-        .map(text ->
-            new ConfigError(
-                "%s is \"%s\", but must be an http or https URL"
-                    .formatted(source(key), LenientUrlParser.redacted(text))))
-        .toList();
+  default Optional<URI> url(ConfigKey<Optional<String>> key) {
+    return value(key).flatMap(BucketConfig::toUrl);
   }
 
-  /** As {@link #urlFaults}, for a URL to which paths are appended. */
-  default List<ConfigError> baseUrlFaults(ConfigKey<Optional<String>> key) {
-    return value(key).flatMap(BucketConfig::toUrl).filter(url -> !isBaseUrl(url)).isPresent()
-        ? List.of(new ConfigError(source(key) + " must have no user and no query"))
-        : urlFaults(key);
+  /** Rejects a value that is no URL. */
+  default void checkUrl(ConfigKey<Optional<String>> key) {
+    if (value(key).isPresent() && url(key).isEmpty()) {
+      var shown = LenientUrlParser.redacted(value(key).orElseThrow());
+      from().reject("%s is \"%s\", but must be an http or https URL".formatted(source(key), shown));
+    }
+  }
+
+  /** As {@link #checkUrl}, for a URL to which paths are appended. */
+  default void checkBaseUrl(ConfigKey<Optional<String>> key) {
+    checkUrl(key);
+    if (url(key).filter(url -> !isBaseUrl(url)).isPresent()) {
+      from().reject(source(key) + " must have no user and no query");
+    }
   }
 
   static Optional<URI> toUrl(String text) {

@@ -93,18 +93,15 @@ final class CollectionDefaultsReader {
 
   private CollectionDefaultsReader() {}
 
-  static List<ConfigError> faults(MergedConfig from) {
+  static void check(MergedConfig from) {
     var kinds =
         quantizations(from).map(kind -> kind.section().replace(QUANTIZATION + '.', "")).toList();
     if (kinds.size() > 1) {
-      return List.of(
-          new ConfigError(
-              QUANTIZATION + " must name one kind, but names " + String.join(" and ", kinds)));
+      from.reject(QUANTIZATION + " must name one kind, but names " + String.join(" and ", kinds));
+    } else if (quantization(from) instanceof QuantizationConfig.Product product
+        && product.compression() == null) {
+      from.reject(QUANTIZATION + ".product.compression is not given");
     }
-    return quantization(from) instanceof QuantizationConfig.Product product
-            && product.compression() == null
-        ? List.of(new ConfigError(QUANTIZATION + ".product.compression is not given"))
-        : List.of();
   }
 
   private static Stream<RecordKeys<? extends QuantizationConfig>> quantizations(MergedConfig from) {
@@ -115,7 +112,7 @@ final class CollectionDefaultsReader {
     return quantizations(from).findFirst().map(kind -> kind.read(from)).orElse(null);
   }
 
-  /** Reads a configuration that has no {@link #faults}. */
+  /** Reads a configuration that has passed {@link #check}. */
   static CollectionDefaults defaults(MergedConfig from) {
     var strictMode = STRICT_MODE.read(from);
     return new CollectionDefaults(

@@ -7,7 +7,7 @@ import java.util.List;
  *
  * @param faults errors from reading it; if there are any, the entries are incomplete
  */
-record ConfigLayer(List<ConfigEntry> entries, List<ConfigError> faults) {
+record ConfigLayer(List<ConfigEntry> entries, List<String> faults) {
   ConfigLayer {
     entries = List.copyOf(entries);
     faults = List.copyOf(faults);

@@ -10,5 +10,5 @@ public sealed interface ConfigLoadResult {
       implements ConfigLoadResult {}
 
   /** An invalid configuration, with all its errors. */
-  record Invalid(List<ConfigError> faults) implements ConfigLoadResult {}
+  record Invalid(List<String> faults) implements ConfigLoadResult {}
 }

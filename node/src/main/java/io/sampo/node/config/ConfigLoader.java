@@ -36,7 +36,7 @@ public final class ConfigLoader {
       Path workingFolder, Map<String, String> environment, Optional<String> extra) {
     var layers = new ArrayList<>(List.of(EnvVarConfigReader.read(environment, "SAMPO_DEFAULT__")));
     var sources = new ArrayList<String>();
-    var faults = new ArrayList<ConfigError>();
+    var faults = new ArrayList<String>();
     var runMode = environment.getOrDefault("RUN_MODE", "development");
     for (var name : List.of("config", runMode, "local")) {
       YamlFile.find(workingFolder.resolve("config").resolve(name))
@@ -45,16 +45,15 @@ public final class ConfigLoader {
             sources.add(file.toString());
           });
     }
-    extra.ifPresent(path ->
-        YamlFile.find(workingFolder.resolve(path))
-            .ifPresentOrElse(
-                file -> {
-                  layers.add(YamlFile.read(file, path));
-                  sources.add(file.normalize().toString());
-                },
-                () ->
-                    faults.add(
-                        new ConfigError("Config file via --config-path is not found: " + path))));
+    if (extra.isPresent()) {
+      var file = YamlFile.find(workingFolder.resolve(extra.get()));
+      if (file.isPresent()) {
+        layers.add(YamlFile.read(file.get(), extra.get()));
+        sources.add(file.get().normalize().toString());
+      } else {
+        faults.add("Config file via --config-path is not found: " + extra.get());
+      }
+    }
     for (var prefix : List.of("QDRANT__", "SAMPO__")) {
       var variables = EnvVarConfigReader.read(environment, prefix);
       layers.add(variables);
@@ -68,18 +67,18 @@ public final class ConfigLoader {
     if (!faults.isEmpty()) {
       return new ConfigLoadResult.Invalid(faults);
     }
-    faults.addAll(TlsConfig.faults(merged, workingFolder));
+    TlsConfig.check(merged, workingFolder);
     var bucket = BucketConfig.of(merged, environment, workingFolder);
-    bucket.map(BucketConfig::faults).ifPresent(faults::addAll);
-    faults.addAll(ApiKeyConfig.faults(merged));
-    faults.addAll(KeylessConfig.faults(merged));
-    faults.addAll(TracingConfig.faults(merged));
-    faults.addAll(InferenceConfig.faults(merged));
-    faults.addAll(RemotesConfig.faults(merged));
-    faults.addAll(CollectionDefaultsReader.faults(merged));
-    faults.addAll(SecurityKeys.faults(merged, environment));
-    if (!faults.isEmpty()) {
-      return new ConfigLoadResult.Invalid(faults);
+    bucket.ifPresent(BucketConfig::check);
+    ApiKeyConfig.check(merged);
+    KeylessConfig.check(merged);
+    TracingConfig.check(merged);
+    InferenceConfig.check(merged);
+    RemotesConfig.check(merged);
+    CollectionDefaultsReader.check(merged);
+    SecurityKeys.check(merged, environment);
+    if (!merged.faults().isEmpty()) {
+      return new ConfigLoadResult.Invalid(merged.faults());
     }
     var notes = new ArrayList<String>();
     notes.add(
@@ -119,7 +118,7 @@ public final class ConfigLoader {
     checkPaths(config);
     var storageFault = folderFault(config, StorageKeys.STORAGE_PATH);
     if (storageFault.isPresent()) {
-      return new ConfigLoadResult.Invalid(List.of(new ConfigError(storageFault.get())));
+      return new ConfigLoadResult.Invalid(List.of(storageFault.get()));
     }
     folderFault(config, StorageKeys.SNAPSHOTS_PATH).ifPresent(errors::add);
     if (config.get(AuditKeys.ENABLED)) {

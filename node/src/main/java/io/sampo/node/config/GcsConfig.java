@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,26 +53,24 @@ record GcsConfig(MergedConfig from, Map<String, String> environment, Path workin
   }
 
   @Override
-  public List<ConfigError> faults() {
-    var faults = new ArrayList<>(missing(List.of(BUCKET)));
-    faults.addAll(baseUrlFaults(ENDPOINT_URL));
-    faults.addAll(unsupported("GOOGLE"));
+  public void check() {
+    require(BUCKET);
+    checkBaseUrl(ENDPOINT_URL);
+    refuseUnsupported("GOOGLE");
     if (from.get(ACCOUNT_PATH).isPresent() && from.get(ACCOUNT_KEY).isPresent()) {
-      faults.add(new ConfigError(ACCOUNT_PATH + " and " + ACCOUNT_KEY + " exclude each other"));
+      from.reject(ACCOUNT_PATH + " and " + ACCOUNT_KEY + " exclude each other");
     }
-    json().flatMap(GcsConfig::fault).map(ConfigError::new).ifPresent(faults::add);
-    return faults;
+    json().ifPresent(this::checkCredentials);
   }
 
-  private static Optional<String> fault(GcsCredentials.Json credentials) {
+  private void checkCredentials(GcsCredentials.Json credentials) {
     var json = parse(credentials);
     if (!json.path("type").isTextual() && !isForEmulator(json)) {
-      return Optional.of(
+      from.reject(
           credentials.source() + " must be readable, and hold Google's credentials as JSON");
+    } else if (json.hasNonNull("gcs_base_url") && baseUrl(json).isEmpty()) {
+      from.reject("gcs_base_url in " + credentials.source() + " must be an http or https URL");
     }
-    return json.hasNonNull("gcs_base_url") && baseUrl(json).isEmpty()
-        ? Optional.of("gcs_base_url in " + credentials.source() + " must be an http or https URL")
-        : Optional.empty();
   }
 
   @Override
@@ -91,10 +88,7 @@ record GcsConfig(MergedConfig from, Map<String, String> environment, Path workin
         value(BUCKET).orElseThrow(),
         value(PREFIX).orElse(""),
         credentials,
-        value(ENDPOINT_URL)
-            .flatMap(BucketConfig::toUrl)
-            .or(() -> baseUrl(json))
-            .orElse(DEFAULT_ENDPOINT));
+        url(ENDPOINT_URL).or(() -> baseUrl(json)).orElse(DEFAULT_ENDPOINT));
   }
 
   /** Qdrant's library defines this field and {@code gcs_base_url} for the key of an emulator. */

@@ -21,7 +21,6 @@ import io.sampo.runtime.settings.ConfigType;
 import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -79,40 +78,38 @@ final class InferenceConfig {
 
   private InferenceConfig() {}
 
-  static List<ConfigError> faults(MergedConfig from) {
-    var faults = new ArrayList<String>();
+  static void check(MergedConfig from) {
     if (from.get(ADDRESS).filter(text -> !text.isBlank()).isPresent()
         && url(from, ADDRESS).isEmpty()) {
-      faults.add(ADDRESS + " must be an http or https URL");
+      from.reject(ADDRESS + " must be an http or https URL");
     }
     for (var name : from.subsections(PROVIDERS)) {
       var section = PROVIDERS + '.' + name;
       if (!NAME.matcher(name).matches()) {
-        faults.add(section + " must have a name of letters, digits, _ and -");
+        from.reject(section + " must have a name of letters, digits, _ and -");
       }
       if (url(from, named(URL, name)).isEmpty()) {
-        faults.add(named(URL, name) + " must be an http or https URL");
+        from.reject(named(URL, name) + " must be an http or https URL");
       }
       if (!from.get(named(API_KEY, name)).map(ProviderSettings::isValidKey).orElse(true)) {
-        faults.add(named(API_KEY, name) + " must consist of visible ASCII characters");
+        from.reject(named(API_KEY, name) + " must consist of visible ASCII characters");
       }
       for (var key : List.of(named(QUERY_OPTIONS, name), named(DOCUMENT_OPTIONS, name))) {
         from.get(key).stream()
             .flatMap(ObjectNode::propertyStream)
             .map(Map.Entry::getKey)
             .filter(option -> !Role.isValidOption(option))
-            .forEach(option -> faults.add(key + " must not set `" + option + "`"));
+            .forEach(option -> from.reject(key + " must not set `" + option + "`"));
       }
       if (!Collections.disjoint(
           from.get(named(EMBEDDING_MODELS, name)).orElse(List.of()),
           from.get(named(RERANK_MODELS, name)).orElse(List.of()))) {
-        faults.add(section + " lists a model in both embedding_models and rerank_models");
+        from.reject(section + " lists a model in both embedding_models and rerank_models");
       }
     }
-    return faults.stream().map(ConfigError::new).toList();
   }
 
-  /** Reads a configuration that has no {@link #faults}. */
+  /** Reads a configuration that has passed {@link #check}. */
   static InferenceSettings of(MergedConfig from) {
     return new InferenceSettings(
         url(from, ADDRESS).map(url -> service(from, url)),

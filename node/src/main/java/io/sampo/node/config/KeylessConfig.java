@@ -6,7 +6,6 @@ import io.sampo.runtime.keyless.ClientScope;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.ConfigType;
 import io.sampo.runtime.settings.KeyGroup;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -35,25 +34,21 @@ public record KeylessConfig(Optional<ClientScope> chosen, boolean hasHost, List<
     return chosen.orElse(isLocal ? ClientScope.LOOPBACK : ClientScope.PRIVATE);
   }
 
-  static List<ConfigError> faults(MergedConfig from) {
-    var faults = new ArrayList<ConfigError>();
+  static void check(MergedConfig from) {
     try {
       var _ = readClients(from);
     } catch (IllegalArgumentException e) {
-      faults.add(
-          new ConfigError(
-              "%s has \"%s\", but takes loopback, private, any, and networks such as 203.0.113.0/24"
-                  .formatted(CLIENTS, e.getMessage())));
+      from.reject(
+          "%s has \"%s\", but takes loopback, private, any, and networks such as 203.0.113.0/24"
+              .formatted(CLIENTS, e.getMessage()));
     }
     for (var origin : from.get(ORIGINS).orElse(List.of())) {
       if (!WebPagePolicy.isOrigin(origin)) {
-        faults.add(
-            new ConfigError(
-                "%s has \"%s\", but takes origins such as https://app.example.com"
-                    .formatted(ORIGINS, origin)));
+        from.reject(
+            "%s has \"%s\", but takes origins such as https://app.example.com"
+                .formatted(ORIGINS, origin));
       }
     }
-    return faults;
   }
 
   static KeylessConfig of(MergedConfig from) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** The validated, effective value of every known key after all configuration layers are merged. */
 final class MergedConfig {
   private final Map<String, @Nullable Object> values = new HashMap<>();
-  private final List<ConfigError> faults = new ArrayList<>();
+  private final List<String> faults = new ArrayList<>();
   private final List<String> unknown = new ArrayList<>();
 
   /** The config sections that appear in a YAML file, even without any keys. */
@@ -70,9 +70,7 @@ final class MergedConfig {
         case RawValue.Section _ -> sections.add(path);
         case RawValue.Null _ -> {}
         case RawValue.Scalar _, RawValue.Sequence _ ->
-            faults.add(
-                new ConfigError(
-                    entry.origin().describe() + ": " + path + " must be a section of keys"));
+            reject(entry.origin().describe() + ": " + path + " must be a section of keys");
       }
     } else if (!(entry.value() instanceof RawValue.Section)) {
       reportUnknown(entry, layer);
@@ -84,7 +82,7 @@ final class MergedConfig {
     var hint =
         ConfigKeyRegistry.nearest(entry.path()).map("; did you mean %s?"::formatted).orElse("");
     if (SecurityKeys.isLost(entry, layer)) {
-      faults.add(new ConfigError(subject + " looks like a security setting" + hint));
+      reject(subject + " looks like a security setting" + hint);
     } else {
       unknown.add(subject + " is ignored" + hint);
     }
@@ -102,13 +100,12 @@ final class MergedConfig {
             .read(key.secret() ? text.strip() : text)
             .ifPresentOrElse(
                 value -> values.put(key.path(), value),
-                () -> faults.add(ConfigError.of(entry, key, key.syntax().rule())));
+                () -> rejectValue(entry, key, key.syntax().rule()));
       }
       case RawValue.Null unset when key.secret() && unset.isTextInQdrant() ->
-          faults.add(
-              new ConfigError(
-                  "%s: %s is %s, which may mean no secret or that word; write null, or use quotes"
-                      .formatted(entry.origin().describe(), key, unset.spelling())));
+          reject(
+              "%s: %s is %s, which may mean no secret or that word; write null, or use quotes"
+                  .formatted(entry.origin().describe(), key, unset.spelling()));
       case RawValue.Null unset -> {
         formerTexts.remove(key.path());
         given.remove(key.path());
@@ -122,7 +119,7 @@ final class MergedConfig {
           values.put(key.path(), String.join(",", scalars.get()));
       case RawValue.Sequence _, RawValue.Section _ -> {
         if (!(key.syntax() instanceof ConfigSyntax.Tree)) {
-          faults.add(ConfigError.of(entry, key, key.syntax().rule()));
+          rejectValue(entry, key, key.syntax().rule());
         }
         values.put(key.path(), "a section");
       }
@@ -139,7 +136,7 @@ final class MergedConfig {
       case RawValue.Scalar(var text) -> options.set(name, OptionValues.read(text));
       case RawValue.Null _ -> options.remove(name);
       case RawValue.Sequence _, RawValue.Section _ ->
-          faults.add(ConfigError.of(entry, parent.at(entry.path()), "must be a plain value"));
+          rejectValue(entry, parent.at(entry.path()), "must be a plain value");
     }
     values.put(parent.path(), options);
   }
@@ -162,7 +159,27 @@ final class MergedConfig {
     values.put(key.path(), text);
   }
 
-  List<ConfigError> faults() {
+  /** Notes an error, as one line that says what is wrong and where. */
+  void reject(String error) {
+    faults.add(error);
+  }
+
+  private void rejectValue(ConfigEntry entry, ConfigKey<?> key, String rule) {
+    var value =
+        switch (entry.value()) {
+          case RawValue.Scalar _ when key.secret() -> "a value that is not shown";
+          case RawValue.Scalar(var text) -> '"' + text + '"';
+          case RawValue.Sequence _ -> "a list";
+          case RawValue.Section _ -> "a section";
+          case RawValue.Null _ -> "empty";
+        };
+    reject("%s: %s is %s, but %s".formatted(entry.origin().describe(), key.path(), value, rule));
+  }
+
+  /**
+   * Returns the errors of single values, and then those that the readers of sections have noted.
+   */
+  List<String> faults() {
     return List.copyOf(faults);
   }
 

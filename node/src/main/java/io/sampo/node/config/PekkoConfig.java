@@ -24,24 +24,8 @@ import org.apache.pekko.remote.artery.tcp.SSLEngineProviderSetup;
  * then values derived from the node's settings.
  */
 public final class PekkoConfig {
-  /** The downing provider, which Pekko instantiates by class name. */
-  private static final String DOWNING = RaftDowningProvider.class.getName();
-
-  /** Artery's frame limit; must hold the largest coordinator command. */
-  private static final String MAX_FRAME = "1 MiB";
-
   /** The interval of a singleton's hand-over retries, and the delay of the first periodic tasks. */
   private static final String CLUSTER_TICK = "200ms";
-
-  /**
-   * The maximum number of hand-over retries of a Pekko cluster singleton. If the previous host
-   * fails while leaving, the retries must last until that failure is detected. With Pekko's default
-   * of 15, the singleton manager would crash before then.
-   */
-  private static final int HAND_OVER_RETRIES = 40;
-
-  /** The interval at which a proxy looks for its singleton, which it does only during failover. */
-  private static final String SINGLETON_LOOKUP = "50ms";
 
   /**
    * The interval of gossip and leader actions. It can be long, because {@code GossipAccelerator}
@@ -49,32 +33,8 @@ public final class PekkoConfig {
    */
   private static final String GOSSIP = "5s";
 
-  /**
-   * Pekko's heartbeat interval. It can be long, because Sampo's own heartbeats detect most
-   * failures. Pekko's heartbeats matter only for members that this peer has never heard from.
-   */
-  private static final String HEARTBEAT = "2s";
-
-  /** Pekko's default, which a peer with a fraction of a core would exceed while it compiles. */
-  private static final Duration HEARTBEAT_PAUSE = CpuQuota.OWN.stretch(Duration.ofSeconds(3));
-
-  /**
-   * The tick duration of Pekko Cluster's timers. It should not be shorter than the main scheduler's
-   * tick, or Pekko starts a second scheduler.
-   */
-  private static final String CLUSTER_TIMERS = "50ms";
-
   /** Reconnect interval; short, so that peers that start together find each other quickly. */
   private static final String RECONNECT_INTERVAL = "200ms";
-
-  /**
-   * Interval at which Artery repeats its handshake. It can be long, because a restarted peer
-   * initiates a handshake itself.
-   */
-  private static final String HANDSHAKE_INTERVAL = "10s";
-
-  /** Connection limit of the control plane's port; a member needs about six. */
-  private static final int MAX_CONTROL_CONNECTIONS = 512;
 
   /** The actor paths that remote peers may address in Pekko's untrusted mode. */
   private static final List<String> TRUSTED_PATHS =
@@ -86,9 +46,6 @@ public final class PekkoConfig {
           "/system/singletonManagerbalancer/balancer",
           "/system/singletonManagercoordinator",
           "/system/singletonManagercoordinator/coordinator");
-
-  /** Enough threads that parsing a few large requests does not delay all others. */
-  private static final int MIN_DISPATCHER_THREADS = 4;
 
   private static final String SERIALIZERS = "pekko.actor.serializers";
   private static final String BINDINGS = "pekko.actor.serialization-bindings";
@@ -132,7 +89,8 @@ public final class PekkoConfig {
     var dispatcher = "pekko.actor.default-dispatcher";
 
     own.put(dispatcher + ".executor", LazyWakeupForkJoinPool.Configurator.class.getName());
-    own.put(dispatcher + ".fork-join-executor.parallelism-min", MIN_DISPATCHER_THREADS);
+    // Enough threads that parsing a few large requests does not delay all others.
+    own.put(dispatcher + ".fork-join-executor.parallelism-min", 4);
     return compose(own, BASE);
   }
 
@@ -148,7 +106,7 @@ public final class PekkoConfig {
     own.put("pekko.actor.provider", "cluster");
     own.putAll(artery(settings, host, port));
     own.put("pekko.cluster.seed-nodes", List.of());
-    own.put("pekko.cluster.downing-provider-class", DOWNING);
+    own.put("pekko.cluster.downing-provider-class", RaftDowningProvider.class.getName());
     own.put("pekko.cluster.run-coordinated-shutdown-when-down", "on");
     own.put("pekko.cluster.jmx.enabled", "off");
     own.put("pekko.cluster.log-info", "on");
@@ -156,15 +114,24 @@ public final class PekkoConfig {
     for (var tick : List.of("periodic-tasks-initial-delay", "singleton.hand-over-retry-interval")) {
       own.put("pekko.cluster." + tick, CLUSTER_TICK);
     }
-    own.put("pekko.cluster.singleton-proxy.singleton-identification-interval", SINGLETON_LOOKUP);
-    own.put("pekko.cluster.singleton.min-number-of-hand-over-retries", HAND_OVER_RETRIES);
+    // A proxy looks for its singleton only during failover.
+    own.put("pekko.cluster.singleton-proxy.singleton-identification-interval", "50ms");
+    // If a singleton's previous host fails while leaving, the retries must last until that failure
+    // is detected. With Pekko's default of 15, the singleton manager would crash before then.
+    own.put("pekko.cluster.singleton.min-number-of-hand-over-retries", 40);
     own.put("pekko.cluster.gossip-interval", GOSSIP);
     own.put("pekko.cluster.leader-actions-interval", GOSSIP);
     // Pekko counts leader actions to time this status, so it would set it within a few fast ticks.
     own.put("pekko.cluster.allow-weakly-up-members", "off");
-    own.put("pekko.cluster.failure-detector.heartbeat-interval", HEARTBEAT);
-    own.put("pekko.cluster.failure-detector.acceptable-heartbeat-pause", millis(HEARTBEAT_PAUSE));
-    own.put("pekko.cluster.scheduler.tick-duration", CLUSTER_TIMERS);
+    // This can be long, because Sampo's own heartbeats detect most failures. Pekko's matter only
+    // for members that this peer has never heard from.
+    own.put("pekko.cluster.failure-detector.heartbeat-interval", "2s");
+    // Pekko's default, which a peer with a fraction of a core would exceed while it compiles.
+    own.put(
+        "pekko.cluster.failure-detector.acceptable-heartbeat-pause",
+        millis(CpuQuota.OWN.stretch(Duration.ofSeconds(3))));
+    // With a shorter tick than the main scheduler's, Pekko would start a second scheduler.
+    own.put("pekko.cluster.scheduler.tick-duration", "50ms");
     return compose(
         own, BASE.getConfig(CollectionSupervisorShardRegion.CONFIG_PATH).withFallback(BASE));
   }
@@ -189,7 +156,8 @@ public final class PekkoConfig {
     own.put("pekko.coordinated-shutdown.run-by-actor-system-terminate", "off");
     own.put("pekko.remote.deployment.enable-allow-list", "on");
     own.put("pekko.remote.deployment.allowed-actor-classes", List.of());
-    own.put("pekko.io.tcp.max-channels", MAX_CONTROL_CONNECTIONS);
+    // The connections to the control plane's port. A member needs about six.
+    own.put("pekko.io.tcp.max-channels", 512);
     own.put("pekko.io.dns.inet-address.provider-object", ControlDnsProvider.class.getName());
     var artery = "pekko.remote.artery.";
     // Untrusted mode drops PoisonPill, Kill and system messages, which singletons do not rely on.
@@ -207,7 +175,8 @@ public final class PekkoConfig {
     own.put("sampo.bind-mailbox.mailbox-type", ControlBindMailbox.class.getName());
     own.put(artery + "bind.port", port);
     own.put(artery + "bind.bind-timeout", "30s"); // the default is too short on a busy machine
-    own.put(artery + "advanced.maximum-frame-size", MAX_FRAME);
+    // A frame must hold the largest coordinator command.
+    own.put(artery + "advanced.maximum-frame-size", "1 MiB");
     // Use one inbound lane. Frames decode quickly, and more lanes would add a thread handoff.
     own.put(artery + "advanced.inbound-lanes", 1);
     for (var names : List.of("actor-refs", "manifests")) {
@@ -215,7 +184,8 @@ public final class PekkoConfig {
       own.put(artery + "advanced.compression." + names + ".max", "off");
     }
     own.put(artery + "advanced.handshake-retry-interval", RECONNECT_INTERVAL);
-    own.put(artery + "advanced.inject-handshake-interval", HANDSHAKE_INTERVAL);
+    // This can be long, because a restarted peer initiates a handshake itself.
+    own.put(artery + "advanced.inject-handshake-interval", "10s");
     own.put(artery + "advanced.tcp.outbound-restart-backoff", RECONNECT_INTERVAL);
     own.put(
         artery + "advanced.tcp.connection-timeout",

@@ -8,7 +8,6 @@ import io.sampo.cluster.standby.remote.RemoteSettings;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -27,25 +26,24 @@ final class RemotesConfig {
 
   private RemotesConfig() {}
 
-  static List<ConfigError> faults(MergedConfig from) {
-    var faults = new ArrayList<String>();
+  static void check(MergedConfig from) {
     for (var name : from.subsections(REMOTES)) {
       var section = REMOTES + '.' + name;
       if (!NAME.matcher(name).matches()) {
-        faults.add(section + " must have a name of at most 64 lower-case letters, digits, _ and -");
+        from.reject(
+            section + " must have a name of at most 64 lower-case letters, digits, _ and -");
       }
       var urls = urls(from, name);
       if (urls.isEmpty() || !urls.stream().allMatch(url -> parse(url).isPresent())) {
-        faults.add(named(URLS, name) + " must list http or https URLs without a user or a query");
+        from.reject(named(URLS, name) + " must list http or https URLs without a user or a query");
       }
       if (!from.get(named(API_KEY, name)).map(ProviderSettings::isValidKey).orElse(true)) {
-        faults.add(named(API_KEY, name) + " must consist of visible ASCII characters");
+        from.reject(named(API_KEY, name) + " must consist of visible ASCII characters");
       }
     }
-    return faults.stream().map(ConfigError::new).toList();
   }
 
-  /** Reads a configuration that has no {@link #faults}. */
+  /** Reads a configuration that has passed {@link #check}. */
   static List<RemoteSettings> of(MergedConfig from) {
     return from.subsections(REMOTES).stream()
         .map(name ->

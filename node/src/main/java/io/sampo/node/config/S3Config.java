@@ -10,7 +10,6 @@ import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.net.URI;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,41 +59,37 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
   }
 
   @Override
-  public List<ConfigError> faults() {
-    var faults =
-        new ArrayList<>(
-            missing(usesKeys() ? List.of(BUCKET, ACCESS_KEY, SECRET_KEY) : List.of(BUCKET)));
-    if (!usesKeys()) {
-      faults.addAll(roleFaults());
+  public void check() {
+    require(BUCKET);
+    if (usesKeys()) {
+      require(ACCESS_KEY);
+      require(SECRET_KEY);
+    } else {
+      checkRole();
     }
-    faults.addAll(urlFaults(ENDPOINT_URL));
-    faults.addAll(unsupported("AWS"));
-    encryptionFault().map(ConfigError::new).ifPresent(faults::add);
-    faults.addAll(
-        refused(
-            name -> List.of(BUCKET_KEY, VIRTUAL_HOST).contains(name) && flag(name).isEmpty(),
-            "must be true or false"));
-    var used = ALGORITHMS.getOrDefault(variable(ENCRYPTION).orElse(""), List.of());
-    faults.addAll(
-        refused(
-            name ->
-                name.matches("AWS_(SSE|SERVER_SIDE).*")
-                    && !name.equals(ENCRYPTION)
-                    && !used.contains(name),
-            "has no effect with %s=%s".formatted(ENCRYPTION, variable(ENCRYPTION).orElse(""))));
-    return faults;
+    checkUrl(ENDPOINT_URL);
+    refuseUnsupported("AWS");
+    refuse(
+        name -> List.of(BUCKET_KEY, VIRTUAL_HOST).contains(name) && flag(name).isEmpty(),
+        "must be true or false");
+    checkEncryption();
   }
 
-  private Optional<String> encryptionFault() {
-    var algorithm = variable(ENCRYPTION);
-    if (algorithm.isPresent() && !ALGORITHMS.containsKey(algorithm.get())) {
-      return Optional.of(ENCRYPTION + " must be AES256, aws:kms, aws:kms:dsse or sse-c");
-    }
-    if (algorithm.equals(Optional.of("sse-c"))
+  private void checkEncryption() {
+    var algorithm = variable(ENCRYPTION).orElse("");
+    if (!algorithm.isEmpty() && !ALGORITHMS.containsKey(algorithm)) {
+      from.reject(ENCRYPTION + " must be AES256, aws:kms, aws:kms:dsse or sse-c");
+    } else if (algorithm.equals("sse-c")
         && !variable(CUSTOMER_KEY).orElse("").matches("[A-Za-z0-9+/]{43}=")) {
-      return Optional.of(ENCRYPTION + "=sse-c needs 32 bytes in Base64 as " + CUSTOMER_KEY);
+      from.reject(ENCRYPTION + "=sse-c needs 32 bytes in Base64 as " + CUSTOMER_KEY);
     }
-    return Optional.empty();
+    var used = ALGORITHMS.getOrDefault(algorithm, List.of());
+    refuse(
+        name ->
+            name.matches("AWS_(SSE|SERVER_SIDE).*")
+                && !name.equals(ENCRYPTION)
+                && !used.contains(name),
+        "has no effect with %s=%s".formatted(ENCRYPTION, algorithm));
   }
 
   private S3Encryption encryption() {
@@ -114,7 +109,7 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
         value(PREFIX).orElse(""),
         value(REGION).orElse(DEFAULT_REGION),
         credentials(),
-        value(ENDPOINT_URL).flatMap(BucketConfig::toUrl),
+        url(ENDPOINT_URL),
         from.get(HAS_BUCKET).or(() -> flag(VIRTUAL_HOST)).orElse(false),
         encryption());
   }
@@ -133,32 +128,29 @@ record S3Config(MergedConfig from, Map<String, String> environment) implements B
           variable(ROLE).orElseThrow(),
           Path.of(variable(TOKEN_FILE).orElseThrow()),
           variable("AWS_ROLE_SESSION_NAME").orElse("sampo"),
-          url(STS_ENDPOINT));
+          urlIn(STS_ENDPOINT));
     }
     return variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI").isPresent()
             || variable("AWS_CONTAINER_CREDENTIALS_FULL_URI").isPresent()
         ? new S3Credentials.ContainerRole()
-        : new S3Credentials.InstanceRole(url(METADATA_ENDPOINT));
+        : new S3Credentials.InstanceRole(urlIn(METADATA_ENDPOINT));
   }
 
-  private List<ConfigError> roleFaults() {
+  private void checkRole() {
     if (variable(TOKEN_FILE).isPresent() && variable(ROLE).isEmpty()) {
-      return List.of(new ConfigError(TOKEN_FILE + " is set, but " + ROLE + " is not"));
-    }
-    if (credentials() instanceof S3Credentials.InstanceRole
+      from.reject(TOKEN_FILE + " is set, but " + ROLE + " is not");
+    } else if (credentials() instanceof S3Credentials.InstanceRole
         && variable("AWS_EC2_METADATA_DISABLED").filter(Boolean::parseBoolean).isPresent()) {
-      return List.of(
-          new ConfigError(
-              ACCESS_KEY
-                  + " is not given, and AWS_EC2_METADATA_DISABLED rules out an instance role"));
+      from.reject(
+          ACCESS_KEY + " is not given, and AWS_EC2_METADATA_DISABLED rules out an instance role");
+    } else {
+      Stream.of(STS_ENDPOINT, METADATA_ENDPOINT)
+          .filter(name -> variable(name).isPresent() && urlIn(name).isEmpty())
+          .forEach(name -> from.reject(name + " must be an http or https URL"));
     }
-    return Stream.of(STS_ENDPOINT, METADATA_ENDPOINT)
-        .filter(name -> variable(name).isPresent() && url(name).isEmpty())
-        .map(name -> new ConfigError(name + " must be an http or https URL"))
-        .toList();
   }
 
-  private Optional<URI> url(String variable) {
+  private Optional<URI> urlIn(String variable) {
     return variable(variable).flatMap(BucketConfig::toUrl);
   }
 

@@ -1,7 +1,5 @@
 package io.sampo.node.config;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -42,22 +40,19 @@ final class SecurityKeys {
             .noneMatch(other -> ConfigKeyRegistry.find(other.path()).isPresent());
   }
 
-  /** Returns an error for each variable like {@code QDRANT_SERVICE_API_KEY} whose key is unset. */
-  static List<ConfigError> faults(MergedConfig from, Map<String, String> environment) {
-    var faults = new ArrayList<ConfigError>();
+  /** Rejects each variable like {@code QDRANT_SERVICE_API_KEY} whose key is unset. */
+  static void check(MergedConfig from, Map<String, String> environment) {
     for (var key : ConfigKeyRegistry.all()) {
       if (PROTECTS.test(key.path()) && from.isDefault(key)) {
         var misnamed = Pattern.compile("(?i)(QDRANT|SAMPO)_" + key.path().replace(".", "_+"));
         environment.forEach((name, value) -> {
           if (misnamed.matcher(name).matches() && !value.isBlank()) {
-            faults.add(
-                new ConfigError(
-                    "environment %s: %s is not read from this name; put two underscores after the prefix and each section"
-                        .formatted(name, key)));
+            from.reject(
+                "environment %s: %s is not read from this name; put two underscores after the prefix and each section"
+                    .formatted(name, key));
           }
         });
       }
     }
-    return faults;
   }
 }

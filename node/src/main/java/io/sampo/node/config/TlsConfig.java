@@ -53,36 +53,23 @@ public final class TlsConfig {
 
   private TlsConfig() {}
 
-  /**
-   * Validates the TLS settings and returns the errors. Problems with several PEM files are combined
-   * into one message.
-   */
-  static List<ConfigError> faults(MergedConfig from, Path workingFolder) {
-    var faults = new ArrayList<ConfigError>();
+  /** Validates the settings. Problems with several PEM files are combined into one error. */
+  static void check(MergedConfig from, Path workingFolder) {
     if (areForPeers(from)) {
-      fault(from, workingFolder, ALL)
-          .ifPresent(reason ->
-              faults.add(
-                  new ConfigError(
-                      ClusterKeys.P2P_TLS
-                          + " needs a certificate, its key and an authority, but "
-                          + reason)));
+      var need = ClusterKeys.P2P_TLS + " needs a certificate, its key and an authority";
+      fault(from, workingFolder, ALL).ifPresent(reason -> from.reject(need + ", but " + reason));
     }
     boolean verifies = from.get(VERIFY_CLIENTS);
     if (from.get(CLIENT_TLS)) {
+      var need =
+          CLIENT_TLS
+              + " needs a certificate and its key"
+              + (verifies ? ", and an authority for clients" : "");
       fault(from, workingFolder, verifies ? ALL : OWN)
-          .ifPresent(reason ->
-              faults.add(
-                  new ConfigError(
-                      CLIENT_TLS
-                          + " needs a certificate and its key"
-                          + (verifies ? ", and an authority for clients" : "")
-                          + ", but "
-                          + reason)));
+          .ifPresent(reason -> from.reject(need + ", but " + reason));
     } else if (verifies) {
-      faults.add(new ConfigError(VERIFY_CLIENTS + " needs " + CLIENT_TLS + " to be true"));
+      from.reject(VERIFY_CLIENTS + " needs " + CLIENT_TLS + " to be true");
     }
-    return faults;
   }
 
   private static Optional<String> fault(

@@ -8,9 +8,7 @@ import io.sampo.node.tracing.TracingSettings;
 import io.sampo.runtime.settings.ConfigKey;
 import io.sampo.runtime.settings.KeyGroup;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -36,15 +34,13 @@ final class TracingConfig {
 
   private TracingConfig() {}
 
-  static List<ConfigError> faults(MergedConfig from) {
-    var faults = new ArrayList<ConfigError>();
+  static void check(MergedConfig from) {
     if (from.get(ENDPOINT).filter(text -> OtlpSyntax.baseUrl(text).isEmpty()).isPresent()) {
-      faults.add(new ConfigError(ENDPOINT + " must have the form " + OtlpSyntax.URL_FORM));
+      from.reject(ENDPOINT + " must have the form " + OtlpSyntax.URL_FORM);
     }
     if (from.get(HEADERS).filter(text -> OtlpSyntax.headers(text).isEmpty()).isPresent()) {
-      faults.add(new ConfigError(HEADERS + " must have the form " + OtlpSyntax.HEADERS_FORM));
+      from.reject(HEADERS + " must have the form " + OtlpSyntax.HEADERS_FORM);
     }
-    return faults;
   }
 
   /** Returns the settings, which have no faults, or empty if tracing is off. */

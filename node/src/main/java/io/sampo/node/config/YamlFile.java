@@ -31,7 +31,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 final class YamlFile {
   private final String name;
   private final List<ConfigEntry> entries = new ArrayList<>();
-  private final List<ConfigError> faults = new ArrayList<>();
+  private final List<String> faults = new ArrayList<>();
 
   private YamlFile(String name) {
     this.name = name;
@@ -45,9 +45,7 @@ final class YamlFile {
       var broken = Utf8.brokenLine(text);
       if (broken.isPresent()) {
         yaml.faults.add(
-            new ConfigError(
-                "%s:%d: the file is not UTF-8; save it as UTF-8"
-                    .formatted(name, broken.getAsInt())));
+            "%s:%d: the file is not UTF-8; save it as UTF-8".formatted(name, broken.getAsInt()));
         return new ConfigLayer(List.of(), yaml.faults);
       }
       var settings = LoadSettings.builder().setLabel(name).setSchema(new CoreSchema()).build();
@@ -56,12 +54,11 @@ final class YamlFile {
           .ifPresent(root -> yaml.value("", root));
     } catch (MarkedYamlEngineException e) {
       var place = e.getProblemMark().or(e::getContextMark).map(YamlFile::line);
-      yaml.faults.add(
-          new ConfigError(name + place.map(line -> ":" + line).orElse("") + ": " + e.getProblem()));
+      yaml.faults.add(name + place.map(line -> ":" + line).orElse("") + ": " + e.getProblem());
     } catch (YamlEngineException e) {
-      yaml.faults.add(new ConfigError(name + ": " + e.getMessage()));
+      yaml.faults.add(name + ": " + e.getMessage());
     } catch (IOException e) {
-      yaml.faults.add(new ConfigError(name + " cannot be read: " + reason(e)));
+      yaml.faults.add(name + " cannot be read: " + reason(e));
     }
     return new ConfigLayer(yaml.entries, yaml.faults);
   }
@@ -73,7 +70,7 @@ final class YamlFile {
   private void value(String path, Node node) {
     switch (node) {
       case MappingNode mapping when mapping.isRecursive() ->
-          faults.add(new ConfigError(origin(node).describe() + ": a section contains itself"));
+          faults.add(origin(node).describe() + ": a section contains itself");
       case MappingNode mapping -> {
         if (!path.isEmpty()) {
           add(path, new RawValue.Section(), node);
@@ -81,15 +78,13 @@ final class YamlFile {
         var seen = new HashSet<String>();
         for (var tuple : mapping.getValue()) {
           if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
-            faults.add(
-                new ConfigError(origin(tuple.getKeyNode()).describe() + ": a key must be a word"));
+            faults.add(origin(tuple.getKeyNode()).describe() + ": a key must be a word");
             continue;
           }
           var word = key.getValue().toLowerCase(Locale.ROOT);
           var below = path.isEmpty() ? word : path + '.' + word;
           if (!seen.add(word)) {
-            faults.add(
-                new ConfigError(origin(key).describe() + ": " + below + " is written twice"));
+            faults.add(origin(key).describe() + ": " + below + " is written twice");
           }
           value(below, tuple.getValueNode());
         }
@@ -116,7 +111,7 @@ final class YamlFile {
     if (!path.isEmpty()) {
       entries.add(new ConfigEntry(path, value, origin(node)));
     } else if (!(value instanceof RawValue.Null)) {
-      faults.add(new ConfigError(origin(node).describe() + ": the file must hold keys and values"));
+      faults.add(origin(node).describe() + ": the file must hold keys and values");
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  *
  * @param root {@code /} outside tests
  */
-record LinuxSystemFileReader(Path root) {
+public record LinuxSystemFileReader(Path root) {
 
   /** Returns the lines of a file, or none if it cannot be read. */
   List<String> lines(String path) {
@@ -50,6 +50,15 @@ record LinuxSystemFileReader(Path root) {
     return value(path, word, separator)
         .map(LinuxSystemFileReader::number)
         .orElse(OptionalLong.empty());
+  }
+
+  /** Returns the limit of open files, unless there is none. */
+  public OptionalLong maxFiles() {
+    return number("proc/self/limits", "Max open files", "");
+  }
+
+  public OptionalLong maxMappings() {
+    return number("proc/sys/vm/max_map_count", "", "");
   }
 
   /** Returns the number of lines of a file, if it can be read. */

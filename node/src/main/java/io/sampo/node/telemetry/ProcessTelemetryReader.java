@@ -35,12 +35,9 @@ public final class ProcessTelemetryReader implements Supplier<ProcessTelemetry> 
         memory(),
         files.number("proc/self/status", "Threads", ":"),
         files.lineCount("proc/self/maps"),
-        files.lines("proc/sys/vm/max_map_count").stream()
-            .map(LinuxSystemFileReader::number)
-            .findFirst()
-            .orElse(OptionalLong.empty()),
+        files.maxMappings(),
         files.fileCount("proc/self/fd"),
-        files.number("proc/self/limits", "Max open files", ""),
+        files.maxFiles(),
         field(faults, MINOR_FAULTS),
         field(faults, MAJOR_FAULTS));
   }

@@ -1,9 +1,8 @@
 package io.sampo.node.warmup;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import io.sampo.cluster.peer.JitWarmupDataSource;
 import io.sampo.grpc.WarmupRequestEncoder;
-import java.io.ByteArrayOutputStream;
+import io.sampo.runtime.JsonMappers;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -39,10 +38,10 @@ final class WarmupClient implements Closeable {
     this.target = target;
     var name = URLEncoder.encode(target.collection(), StandardCharsets.UTF_8).replace("+", "%20");
     rest = LoopbackRestClient.of(servers, "POST", "/collections/" + name + "/points/query");
-    var json = new JsonFactory();
+
     for (var vector : vectors) {
       boolean withPayload = restBodies.size() % 2 == 0;
-      restBodies.add(restBody(json, vector, withPayload));
+      restBodies.add(restBody(vector, withPayload));
       grpcMessages.add(
           WarmupRequestEncoder.query(
               target.collection(), target.vector(), vector, LIMIT, withPayload, !target.indexed()));
@@ -50,28 +49,13 @@ final class WarmupClient implements Closeable {
     grpc = new LoopbackGrpcClient(servers.grpcPort(), servers.apiKey());
   }
 
-  private byte[] restBody(JsonFactory json, float[] vector, boolean withPayload)
-      throws IOException {
-    var bytes = new ByteArrayOutputStream();
-    try (var out = json.createGenerator(bytes)) {
-      out.writeStartObject();
-      out.writeArrayFieldStart("query");
-      for (float value : vector) {
-        out.writeNumber(value);
-      }
-      out.writeEndArray();
-      out.writeStringField("using", target.vector());
-      out.writeNumberField("limit", LIMIT);
-      out.writeBooleanField("with_payload", withPayload);
-      if (!target.indexed()) {
-        out.writeObjectFieldStart("params");
-        out.writeBooleanField("indexed_only", true);
-        out.writeNumberField("hnsw_ef", LIMIT);
-        out.writeEndObject();
-      }
-      out.writeEndObject();
+  private byte[] restBody(float[] vector, boolean withPayload) throws IOException {
+    var body = JsonMappers.PLAIN.createObjectNode().putPOJO("query", vector);
+    body.put("using", target.vector()).put("limit", LIMIT).put("with_payload", withPayload);
+    if (!target.indexed()) {
+      body.putObject("params").put("indexed_only", true).put("hnsw_ef", LIMIT);
     }
-    return bytes.toByteArray();
+    return JsonMappers.PLAIN.writeValueAsBytes(body);
   }
 
   /**

@@ -519,8 +519,7 @@ class ConfigLoaderTest {
     assertThat(ConfigLoader.load(folder, Map.of(), Optional.of("nowhere.yaml")))
         .isEqualTo(
             new ConfigLoadResult.Invalid(
-                List.of(
-                    new ConfigError("Config file via --config-path is not found: nowhere.yaml"))));
+                List.of("Config file via --config-path is not found: nowhere.yaml")));
   }
 
   @Test
@@ -626,7 +625,7 @@ class ConfigLoaderTest {
   private List<String> faults(Map<String, String> environment) {
     var loaded = ConfigLoader.load(folder, environment, Optional.empty());
     assertThat(loaded).isInstanceOf(ConfigLoadResult.Invalid.class);
-    return ((ConfigLoadResult.Invalid) loaded).faults().stream().map(ConfigError::text).toList();
+    return ((ConfigLoadResult.Invalid) loaded).faults();
   }
 
   private void write(String name, String text) {

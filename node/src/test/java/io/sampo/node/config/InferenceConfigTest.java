@@ -132,11 +132,6 @@ class InferenceConfigTest {
   void namesAFaultWithoutShowingASecret(String section, String fault) throws IOException {
     var loaded = (ConfigLoadResult.Invalid) load("inference:\n  " + section, Map.of());
 
-    assertThat(loaded.faults())
-        .map(ConfigError::text)
-        .singleElement()
-        .asString()
-        .contains(fault)
-        .doesNotContain("hidden");
+    assertThat(loaded.faults()).singleElement().asString().contains(fault).doesNotContain("hidden");
   }
 }

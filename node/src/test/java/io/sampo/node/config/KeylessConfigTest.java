@@ -76,7 +76,7 @@ class KeylessConfigTest {
   })
   void mistakeStopsTheStart(String variables, String error) {
     assertThat(((ConfigLoadResult.Invalid) load(variables)).faults())
-        .anyMatch(fault -> fault.text().contains(error));
+        .anyMatch(fault -> fault.contains(error));
   }
 
   @Test

@@ -37,6 +37,12 @@ class S3ConfigTest {
               "AWS_SESSION_TOKEN",
               "token\n"));
 
+  private List<String> faults() {
+    var bucket = bucket();
+    bucket.check();
+    return bucket.from().faults();
+  }
+
   private S3Config bucket() {
     return new S3Config(
         MergedConfig.of(List.of(EnvVarConfigReader.read(environment, "QDRANT__"))), environment);
@@ -44,7 +50,7 @@ class S3ConfigTest {
 
   @Test
   void theVariablesOfAwsSupplyWhatTheConfigurationLeavesOut() {
-    assertThat(bucket().faults()).isEmpty();
+    assertThat(faults()).isEmpty();
     assertThat(bucket().settings())
         .isEqualTo(
             new S3BucketSettings(
@@ -74,7 +80,7 @@ class S3ConfigTest {
   @Test
   void qdrantsVariableOrASettingSaysThatTheEndpointHasTheBucket() {
     environment.put("AWS_VIRTUAL_HOSTED_STYLE_REQUEST", "perhaps");
-    assertThat(bucket().faults()).singleElement().asString().contains("must be true or false");
+    assertThat(faults()).singleElement().asString().contains("must be true or false");
 
     environment.put("AWS_VIRTUAL_HOSTED_STYLE_REQUEST", "1");
     assertThat(bucket().settings().endpointHasBucket()).isTrue();
@@ -87,7 +93,7 @@ class S3ConfigTest {
   void anInvalidEndpointIsReportedWithoutItsPassword() {
     environment.put("AWS_ENDPOINT", "ftp://me:password@minio");
 
-    assertThat(bucket().faults().toString())
+    assertThat(faults().toString())
         .contains("AWS_ENDPOINT", "ftp://minio")
         .doesNotContain("password");
   }
@@ -116,23 +122,23 @@ class S3ConfigTest {
   void aRoleThatCannotWorkIsAnError(String variable) {
     environment.keySet().removeIf(name -> name.contains("ACCESS_KEY"));
     environment.put(variable, "true");
-    assertThat(bucket().faults()).singleElement().asString().contains(variable);
+    assertThat(faults()).singleElement().asString().contains(variable);
   }
 
   @Test
   void theEncryptionVariablesOfQdrantAreRead() {
     set("AWS_SERVER_SIDE_ENCRYPTION=aws:kms AWS_SSE_KMS_KEY_ID=id AWS_SSE_BUCKET_KEY_ENABLED=Y");
-    assertThat(bucket().faults()).isEmpty();
+    assertThat(faults()).isEmpty();
     assertThat(bucket().settings().encryption())
         .isEqualTo(S3Encryption.managed("aws:kms", Optional.of("id"), Optional.of(true)));
 
     set("AWS_SERVER_SIDE_ENCRYPTION=AES256 AWS_SSE_KMS_KEY_ID= AWS_SSE_BUCKET_KEY_ENABLED=false");
-    assertThat(bucket().faults()).isEmpty();
+    assertThat(faults()).isEmpty();
     assertThat(bucket().settings().encryption().headers())
         .isEqualTo(Map.of("x-amz-server-side-encryption", "AES256"));
 
     set("AWS_SERVER_SIDE_ENCRYPTION=sse-c AWS_SSE_CUSTOMER_KEY_BASE64=" + CUSTOMER_KEY);
-    assertThat(bucket().faults()).isEmpty();
+    assertThat(faults()).isEmpty();
     assertThat(bucket().settings().encryption())
         .isEqualTo(S3Encryption.customer(CUSTOMER_KEY))
         .asString()
@@ -158,11 +164,7 @@ class S3ConfigTest {
   void aProtectionThatWouldBeIgnoredIsAnError(String variables) {
     set(variables);
     var last = variables.substring(variables.lastIndexOf(' ') + 1).split("=", 2)[0];
-    assertThat(bucket().faults())
-        .singleElement()
-        .asString()
-        .contains(last)
-        .doesNotContain("SECRET");
+    assertThat(faults()).singleElement().asString().contains(last).doesNotContain("SECRET");
   }
 
   @Test
@@ -179,7 +181,7 @@ class S3ConfigTest {
   }
 
   private S3Credentials credentials() {
-    assertThat(bucket().faults()).isEmpty();
+    assertThat(faults()).isEmpty();
     return bucket().settings().credentials();
   }
 }

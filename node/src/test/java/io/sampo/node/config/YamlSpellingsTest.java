@@ -122,9 +122,7 @@ class YamlSpellingsTest {
   }
 
   private List<String> faults(String yaml) throws IOException {
-    return load(yaml) instanceof ConfigLoadResult.Invalid(var faults)
-        ? faults.stream().map(ConfigError::text).toList()
-        : List.of();
+    return load(yaml) instanceof ConfigLoadResult.Invalid(var faults) ? faults : List.of();
   }
 
   private ConfigLoadResult load(String yaml) throws IOException {
