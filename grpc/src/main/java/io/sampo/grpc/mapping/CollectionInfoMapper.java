@@ -6,6 +6,7 @@ import com.google.protobuf.Timestamp;
 import io.sampo.cluster.api.collections.Alias;
 import io.sampo.proto.Collections;
 import io.sampo.storage.model.CollectionInfo;
+import io.sampo.storage.payload.Payloads;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.schema.CollectionParams;
 
@@ -65,11 +66,9 @@ public final class CollectionInfoMapper {
     ProtoFields.put(result, "quantization_config", config.quantization());
     ProtoFields.put(result, "strict_mode_config", config.strictMode());
     ProtoFields.put(result, "rescoring_strategy", config.rescoring());
-    set(
-        config.metadata(),
-        metadata ->
-            metadata.forEach(
-                (name, value) -> result.putMetadata(name, JsonValueMapper.fromJava(value))));
+    if (config.metadata() != null) {
+      JsonValueMapper.members(Payloads.encode(config.metadata()), result::putMetadata);
+    }
     return result.build();
   }
 

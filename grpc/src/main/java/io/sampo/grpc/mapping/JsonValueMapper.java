@@ -10,7 +10,6 @@ import io.sampo.storage.payload.Payloads;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -149,30 +148,5 @@ public final class JsonValueMapper {
         yield list;
       }
     };
-  }
-
-  /** Converts a plain Java value to its message. */
-  static Value fromJava(@Nullable Object value) {
-    var result = Value.newBuilder();
-    switch (value) {
-      case null -> result.setNullValue(JsonWithInt.NullValue.NULL_VALUE);
-      case Boolean bool -> result.setBoolValue(bool);
-      case Long number -> result.setIntegerValue(number);
-      case BigInteger number -> result.setDoubleValue(number.doubleValue());
-      case Double number -> result.setDoubleValue(number);
-      case String text -> result.setStringValue(text);
-      case List<?> list -> {
-        var values = result.getListValueBuilder();
-        for (var element : list) {
-          values.addValues(fromJava(element));
-        }
-      }
-      case Map<?, ?> map -> {
-        var struct = result.getStructValueBuilder();
-        map.forEach((name, member) -> struct.putFields((String) name, fromJava(member)));
-      }
-      default -> throw new IllegalArgumentException("not a JSON value: " + value.getClass());
-    }
-    return result.build();
   }
 }

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * It finds the fields by name. Timeouts are in seconds.
  */
 public final class RequestOptionsMapper {
-  /** The longest timeout, 68 years. The cap keeps a deadline in nanoseconds from overflowing. */
-  private static final long MAX_SECONDS = Integer.MAX_VALUE;
 
   private RequestOptionsMapper() {}
 
@@ -83,18 +81,10 @@ public final class RequestOptionsMapper {
             timeout(request));
   }
 
+  /** Returns the timeout. Its cap of 68 years keeps a deadline in nanoseconds from overflowing. */
   public static @Nullable Duration timeout(Message request) {
-    var timeout = ProtoFields.field(request, "timeout");
-    return seconds(request.hasField(timeout), (long) request.getField(timeout));
-  }
-
-  /** Maps an optional timeout in unsigned seconds; returns {@code null} if it is absent. */
-  static @Nullable Duration seconds(boolean given, long seconds) {
-    if (!given) {
-      return null;
-    }
-    return Duration.ofSeconds(
-        Long.compareUnsigned(seconds, MAX_SECONDS) > 0 ? MAX_SECONDS : seconds);
+    var seconds = ProtoFields.get(request, "timeout", Integer.class);
+    return seconds == null ? null : Duration.ofSeconds(seconds);
   }
 
   /** Caps a uint64 count at {@code Integer.MAX_VALUE}. */

@@ -6,6 +6,7 @@ import static io.sampo.http.routes.RestResponseFactory.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.sampo.cluster.api.cluster.ClusterApi;
+import io.sampo.cluster.api.json.ApiJson;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,13 +65,6 @@ public final class HealthAndVersionRoutes {
   }
 
   private static CompletionStage<RestResponse> identity(Identity identity) {
-    return completedFuture(
-        new RestResponse.Bare(out -> {
-          out.writeStartObject();
-          out.writeStringField("title", identity.title());
-          out.writeStringField("version", identity.version());
-          out.writeStringField("commit", identity.commit());
-          out.writeEndObject();
-        }));
+    return completedFuture(new RestResponse.Bare(out -> ApiJson.write(identity, out)));
   }
 }

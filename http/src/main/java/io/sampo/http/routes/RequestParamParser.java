@@ -13,6 +13,7 @@ import io.sampo.http.error.RequestErrorException;
 import io.sampo.http.json.FieldValidationContext;
 import io.sampo.http.json.Json;
 import io.sampo.http.json.JsonFormatException;
+import io.sampo.http.json.JsonValueConverters;
 import io.sampo.http.json.UnreadMembers;
 import io.sampo.http.json.request.SnapshotRecoveryRequestReader;
 import io.sampo.shard.model.WriteOptions;
@@ -20,7 +21,6 @@ import io.sampo.storage.model.JsonPath;
 import io.sampo.storage.model.PeerId;
 import io.sampo.storage.model.ShardId;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -114,7 +114,7 @@ final class RequestParamParser {
 
   static WriteOptions writeOptions(RestCall call) {
     boolean await = bool(call, "wait");
-    var ordering = ordering(call);
+    var ordering = word(call, "ordering", WriteOptions.Ordering.WEAK);
     var seconds = seconds(call);
     return call.context()
         .beginWrite(await, ordering, seconds == null ? null : Duration.ofSeconds(seconds));
@@ -167,24 +167,20 @@ final class RequestParamParser {
       SnapshotRecoveryRequestReader.checksum(checksum, at.member("checksum"));
     }
     reject(Part.QUERY, at.violations());
-    try {
-      var priority =
-          SnapshotRecoveryRequestReader.priority(call.query().getOrDefault("priority", "snapshot"));
-      return new RestoreOptions(priority, checksum, null);
-    } catch (JsonFormatException e) {
-      throw badParameter("priority", e.text());
-    }
+    return new RestoreOptions(
+        word(call, "priority", RestoreOptions.Priority.SNAPSHOT), checksum, null);
   }
 
-  private static WriteOptions.Ordering ordering(RestCall call) {
-    var text = call.query().getOrDefault("ordering", "weak");
-    return Arrays.stream(WriteOptions.Ordering.values())
-        .filter(ordering -> ordering.name().toLowerCase(Locale.ROOT).equals(text))
-        .findFirst()
-        .orElseThrow(() ->
-            badParameter(
-                "ordering",
-                "unknown variant `" + text + "`, expected one of `weak`, `medium`, `strong`"));
+  /** Returns the constant that a query parameter names, or the default. */
+  private static <E extends Enum<E>> E word(RestCall call, String name, E otherwise) {
+    var text = call.query().get(name);
+    try {
+      return text == null
+          ? otherwise
+          : JsonValueConverters.enumValue(new Json.Text(text), otherwise.getDeclaringClass());
+    } catch (JsonFormatException e) {
+      throw badParameter(name, e.text());
+    }
   }
 
   private static @Nullable Consistency consistency(RestCall call) {

@@ -11,7 +11,6 @@ import io.sampo.http.json.JsonValueConverters;
 import io.sampo.runtime.http.LenientUrlParser;
 import java.net.InetAddress;
 import java.net.URI;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Reads requests to recover from a snapshot. */
@@ -49,7 +48,7 @@ public final class SnapshotRecoveryRequestReader {
       JsonValueConverters.Converter<SnapshotSource> readSource) {
     var fields = JsonObjectAccessor.of(json, "SnapshotRecover");
     var source = fields.required("location", readSource);
-    var priority = fields.optional("priority", value -> priority(JsonValueConverters.text(value)));
+    var priority = fields.optional("priority", Priority.class);
     var checksum = fields.optional("checksum", JsonValueConverters::text);
     var apiKey = fields.optional("api_key", JsonValueConverters::text);
     if (checksum != null) {
@@ -66,17 +65,6 @@ public final class SnapshotRecoveryRequestReader {
     return LenientUrlParser.parse(text)
         .orElseThrow(
             () -> new JsonFormatException(fault + ": \"" + LenientUrlParser.redacted(text) + "\""));
-  }
-
-  /** Parses the {@code priority} option. */
-  public static Priority priority(String text) {
-    for (var priority : Priority.values()) {
-      if (priority.name().toLowerCase(Locale.ROOT).equals(text)) {
-        return priority;
-      }
-    }
-    throw new JsonFormatException(
-        "unknown variant `" + text + "`, expected one of `no_sync`, `snapshot`, `replica`");
   }
 
   /** Records a validation error unless the text is a hexadecimal SHA-256 digest. */
