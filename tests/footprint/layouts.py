@@ -6,12 +6,12 @@ from typing import Any, NamedTuple
 
 from .catalog import select
 from .data import HITS, MAX_HITS, Dataset, rounded
-from .peers import form
+from .peers import form, layout
 from .phases import REST_SECONDS, cpu_seconds, idle
 from .rest import Json
 from .scenario import Options, Steps, Turn
 from .server import Server
-from .workload import await_index, create, upload
+from .workload import PATH, await_index, create, search, upload
 from .wrk import Saturation, Wrk, run_together
 
 # By their names, which are shards x replicas.
@@ -29,6 +29,7 @@ IDLE_COMPILER_SHARE = 0.05  # Of the servers' CPU time in a window.
 ROUNDS = 3
 ROUND_SECONDS = 3
 WRITE_ROUNDS = 9  # Flushes and merges fall into some of them.
+WARM_UP_POINTS = 40_000
 IDLE_SECONDS = 25  # The period of an idle JVM's collections.
 
 
@@ -104,8 +105,40 @@ def replicas(server: Server, data: Dataset, options: Options) -> Steps:
         yield Turn()
 
 
-def create_layout(server: Server, data: Dataset, options: Options, name: str, layout: str) -> None:
-    shard_number, factor = (NODE_LAYOUTS | CLUSTER_LAYOUTS)[layout]
+def second_replica(server: Server, data: Dataset, options: Options) -> Steps:
+    """Loads one shard with one replica and with two in turn, after both peers have warmed up."""
+    peers = form(server, 2, QDRANT__STORAGE__WARM_UP="false")
+
+    def spent() -> float:
+        return cpu_seconds(peers) - sum(peer.compiler_cpu_seconds() for peer in peers)
+
+    def load_once(points: Dataset, shard_number: int, factor: int) -> float:
+        settings = {"shard_number": shard_number, "replication_factor": factor} | options.settings
+        server.call("DELETE", PATH)
+        create(server, points, **settings)
+        holder = next(peer for peer in peers if layout(peer)["local_shards"])
+        before = spent()
+        upload(holder, points)
+        for peer in peers:
+            await_index(peer, green_seconds=1)
+        return spent() - before
+
+    load_once(data.head(WARM_UP_POINTS), 2, 2)
+    firsts, seconds = [], []
+    for _ in range(options.repeats(ROUNDS)):
+        yield Turn()
+        firsts.append(load_once(data, 1, 1))
+        seconds.append(load_once(data, 1, 2) - firsts[-1])
+    yield "first replica: CPU s", median(firsts)
+    yield "second replica: CPU s", median(seconds)
+    yield "second replica, as a share of the first", median(seconds) / median(firsts)
+    recalls = [data.recall(search(peer, data.queries).results) for peer in peers]
+    yield "recall of the worse replica", min(recalls)
+    yield "recall of the better replica", max(recalls)
+
+
+def create_layout(server: Server, data: Dataset, options: Options, name: str, shape: str) -> None:
+    shard_number, factor = (NODE_LAYOUTS | CLUSTER_LAYOUTS)[shape]
     settings = {"shard_number": shard_number, "replication_factor": factor} | options.settings
     create(server, data, name, **settings)
 

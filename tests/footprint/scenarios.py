@@ -18,7 +18,7 @@ from .expiry import expiry, expiry_disk
 from .filters import filters
 from .jobs import chunks, datatypes, learned_sparse, tiny, tokens
 from .kinds import growth, kinds
-from .layouts import replicas, shards
+from .layouts import replicas, second_replica, shards
 from .life import life, throughput, wide
 from .live import overwrites, rush, stream
 from .multivectors import multivectors
@@ -246,7 +246,7 @@ SCENARIOS: dict[str, Scenario] = {
         *(chunks, tokens, learned_sparse, datatypes, tiny),
         *(tenant_collections, tenant_keys, reopen, recall, expiry, expiry_disk, fork, archive),
         *(load_command, import_command),
-        *(shards, replicas, neighbours, trickle, sparse),
+        *(shards, replicas, second_replica, neighbours, trickle, sparse),
         *(stream, rush, overwrites, writes, quiet, first_searches, aging),
         *(cluster, failover, election, restart, edits, keys, reshard, standby),
     )

@@ -4,11 +4,14 @@ import io.sampo.shard.handle.ReplicaFiles;
 import io.sampo.shard.handle.ReplicaLog;
 import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.residency.ResidentEngine;
+import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Starts work on a local replica's files, on the caller's thread. */
@@ -69,5 +72,10 @@ record LocalReplicaFiles(
   public CompletionStage<Void> startIndexing() {
     return whileOpen(
         () -> CompletableFuture.runAsync(() -> engine.engine().startIndexing(), executor));
+  }
+
+  @Override
+  public <T> Optional<T> lend(Function<LinkLender, T> request) {
+    return engine.describe(open -> open.lender().map(request), _ -> Optional.empty());
   }
 }

@@ -1,9 +1,12 @@
 package io.sampo.shard.handle;
 
+import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The files of a local replica, which are closed while it is idle. Thread-safe. */
@@ -34,4 +37,9 @@ public interface ReplicaFiles {
 
   /** Opens the replica, and starts a graph build that is waiting for more points. */
   CompletionStage<Void> startIndexing();
+
+  /** Runs a request for graph links on this thread. Returns empty if the replica is closed. */
+  default <T> Optional<T> lend(Function<LinkLender, T> request) {
+    return Optional.empty();
+  }
 }

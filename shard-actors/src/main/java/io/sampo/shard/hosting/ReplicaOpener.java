@@ -59,7 +59,8 @@ record ReplicaOpener(
             () -> {
               claim(desired);
               before.accept(desired);
-              var engine = setup.engines().open(desired.folder(), desired.config());
+              var engine =
+                  setup.engines().openReplica(desired.id(), desired.folder(), desired.config());
               setup.engines().watchRepairs(desired.id().collection(), engine);
               setup.folders().opened(desired);
               return engine;

@@ -1,5 +1,6 @@
 package io.sampo.shard.port;
 
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.shard.ShardEngine;
@@ -12,6 +13,11 @@ import java.util.UUID;
 public interface EngineFactory {
   /** Opens the shard in the directory, or creates it if there is none. */
   ShardEngine open(Path folder, CollectionConfig config);
+
+  /** Opens a hosted replica, which may borrow the links of its graphs from the others. */
+  default ShardEngine openReplica(ReplicaId id, Path folder, CollectionConfig config) {
+    return open(folder, config);
+  }
 
   /** Reports the vectors that an open engine repairs as an issue of the collection. */
   default void watchRepairs(UUID collection, ShardEngine engine) {}

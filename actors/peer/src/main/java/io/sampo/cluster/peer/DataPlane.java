@@ -19,6 +19,7 @@ import io.sampo.cluster.data.hosting.DefaultLocalReplicaFileStore;
 import io.sampo.cluster.data.hosting.InSyncReplicaProbe;
 import io.sampo.cluster.data.hosting.IncarnationFence;
 import io.sampo.cluster.data.hosting.LocalShardEngineFactory;
+import io.sampo.cluster.data.hosting.PeerLinkLenders;
 import io.sampo.cluster.data.hosting.PekkoWalTruncator;
 import io.sampo.cluster.data.hosting.ReplicaStateReporter;
 import io.sampo.cluster.data.hosting.ShardFolders;
@@ -224,7 +225,7 @@ final class DataPlane {
             executors.background(), executors.spare(), settings.nanoTime());
     var setup =
         new LocalReplicaManager.Setup(
-            engines(idle, moving, safeDiskPercent),
+            engines(idle, moving, safeDiskPercent, calls),
             custody.folders(),
             registry,
             replicaSettings(system, sets, space),
@@ -348,7 +349,10 @@ final class DataPlane {
   }
 
   private LocalShardEngineFactory engines(
-      IdleTimeIndexingExecutor idle, ReshardingMergeThrottle moving, IntSupplier safeDiskPercent) {
+      IdleTimeIndexingExecutor idle,
+      ReshardingMergeThrottle moving,
+      IntSupplier safeDiskPercent,
+      PeerClient calls) {
     var budget = settings.diskBudget();
     return new LocalShardEngineFactory(
         EngineSettings.of(
@@ -369,7 +373,9 @@ final class DataPlane {
                 settings.uuids())
             .reportingTo(damagedFiles::add),
         scrubber,
-        repairs::add);
+        repairs::add,
+        new PeerLinkLenders(
+            catalog::state, services.peers(), registry, calls, executors.management()));
   }
 
   private ReplicaSettings replicaSettings(

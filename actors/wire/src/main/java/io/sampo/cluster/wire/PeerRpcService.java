@@ -52,7 +52,13 @@ public enum PeerRpcService {
   SALVAGE(28, Lane.BULK),
 
   /** A test of the link to a peer, which responds at once. */
-  PING(29, Lane.SMALL);
+  PING(29, Lane.SMALL),
+
+  /** A question whether a replica has, or is building, a graph of some points. */
+  LINK_OFFER(30, Lane.SMALL),
+
+  /** A request for some links of such a graph. */
+  LINK_PAGE(31, Lane.FILES);
 
   /** A class of traffic with its own connection, so that large messages never delay small ones. */
   enum Lane {
@@ -91,7 +97,7 @@ public enum PeerRpcService {
    */
   boolean isWatched() {
     return switch (this) {
-      case SHARD, COPY, FILE, SALVAGE -> true;
+      case SHARD, COPY, FILE, SALVAGE, LINK_OFFER, LINK_PAGE -> true;
       case RAFT,
           HEARTBEAT,
           PROPOSE,

@@ -201,6 +201,7 @@ public record OptimizerStatusJsonWriter(
   private static String name(Work work) {
     return switch (work) {
       case COPY -> "copy_data";
+      case BORROW -> "borrow_links";
       case INDEX -> "vector_index";
     };
   }

@@ -47,6 +47,13 @@ final class MergeProgress {
     }
   }
 
+  /** Records that the current stage has borrowed the links of {@code linked} of its rows. */
+  void borrowed(Instant started, long linked, long rows) {
+    var stages = new ArrayList<>(now.stages());
+    stages.add(stages.size() - 1, new Stage(Work.BORROW, started, clock.instant(), linked, rows));
+    become(now.outcome(), null, stages);
+  }
+
   /** Marks the merge as finished and returns its final record. */
   Optimization end(Outcome outcome) {
     become(outcome, clock.instant(), ended());

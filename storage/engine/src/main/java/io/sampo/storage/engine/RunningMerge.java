@@ -13,6 +13,7 @@ import io.sampo.storage.schema.FieldSchema;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.write.WritableSegmentSet;
+import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.OptimizerReport.Work;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -149,7 +150,7 @@ final class RunningMerge {
    * @throws RejectedException if the memory budget is too small for it
    * @throws StorageException if a source is damaged, or the output cannot be written
    */
-  boolean run() {
+  boolean run(LinkLender.Finder lenders) {
     try (var _ = owner.view().tryKeep();
         var scratch = settings.memory().open(MemoryBudget.Use.BUILD)) {
       if (!hasSources()) { // so the view that is kept does not have them
@@ -160,7 +161,7 @@ final class RunningMerge {
       if (!copy(points)) {
         return false;
       }
-      index();
+      index(lenders);
       if (!replace()) {
         return false;
       }
@@ -209,13 +210,18 @@ final class RunningMerge {
     return isCopied;
   }
 
-  private void index() {
+  private void index(LinkLender.Finder lenders) {
     progress.begin(Work.INDEX, 0);
     writeIndexFiles(writer.schemas(merger));
-    merger.finish(
-        writer.indexing(),
+    var indexing = writer.indexing();
+    var workers =
         new GraphBuildParallelLoop(
-            settings.helpers(), settings.buildThreads(), this::isOverAfterPause));
+            settings.helpers(), settings.buildThreads(), this::isOverAfterPause);
+    try (var borrower =
+        new LinkBorrower(
+            lenders, merger.merged(), indexing, progress, settings.clock(), workers.cancelled())) {
+      merger.finish(indexing, borrower, workers);
+    }
     SegmentPageCachePolicy.disableReadAhead(merger.merged(), writer.indexing());
   }
 

@@ -250,10 +250,10 @@ final class SegmentMerger {
    *
    * @throws CancellationException if the merge is cancelled
    */
-  void finish(VectorIndexPolicy indexing, GraphBuildParallelLoop workers) {
+  void finish(VectorIndexPolicy indexing, LinkBorrower borrower, GraphBuildParallelLoop workers) {
     merged.checkWritten();
     if (!preservesRowNumbers) {
-      var check = merged.indexVectors(indexing, this::reusableLinks, workers);
+      var check = merged.indexVectors(indexing, field -> reusableLinks(field, borrower), workers);
       boolean isRebuild = sources().stream().anyMatch(Segment::needsRebuild);
       merged.setIndexCheck(isRebuild ? check.plus(IndexCheck.REBUILT) : check);
       SegmentChecker.of(merged).checkVectorIndexes();
@@ -280,9 +280,10 @@ final class SegmentMerger {
     }
   }
 
-  /** Returns the source segments' graphs for this field, with old-to-new row mappings. */
-  private List<SegmentMergeInputGraph> reusableLinks(VectorField field) {
-    return inputs.stream().flatMap(input -> input.reusableLinks(field, merged)).toList();
+  /** Returns the sources' graphs for this field and any borrowed one, with their row mappings. */
+  private List<SegmentMergeInputGraph> reusableLinks(VectorField field, LinkBorrower borrower) {
+    var own = inputs.stream().flatMap(input -> input.reusableLinks(field, merged)).toList();
+    return Stream.concat(own.stream(), borrower.borrow(field, own).stream()).toList();
   }
 
   /**

@@ -25,6 +25,7 @@ import io.sampo.storage.segment.VectorAudit;
 import io.sampo.storage.segment.VectorIndexPolicy;
 import io.sampo.storage.segment.write.DeletedKeys;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.ShardComponentMemoryUsage;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardInfo;
@@ -120,7 +121,11 @@ public final class SegmentedShard implements ShardEngine {
   private long unfinished;
 
   private SegmentedShard(
-      ShardWriter writer, ShardFlusher flusher, CollectionConfig config, EngineSettings settings) {
+      ShardWriter writer,
+      ShardFlusher flusher,
+      CollectionConfig config,
+      EngineSettings settings,
+      LinkLender.Finder lenders) {
     this.settings = settings;
     this.writer = writer;
     this.flusher = flusher;
@@ -130,7 +135,7 @@ public final class SegmentedShard implements ShardEngine {
     applier = new OperationApplier(writer, backlog);
     optimizer =
         new ShardOptimizer(
-            state.lock(), writer, settings, thresholds(config), new OptimizerOwner());
+            state.lock(), writer, settings, thresholds(config), lenders, new OptimizerOwner());
     damageHandler = new ShardDamageHandler(state, settings, optimizer, this::retryIndexes);
     committer = new ShardCommitter(state, flusher, optimizer, damageHandler);
     cache = new ShardCacheClient(settings, state, this::retryIndexes);
@@ -146,8 +151,14 @@ public final class SegmentedShard implements ShardEngine {
    *     sealed one is too short or known to be damaged; index files are rebuilt instead
    */
   public static SegmentedShard open(Path folder, CollectionConfig config, EngineSettings settings) {
+    return open(folder, config, settings, LinkLender.Finder.NONE);
+  }
+
+  /** Opens a shard that may borrow the links of its graphs from other replicas. */
+  public static SegmentedShard open(
+      Path folder, CollectionConfig config, EngineSettings settings, LinkLender.Finder lenders) {
     var files = ShardOpener.open(folder, config, settings);
-    var shard = new SegmentedShard(files.writer(), files.flush(), config, settings);
+    var shard = new SegmentedShard(files.writer(), files.flush(), config, settings, lenders);
     if (!files.isNew()) {
       shard.prepareFiles();
       shard.retryIndexes();
@@ -393,6 +404,11 @@ public final class SegmentedShard implements ShardEngine {
   @Override
   public void startIndexing() {
     state.runBetweenOperations(optimizer::startIndexing);
+  }
+
+  @Override
+  public Optional<LinkLender> lender() {
+    return Optional.of(new LocalLinkLender(state, optimizer, damageHandler));
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.segment.Segment;
 import io.sampo.storage.segment.SegmentView;
 import io.sampo.storage.segment.write.WritableSegmentSet;
+import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.OptimizerReport;
 import io.sampo.storage.shard.OptimizerReport.Outcome;
 import io.sampo.storage.shard.ShardStats.Optimizations;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// says which merge is *due*, and a {@link RunningMerge} carries it out.
 ///
 /// 1. After every change, and when the {@link SegmentConsolidator} has counted enough searches,
-///    {@link #wake} looks for a due merge. Unless {@link IndexingDelay} lets it wait, a task is
-///    *scheduled* on the background executor.
+///    {@link #wake} looks for a due merge. Unless {@link IndexingDelay} or {@link LinkWait} lets it
+///    wait, a task is *scheduled* on the background executor.
 /// 2. The task plans again, since the segments may have changed, and *runs* what fits on the disk.
 /// 3. Its end wakes the optimizer again. A failure *pauses* merging until {@link #resume}, which is
 ///    due after a delay unless damage or a bug has caused the failure.
@@ -52,6 +53,7 @@ final class ShardOptimizer {
   private final ShardWriter writer;
   private final EngineSettings settings;
   private final Owner owner;
+  private final LinkLender.Finder lenders;
   private final MergeHistory history = new MergeHistory();
   private final RetryDelay retryDelay;
   private final MergeSpaceCheck space;
@@ -68,6 +70,7 @@ final class ShardOptimizer {
   private boolean scheduled;
   private boolean paused;
   private final IndexingDelay delay = new IndexingDelay();
+  private final LinkWait linkWait;
   private final VacuumRequest vacuum = new VacuumRequest();
   private boolean isTimerSet;
 
@@ -99,12 +102,15 @@ final class ShardOptimizer {
       ShardWriter writer,
       EngineSettings settings,
       MergeThresholds thresholds,
+      LinkLender.Finder lenders,
       Owner owner) {
     this.writing = writing;
     this.writer = writer;
     this.settings = settings;
     this.thresholds = thresholds;
     this.owner = owner;
+    this.lenders = lenders;
+    linkWait = new LinkWait(lenders);
     idle = writing.newCondition();
     space = new MergeSpaceCheck(settings.disk().budget(writer.folder()), writer.folder());
     consolidator = new SegmentConsolidator(settings.cache());
@@ -138,6 +144,17 @@ final class ShardOptimizer {
   /** Returns true if no merge is running, waiting or has failed. Thread-safe. */
   boolean isIdle() {
     return running == null && error == null && !(due && thresholds.enabled());
+  }
+
+  /** Returns true if a merge is running, or is due and can start. Thread-safe. */
+  boolean willMerge() {
+    return error == null && !isIdle();
+  }
+
+  /** Returns true if the running merge has this source. Thread-safe. */
+  boolean isMerging(Segment segment) {
+    var now = running;
+    return now != null && now.sources().contains(segment);
   }
 
   int running() {
@@ -237,7 +254,7 @@ final class ShardOptimizer {
     wake(true);
   }
 
-  /** Schedules a due graph build even if it is waiting for more rows. Requires the lock. */
+  /** Schedules a due graph build even if it is waiting for rows or links. Requires the lock. */
   void startIndexing() {
     wake(false);
   }
@@ -256,11 +273,13 @@ final class ShardOptimizer {
       error = null;
     }
     if (!due || paused || !thresholds.enabled() || owner.hasFailed()) {
+      linkWait.end();
       return;
     }
     triggered = true;
     if (!mayDelay) {
       delay.end();
+      linkWait.end();
     } else if (isDelayed(next.orElseThrow())) {
       wakeLater();
       return;
@@ -286,9 +305,14 @@ final class ShardOptimizer {
 
   private boolean isDelayed(DueMerge next) {
     var views = owner.view().segments();
-    return !vacuum.isPending()
-        && writer.indexing().mayDelayIndexing(writer.schema().fields())
-        && delay.delays(next.merge(), MergeHistory.mergeStats(views), thresholds, scans(views));
+    if (vacuum.isPending() || writer.indexing().config().optimizers().hidesUnindexed()) {
+      return false;
+    }
+    boolean awaitsRows =
+        !linkWait.isWaiting()
+            && writer.indexing().mayDelayIndexing(writer.schema().fields())
+            && delay.delays(next.merge(), MergeHistory.mergeStats(views), thresholds, scans(views));
+    return awaitsRows || linkWait.delays(next.merge(), views, settings.clock().instant());
   }
 
   /** Returns the most searches that have scanned a vector field for lack of a graph. */
@@ -305,7 +329,7 @@ final class ShardOptimizer {
     return most;
   }
 
-  /** Looks for due merges again soon, because no event signals that the writes have ended. */
+  /** Looks for due merges again soon, because no event signals that a delay has ended. */
   private void wakeLater() {
     if (!isTimerSet) {
       isTimerSet = true;
@@ -352,7 +376,7 @@ final class ShardOptimizer {
     }
     Outcome outcome = null;
     try {
-      outcome = now.run() ? new Outcome.Done() : null;
+      outcome = now.run(lenders) ? new Outcome.Done() : null;
       error = null;
       lacksRoom = false;
       retryDelay.recordAttempt(true);
@@ -404,9 +428,10 @@ final class ShardOptimizer {
       }
       var isOfPoints = next.get().group() == writer.points();
       var views = isOfPoints ? owner.view().segments() : owner.view().tombstones();
+      var merge = linkWait.begin(next.get().merge(), views);
       var fit =
           space
-              .findFitting(next.get().merge(), MergeHistory.mergeStats(views), thresholds)
+              .findFitting(merge, MergeHistory.mergeStats(views), thresholds)
               .orElseThrow(space::diskFull);
       running =
           new RunningMerge(

@@ -161,7 +161,8 @@ public final class VectorFieldGraphIndexes {
       var check =
           new GraphCheck(first, groups, row -> reused.isEmpty() || !reused.get().has(row), workers);
       var ofFirst = check.result();
-      if (ofFirst.failed() == 0 && !check.hasWorseSuspects()) {
+      double minRecall = reused.map(SegmentMergeInputGraph::minRecall).orElse(0.0);
+      if (ofFirst.failed() == 0 && ofFirst.recall() >= minRecall && !check.hasWorseSuspects()) {
         return ofFirst;
       }
       delete(first);

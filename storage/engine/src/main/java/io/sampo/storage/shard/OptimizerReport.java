@@ -72,6 +72,8 @@ public record OptimizerReport(
   public enum Work {
     /** Copying live rows. */
     COPY,
+    /** Fetching a graph's links from another replica, as a part of {@link #INDEX}. */
+    BORROW,
     /** Building vector indexes and syncing files. */
     INDEX
   }

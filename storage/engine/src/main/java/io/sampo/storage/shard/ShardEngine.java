@@ -112,6 +112,13 @@ public interface ShardEngine extends AutoCloseable {
   /** Starts a graph build that is due, instead of letting it wait for more points. Thread-safe. */
   default void startIndexing() {}
 
+  /**
+   * Returns this shard as a lender, whose methods read files on the caller's thread and may throw.
+   */
+  default Optional<LinkLender> lender() {
+    return Optional.empty();
+  }
+
   /** Returns a consistent read view of exactly the operations applied so far. */
   LocalShardReader view();
 

@@ -28,6 +28,7 @@ import io.sampo.storage.schema.VectorsConfig;
 import io.sampo.storage.schema.WalConfig;
 import io.sampo.storage.segment.EngineSettings;
 import io.sampo.storage.shard.Deadline;
+import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.ShardVectorSearchRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,6 +69,7 @@ public final class EngineHarness implements AutoCloseable {
   private long inlineRoomBytes = Long.MAX_VALUE;
   private final EngineSettings settings;
   private Executor searches = HERE;
+  private LinkLender.Finder lenders = LinkLender.Finder.NONE;
   private SegmentedShard engine;
   private long operation;
 
@@ -114,7 +116,7 @@ public final class EngineHarness implements AutoCloseable {
                 () -> Duration.between(NOW, now).toNanos()),
             UUID::randomUUID,
             _ -> {});
-    engine = SegmentedShard.open(folder, config, settings);
+    engine = SegmentedShard.open(folder, config, settings, () -> lenders.find());
     operation = engine.flushedOperation();
   }
 
@@ -148,6 +150,11 @@ public final class EngineHarness implements AutoCloseable {
 
   public static CollectionConfig plain(int size, Distance distance) {
     return config(VectorsConfig.unnamed(VectorParams.of(size, distance)));
+  }
+
+  /** Sets the other replica from which later merges may borrow links. */
+  void borrowFrom(LinkLender lender, boolean buildsFirst) {
+    lenders = () -> Optional.of(new LinkLender.Choice(lender, buildsFirst));
   }
 
   /** Sets the executor for later searches. */
@@ -227,7 +234,7 @@ public final class EngineHarness implements AutoCloseable {
     background.clear();
     reopening = true;
     engine.close();
-    engine = SegmentedShard.open(folder, config, settings);
+    engine = SegmentedShard.open(folder, config, settings, () -> lenders.find());
     reopening = false;
     operation = engine.flushedOperation();
   }

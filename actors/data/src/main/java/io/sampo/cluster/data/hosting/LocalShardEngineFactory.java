@@ -1,5 +1,6 @@
 package io.sampo.cluster.data.hosting;
 
+import io.sampo.shard.model.ReplicaId;
 import io.sampo.shard.port.EngineFactory;
 import io.sampo.storage.engine.ClosedShard;
 import io.sampo.storage.engine.Scrubber;
@@ -8,6 +9,7 @@ import io.sampo.storage.io.StorageException;
 import io.sampo.storage.model.ShardSchema;
 import io.sampo.storage.schema.CollectionConfig;
 import io.sampo.storage.segment.EngineSettings;
+import io.sampo.storage.shard.LinkLender;
 import io.sampo.storage.shard.ShardEngine;
 import io.sampo.storage.shard.ShardSnapshotFiles;
 import io.sampo.storage.shard.VectorRepair;
@@ -18,12 +20,24 @@ import java.util.function.BiConsumer;
 
 /** Opens shard engines in this node's {@link ShardFolders}. */
 public record LocalShardEngineFactory(
-    EngineSettings settings, Scrubber scrubber, BiConsumer<UUID, VectorRepair> repairs)
+    EngineSettings settings,
+    Scrubber scrubber,
+    BiConsumer<UUID, VectorRepair> repairs,
+    PeerLinkLenders lenders)
     implements EngineFactory {
   @Override
   public ShardEngine open(Path folder, CollectionConfig config) {
+    return open(folder, config, LinkLender.Finder.NONE);
+  }
+
+  @Override
+  public ShardEngine openReplica(ReplicaId id, Path folder, CollectionConfig config) {
+    return open(folder, config, () -> lenders.find(id));
+  }
+
+  private ShardEngine open(Path folder, CollectionConfig config, LinkLender.Finder finder) {
     closed(folder).deleteSummary();
-    var shard = SegmentedShard.open(folder, config, settings);
+    var shard = SegmentedShard.open(folder, config, settings, finder);
     shard.enableSpilling();
     scrubber.add(shard);
 

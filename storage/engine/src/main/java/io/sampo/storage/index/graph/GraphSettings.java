@@ -32,7 +32,7 @@ public record GraphSettings(
   /**
    * Returns true if both settings produce the same links, regardless of layout and quantization.
    */
-  boolean producesSameLinksAs(GraphSettings other) {
+  public boolean producesSameLinksAs(GraphSettings other) {
     return m == other.m
         && ef == other.ef
         && group == other.group

@@ -1,11 +1,13 @@
 package io.sampo.storage.index.graph;
 
 import java.util.Arrays;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 
 /**
- * The graph of a merge's source segment, with its old-to-new row mapping, so that the merged
- * segment's graph can copy its links. Immutable.
+ * The graph of a merge's source segment or of another replica, with its old-to-new row mapping, so
+ * that the merged segment's graph can copy its links. Immutable.
  */
 public final class SegmentMergeInputGraph {
   private static final int GONE = -1;
@@ -16,7 +18,19 @@ public final class SegmentMergeInputGraph {
    */
   private static final double MIN_SURVIVING_FRACTION = 0.5;
 
-  private final GraphIndex graph;
+  /**
+   * The old graph.
+   *
+   * @param linked the number of its rows
+   */
+  record Source(
+      AdjacencyLists links,
+      GraphSettings settings,
+      int linked,
+      BooleanSupplier isReliable,
+      double minRecall) {}
+
+  private final Source source;
 
   /** Maps each row of the source segment to its row in the merged segment. */
   private final int[] moved;
@@ -33,18 +47,23 @@ public final class SegmentMergeInputGraph {
    * @param moved returns the new row of an old row, or a negative number if it was deleted
    */
   public SegmentMergeInputGraph(GraphIndex graph, int rows, IntUnaryOperator moved) {
-    this.graph = graph;
-    this.moved = new int[graph.graph().rows().count()];
+    this(
+        new Source(graph.graph().links(), graph.settings(), graph.linked(), graph::isReliable, 0),
+        IntStream.range(0, graph.graph().rows().count())
+            .map(row -> Math.max(GONE, moved.applyAsInt(row)))
+            .toArray(),
+        rows);
+  }
+
+  SegmentMergeInputGraph(Source source, int[] moved, int rows) {
+    this.source = source;
+    this.moved = moved;
     origins = new int[rows];
     Arrays.fill(origins, GONE);
     int left = 0;
-    for (int row = 0; row < this.moved.length; row++) {
-      int now = moved.applyAsInt(row);
-      this.moved[row] = now < 0 ? GONE : now;
-    }
-    for (int row = 0; row < this.moved.length; row++) {
-      if (this.moved[row] >= 0 && isLinked(row)) {
-        origins[this.moved[row]] = row;
+    for (int row = 0; row < moved.length; row++) {
+      if (moved[row] >= 0 && isLinked(row)) {
+        origins[moved[row]] = row;
         left++;
       }
     }
@@ -72,13 +91,18 @@ public final class SegmentMergeInputGraph {
 
   /** Returns true if reusing the links speeds up a build with these settings. */
   public boolean isWorthReusing(GraphSettings settings) {
-    return graph.isReliable()
-        && settings.producesSameLinksAs(graph.settings())
-        && count >= MIN_SURVIVING_FRACTION * graph.linked();
+    return source.isReliable().getAsBoolean()
+        && settings.producesSameLinksAs(source.settings())
+        && count >= MIN_SURVIVING_FRACTION * source.linked();
+  }
+
+  /** Returns the recall that a graph with these links must reach; 0 unless they are borrowed. */
+  public double minRecall() {
+    return source.minRecall();
   }
 
   AdjacencyLists links() {
-    return graph.graph().links();
+    return source.links();
   }
 
   /** Returns true if a row of the merged segment has links to reuse. */
