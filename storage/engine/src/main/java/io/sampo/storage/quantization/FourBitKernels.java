@@ -40,12 +40,6 @@ interface FourBitKernels {
   }
 
   /**
-   * Unpacks a stored 4-bit vector into the {@linkplain #arrange layout of a query}. Each value
-   * becomes an odd number from -15 to 15. The padding gets arbitrary values.
-   */
-  void unpack(MemorySegment levels, long offset, int size, short[] arranged);
-
-  /**
    * Returns the array length that a query of {@code size} dimensions needs in the kernels' padded
    * layout.
    */

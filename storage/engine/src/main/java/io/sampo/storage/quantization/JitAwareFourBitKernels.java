@@ -30,9 +30,4 @@ final class JitAwareFourBitKernels implements FourBitKernels {
     }
     return SCALAR.dot(query, levels, offset, size);
   }
-
-  @Override
-  public void unpack(MemorySegment levels, long offset, int size, short[] arranged) {
-    SCALAR.unpack(levels, offset, size, arranged);
-  }
 }

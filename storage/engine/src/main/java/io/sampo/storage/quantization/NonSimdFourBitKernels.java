@@ -23,18 +23,4 @@ final class NonSimdFourBitKernels implements FourBitKernels {
     }
     return sum;
   }
-
-  @Override
-  public void unpack(MemorySegment levels, long offset, int size, short[] arranged) {
-    int plane = arranged.length / LEVELS_PER_WORD;
-    for (int i = 0; i < size / LEVELS_PER_WORD; i++) {
-      int word = levels.get(WORD, offset + 2L * i);
-      int previous = 0;
-      for (int k = 0; k < LEVELS_PER_WORD; k++) {
-        int odd = 2 * ((word >>> (4 * k)) & MAX_LEVEL) - MAX_LEVEL;
-        arranged[k * plane + i] = (short) (odd - (previous << 4));
-        previous = odd;
-      }
-    }
-  }
 }

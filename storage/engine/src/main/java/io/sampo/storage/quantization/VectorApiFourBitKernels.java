@@ -60,26 +60,6 @@ final class VectorApiFourBitKernels implements FourBitKernels {
   }
 
   @Override
-  public void unpack(MemorySegment levels, long offset, int size, short[] arranged) {
-    MemoryFaults.expect();
-    int plane = arranged.length / LEVELS_PER_WORD;
-    int words = size / LEVELS_PER_WORD;
-    for (int i = 0; i < words; i += LANES) {
-      var word =
-          i + LANES <= words
-              ? ShortVector.fromMemorySegment(WORDS, levels, offset + 2L * i, ORDER)
-              : ShortVector.fromMemorySegment(WORDS, levels, offset + 2L * i, ORDER, HALF);
-      var previous = ShortVector.zero(WORDS);
-      for (int k = 0; k < LEVELS_PER_WORD; k++) {
-        var level = word.lanewise(LSHR, 4L * k).and(MAX_LEVEL);
-        var odd = level.add(level).sub(MAX_LEVEL);
-        odd.sub(previous.lanewise(LSHL, 4)).intoArray(arranged, k * plane + i);
-        previous = odd;
-      }
-    }
-  }
-
-  @Override
   public void dots(
       short[] query,
       MemorySegment levels,

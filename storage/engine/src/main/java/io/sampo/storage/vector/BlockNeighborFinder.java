@@ -7,12 +7,17 @@ import static io.sampo.storage.vector.VectorApiMatrixKernels.TILE_ROWS;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the nearest neighbors of a block of vectors among a set of candidates, by Euclidean
  * distance. The candidates are the columns of a matrix product, which is several times faster than
- * scoring pair by pair. Distances that differ by less than 0.01% may tie. Reusable; not
- * thread-safe.
+ * scoring pair by pair. Reusable; not thread-safe.
+ *
+ * <p>A matrix starts with the codes of {@link ByteVectors}. Once a row has more candidates within
+ * their error than it wants, as in a tight cluster, the rest of that matrix is <em>exact</em>: it
+ * uses the original vectors, whose distances tie only if they differ by less than 0.01%. Both kinds
+ * share the buffers, where an {@code int} is two dimensions of a code or the bits of one float.
  */
 public final class BlockNeighborFinder {
   public static final int MAX_COLUMNS = 1024;
@@ -21,24 +26,37 @@ public final class BlockNeighborFinder {
   public static final int BLOCK = 32;
 
   private final VectorRows vectors;
+  private final @Nullable ByteVectors allCodes;
   private final float[] decoded;
+  private final float[] padded;
   private final float[] origin;
-  private final float[][] block;
+  private final int[] blockRows = new int[BLOCK];
+  private final int[][] block;
   private final float[] blockNorms = new float[BLOCK];
-  private final List<float[]> panels = new ArrayList<>();
+  private final float[] blockScales = new float[BLOCK];
+  private final List<int[]> panels = new ArrayList<>();
+  private final int[] columnRows = new int[MAX_COLUMNS];
   private final float[] columnNorms = new float[MAX_COLUMNS];
-  private final float[][] products = new float[BLOCK][MAX_COLUMNS];
+  private final float[] columnScales = new float[MAX_COLUMNS];
+  private final int[][] products = new int[BLOCK][MAX_COLUMNS];
   private final int[] keys = new int[MAX_COLUMNS];
   private final float[] squares = new float[LANES];
+
+  /** The codes that the matrix uses, or {@code null} if it is exact. */
+  private @Nullable ByteVectors codes;
+
+  private int originRow;
   private int blockSize;
   private int columns;
 
-  /** Creates an empty matrix. Requires {@link #isSupported}. */
-  public BlockNeighborFinder(VectorRows vectors) {
+  /** Creates a finder, which must be {@link #reset} first. Requires {@link #isSupported}. */
+  public BlockNeighborFinder(VectorRows vectors, @Nullable ByteVectors codes) {
     this.vectors = vectors;
+    allCodes = codes;
     decoded = new float[vectors.dimension()];
-    origin = new float[padded(vectors.dimension())];
-    block = new float[BLOCK][origin.length];
+    padded = new float[padded(vectors.dimension())];
+    origin = new float[padded.length];
+    block = new int[BLOCK][Math.max(origin.length, codes == null ? 0 : codes.pairs())];
   }
 
   /** Returns true if the processor has SIMD multiply-add instructions. */
@@ -53,12 +71,36 @@ public final class BlockNeighborFinder {
   /**
    * Removes all column vectors, to start a new matrix.
    *
-   * @param nearbyRow subtracted from all vectors, so that distances stay precise far from the
-   *     origin
+   * @param nearbyRow subtracted from the original vectors, so that distances stay precise far from
+   *     the origin
    */
   public void reset(int nearbyRow) {
     columns = 0;
-    read(nearbyRow, origin);
+    originRow = nearbyRow;
+    codes = allCodes;
+    if (codes == null) {
+      read(originRow, origin);
+    }
+  }
+
+  /** Repeats all work on this matrix with the original vectors. */
+  private void makeExact() {
+    codes = null;
+    read(originRow, origin);
+    var rows = Arrays.copyOf(blockRows, blockSize);
+    int end = columns;
+    columns = 0;
+    while (columns < end) {
+      load(Arrays.copyOfRange(columnRows, columns, end), Math.min(BLOCK, end - columns));
+      addColumns();
+    }
+    load(rows, rows.length);
+    multiply();
+  }
+
+  /** Returns the number of {@code int}s that a vector has in the buffers. */
+  private int length() {
+    return codes == null ? origin.length : codes.pairs();
   }
 
   /**
@@ -67,19 +109,28 @@ public final class BlockNeighborFinder {
    */
   public void load(int[] rows, int count) {
     blockSize = count;
+    System.arraycopy(rows, 0, blockRows, 0, count);
     for (int i = 0; i < count; i++) {
-      read(rows[i], block[i]);
-    }
-    for (int i = 0; i < count; i++) {
-      VectorApiMatrixKernels.subtract(block[i], origin, squares);
-      // Sum the lanes in a loop, because the result of reduceLanes can change after JIT
-      // compilation.
-      float sum = 0;
-      for (float square : squares) {
-        sum += square;
+      if (codes == null) {
+        blockNorms[i] = loadOriginal(rows[i], block[i]);
+      } else {
+        codes.read(rows[i], block[i]);
+        blockNorms[i] = codes.halfNorm(rows[i]);
+        blockScales[i] = codes.scale(rows[i]);
       }
-      blockNorms[i] = sum / 2;
     }
+  }
+
+  /** Loads a vector relative to the origin, and returns half its squared length. */
+  private float loadOriginal(int row, int[] into) {
+    read(row, padded);
+    VectorApiMatrixKernels.subtract(padded, origin, into, squares);
+    // Sum the lanes in a loop, because the result of reduceLanes can change after JIT compilation.
+    float sum = 0;
+    for (float square : squares) {
+      sum += square;
+    }
+    return sum / 2;
   }
 
   private void read(int row, float[] into) {
@@ -96,20 +147,23 @@ public final class BlockNeighborFinder {
     for (int i = 0; i < blockSize; i += TILE_ROWS) {
       int column = columns + i;
       if (column / TILE_COLUMNS == panels.size()) {
-        panels.add(new float[TILE_COLUMNS * origin.length]);
+        panels.add(new int[TILE_COLUMNS * block[0].length]);
       }
       interleave(i, panels.get(column / TILE_COLUMNS), column % TILE_COLUMNS);
     }
     System.arraycopy(blockNorms, 0, columnNorms, columns, blockSize);
+    System.arraycopy(blockScales, 0, columnScales, columns, blockSize);
+    System.arraycopy(blockRows, 0, columnRows, columns, blockSize);
     columns += blockSize;
   }
 
-  private void interleave(int first, float[] panel, int lane) {
+  private void interleave(int first, int[] panel, int lane) {
     var a = block[first];
     var b = block[first + 1];
     var c = block[first + 2];
     var d = block[first + 3];
-    for (int i = 0; i < a.length; i++) {
+    int length = length();
+    for (int i = 0; i < length; i++) {
       int at = i * TILE_COLUMNS + lane;
       panel[at] = a[i];
       panel[at + 1] = b[i];
@@ -123,7 +177,11 @@ public final class BlockNeighborFinder {
     for (int column = 0; column < columns; column += TILE_COLUMNS) {
       var panel = panels.get(column / TILE_COLUMNS);
       for (int row = 0; row < blockSize; row += TILE_ROWS) {
-        VectorApiMatrixKernels.multiply(block, row, panel, column, products);
+        if (codes == null) {
+          VectorApiMatrixKernels.multiply(block, row, panel, length(), column, products);
+        } else {
+          VectorApiByteKernels.multiply(block, row, panel, length(), column, products);
+        }
       }
     }
   }
@@ -135,13 +193,27 @@ public final class BlockNeighborFinder {
    */
   public int nearest(int index, int bound, int[] nearest) {
     int end = padded(bound);
-    VectorApiMatrixKernels.toKeys(products[index], blockNorms[index], columnNorms, end, keys);
+    float norm = blockNorms[index];
+    float scale = blockScales[index];
+    if (codes == null) {
+      VectorApiMatrixKernels.toKeys(products[index], norm, columnNorms, end, keys);
+    } else {
+      VectorApiByteKernels.toKeys(
+          products[index], scale, norm, columnScales, columnNorms, end, keys);
+    }
     Arrays.fill(keys, bound, end, Integer.MAX_VALUE);
     int count = Math.min(bound, nearest.length);
     int key = -1;
     for (int i = 0; i < count; i++) {
       key = VectorApiMatrixKernels.ceiling(keys, end, key + 1);
       nearest[i] = key & VectorApiMatrixKernels.COLUMN_MASK;
+    }
+    int resolved = codes == null ? 0 : Float.floatToRawIntBits(codes.resolution(scale) / 2);
+    if (count < bound
+        && key < resolved
+        && VectorApiMatrixKernels.ceiling(keys, end, key + 1) < resolved) {
+      makeExact();
+      return nearest(index, bound, nearest);
     }
     return count;
   }

@@ -11,11 +11,11 @@ import jdk.incubator.vector.VectorSpecies;
  * loaded into registers are padded to whole ones.
  */
 final class VectorApiMatrixKernels {
-  private static final VectorSpecies<Float> FLOATS =
+  static final VectorSpecies<Float> FLOATS =
       FloatVector.SPECIES_PREFERRED.length() > 16
           ? FloatVector.SPECIES_512
           : FloatVector.SPECIES_PREFERRED;
-  private static final VectorSpecies<Integer> INTS = FLOATS.withLanes(int.class);
+  static final VectorSpecies<Integer> INTS = FLOATS.withLanes(int.class);
   static final int LANES = FLOATS.length();
 
   // Rows per tile of the matrix product. A tile uses eight accumulators, which fit in registers on
@@ -26,29 +26,30 @@ final class VectorApiMatrixKernels {
   /** Mask that extracts the column index from the low bits of a packed (distance, column) key. */
   static final int COLUMN_MASK = BlockNeighborFinder.MAX_COLUMNS - 1;
 
-  private static final int[] COLUMNS =
-      IntStream.range(0, BlockNeighborFinder.MAX_COLUMNS).toArray();
+  static final int[] COLUMNS = IntStream.range(0, BlockNeighborFinder.MAX_COLUMNS).toArray();
 
   private VectorApiMatrixKernels() {}
 
-  /** Subtracts {@code origin} in place, and stores the sums of squares per lane. */
-  static void subtract(float[] vector, float[] origin, float[] squares) {
+  /** Stores the bits of the difference from {@code origin}, and its sums of squares per lane. */
+  static void subtract(float[] vector, float[] origin, int[] difference, float[] squares) {
     var sum = FloatVector.zero(FLOATS);
     for (int i = 0; i != vector.length; i += LANES) {
       var gap =
           FloatVector.fromArray(FLOATS, vector, i).sub(FloatVector.fromArray(FLOATS, origin, i));
-      gap.intoArray(vector, i);
+      ((IntVector) gap.reinterpretShape(INTS, 0)).intoArray(difference, i);
       sum = gap.fma(gap, sum);
     }
     sum.intoArray(squares, 0);
   }
 
   /**
-   * Computes one tile of dot products, from {@code products[row][column]} on.
+   * Computes one tile of dot products, from {@code products[row][column]} on. All arrays hold the
+   * bits of floats.
    *
    * @param panel the tile's columns, interleaved by dimension
    */
-  static void multiply(float[][] rows, int row, float[] panel, int column, float[][] products) {
+  static void multiply(
+      int[][] rows, int row, int[] panel, int length, int column, int[][] products) {
     var a = rows[row];
     var b = rows[row + 1];
     var c = rows[row + 2];
@@ -61,30 +62,32 @@ final class VectorApiMatrixKernels {
     var c1 = a0;
     var d0 = a0;
     var d1 = a0;
-    for (int i = 0; i < a.length; i++) {
-      var left = FloatVector.fromArray(FLOATS, panel, i * TILE_COLUMNS);
-      var right = FloatVector.fromArray(FLOATS, panel, i * TILE_COLUMNS + LANES);
-      var value = FloatVector.broadcast(FLOATS, a[i]);
+    for (int i = 0; i < length; i++) {
+      int at = i * TILE_COLUMNS;
+      var left = (FloatVector) IntVector.fromArray(INTS, panel, at).reinterpretShape(FLOATS, 0);
+      var right =
+          (FloatVector) IntVector.fromArray(INTS, panel, at + LANES).reinterpretShape(FLOATS, 0);
+      var value = (FloatVector) IntVector.broadcast(INTS, a[i]).reinterpretShape(FLOATS, 0);
       a0 = left.fma(value, a0);
       a1 = right.fma(value, a1);
-      value = FloatVector.broadcast(FLOATS, b[i]);
+      value = (FloatVector) IntVector.broadcast(INTS, b[i]).reinterpretShape(FLOATS, 0);
       b0 = left.fma(value, b0);
       b1 = right.fma(value, b1);
-      value = FloatVector.broadcast(FLOATS, c[i]);
+      value = (FloatVector) IntVector.broadcast(INTS, c[i]).reinterpretShape(FLOATS, 0);
       c0 = left.fma(value, c0);
       c1 = right.fma(value, c1);
-      value = FloatVector.broadcast(FLOATS, d[i]);
+      value = (FloatVector) IntVector.broadcast(INTS, d[i]).reinterpretShape(FLOATS, 0);
       d0 = left.fma(value, d0);
       d1 = right.fma(value, d1);
     }
-    a0.intoArray(products[row], column);
-    a1.intoArray(products[row], column + LANES);
-    b0.intoArray(products[row + 1], column);
-    b1.intoArray(products[row + 1], column + LANES);
-    c0.intoArray(products[row + 2], column);
-    c1.intoArray(products[row + 2], column + LANES);
-    d0.intoArray(products[row + 3], column);
-    d1.intoArray(products[row + 3], column + LANES);
+    ((IntVector) a0.reinterpretShape(INTS, 0)).intoArray(products[row], column);
+    ((IntVector) a1.reinterpretShape(INTS, 0)).intoArray(products[row], column + LANES);
+    ((IntVector) b0.reinterpretShape(INTS, 0)).intoArray(products[row + 1], column);
+    ((IntVector) b1.reinterpretShape(INTS, 0)).intoArray(products[row + 1], column + LANES);
+    ((IntVector) c0.reinterpretShape(INTS, 0)).intoArray(products[row + 2], column);
+    ((IntVector) c1.reinterpretShape(INTS, 0)).intoArray(products[row + 2], column + LANES);
+    ((IntVector) d0.reinterpretShape(INTS, 0)).intoArray(products[row + 3], column);
+    ((IntVector) d1.reinterpretShape(INTS, 0)).intoArray(products[row + 3], column + LANES);
   }
 
   /**
@@ -140,12 +143,13 @@ final class VectorApiMatrixKernels {
    * @param rowNorm half the squared length of the row vector
    * @param columnNorms half the squared length of each column vector
    */
-  static void toKeys(float[] products, float rowNorm, float[] columnNorms, int end, int[] keys) {
+  static void toKeys(int[] products, float rowNorm, float[] columnNorms, int end, int[] keys) {
     for (int i = 0; i != end; i += LANES) {
       var distances =
           FloatVector.fromArray(FLOATS, columnNorms, i)
               .add(rowNorm)
-              .sub(FloatVector.fromArray(FLOATS, products, i));
+              .sub(
+                  (FloatVector) IntVector.fromArray(INTS, products, i).reinterpretShape(FLOATS, 0));
       ((IntVector) distances.reinterpretShape(INTS, 0))
           .and(Integer.MAX_VALUE & ~COLUMN_MASK)
           .or(IntVector.fromArray(INTS, COLUMNS, i))

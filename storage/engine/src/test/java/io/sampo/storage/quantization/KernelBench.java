@@ -2,6 +2,7 @@ package io.sampo.storage.quantization;
 
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.BlockNeighborFinder;
+import io.sampo.storage.vector.ByteVectors;
 import io.sampo.storage.vector.VectorApiKernels;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.Arena;
@@ -86,16 +87,22 @@ final class KernelBench {
         () -> simd.gatherScattered(Distance.DOT, query, rows, all, ROWS, scores));
     kernels.put("two rows", () -> simd.between(Distance.DOT, rows, 0, 4 * DIMENSION, DIMENSION));
     if (BlockNeighborFinder.isSupported()) {
-      var matrix = new BlockNeighborFinder(new VectorRows(rows, DIMENSION, Distance.EUCLID));
-      add(
-          "matrix, 16 rows",
-          () -> {
-            matrix.reset(0);
-            matrix.load(all, ROWS);
-            matrix.addColumns();
-            matrix.multiply();
-          });
+      var vectors = new VectorRows(rows, DIMENSION, Distance.EUCLID);
+      var codes = new ByteVectors(vectors, new float[DIMENSION], Arena.global()::allocate);
+      addMatrix("matrix, 16 rows", new BlockNeighborFinder(vectors, null), all);
+      addMatrix("byte matrix, 16 rows", new BlockNeighborFinder(vectors, codes), all);
     }
+  }
+
+  private void addMatrix(String name, BlockNeighborFinder matrix, int[] rows) {
+    add(
+        name,
+        () -> {
+          matrix.reset(0);
+          matrix.load(rows, ROWS);
+          matrix.addColumns();
+          matrix.multiply();
+        });
   }
 
   private void addSigns() {

@@ -4,6 +4,7 @@ import com.sun.management.ThreadMXBean;
 import io.sampo.storage.model.VectorValue;
 import io.sampo.storage.schema.Distance;
 import io.sampo.storage.vector.BlockNeighborFinder;
+import io.sampo.storage.vector.ByteVectors;
 import io.sampo.storage.vector.CosineNormalizer;
 import io.sampo.storage.vector.DenseVectorEncoding;
 import io.sampo.storage.vector.DistanceKernels;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.DoubleSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs every kernel in a JVM with other processor flags, for {@link ProcessorFlagsTest}. */
 final class KernelProbe {
@@ -52,8 +54,11 @@ final class KernelProbe {
     probeMaxSim(memory.asSlice(0, 7L * DIMENSION * Float.BYTES));
     probeSigns(memory);
     probeLevels(memory);
+    var rows = new VectorRows(memory, DIMENSION, Distance.EUCLID);
+    var codes = probeBytes(rows);
     if (BlockNeighborFinder.isSupported()) {
-      probeMatrix(new VectorRows(memory, DIMENSION, Distance.EUCLID));
+      probeMatrix("matrix", rows, null);
+      probeMatrix("byte matrix", rows, codes);
     }
   }
 
@@ -224,27 +229,48 @@ final class KernelProbe {
   private static void probeFourBits(MemorySegment levels, int size) {
     var scalar = new NonSimdFourBitKernels();
     var arranged = new short[FourBitKernels.arrangedLength(size)];
-    scalar.unpack(levels, 1, size, arranged);
+    var query = new short[size];
+    for (int i = 0; i < size; i++) {
+      query[i] = (short) RANDOM.nextInt(-127, 128);
+    }
+    FourBitKernels.arrange(query, arranged);
     probe(
         "four bits",
         scalar.dot(arranged, levels, 0, size),
+        () -> FourBitKernels.best().dot(arranged, levels, 0, size));
+  }
+
+  private static ByteVectors probeBytes(VectorRows rows) {
+    var codes = new ByteVectors(rows, new float[DIMENSION], Arena.global()::allocate);
+    var scratch = new byte[codes.size()];
+    IntStream.range(0, rows.count()).forEach(row -> codes.put(row, rows.get(row), scratch));
+    var first = new int[codes.pairs()];
+    var second = new int[codes.pairs()];
+    codes.read(0, first);
+    codes.read(1, second);
+    probe(
+        "two codes",
+        IntStream.range(0, first.length)
+            .map(i -> (short) first[i] * (short) second[i] + (first[i] >> 16) * (second[i] >> 16))
+            .sum(),
         () -> {
-          FourBitKernels.best().unpack(levels, 1, size, arranged);
-          return FourBitKernels.best().dot(arranged, levels, 0, size);
+          codes.read(1, second);
+          return ByteVectors.dot(first, second);
         });
+    return codes;
   }
 
   /** Finds the row that is nearest to the last one. */
-  private static void probeMatrix(VectorRows rows) {
+  private static void probeMatrix(String name, VectorRows rows, @Nullable ByteVectors codes) {
     int last = rows.count() - 1;
     var all = IntStream.rangeClosed(0, last).toArray();
     int expected =
         IntStream.range(0, last)
             .reduce(0, (a, b) -> rows.between(a, last) > rows.between(b, last) ? a : b);
-    var matrix = new BlockNeighborFinder(rows);
+    var matrix = new BlockNeighborFinder(rows, codes);
     var nearest = new int[1];
     probe(
-        "matrix",
+        name,
         expected,
         () -> {
           matrix.reset(0);

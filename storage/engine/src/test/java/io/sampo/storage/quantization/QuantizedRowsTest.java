@@ -216,12 +216,10 @@ class QuantizedRowsTest {
     var levels = new int[size];
     var query = new short[size];
     int expected = 0;
-    int withItself = 0;
     for (int i = 0; i < size; i++) {
       levels[i] = i < 40 ? 15 : random.nextInt(16);
       query[i] = (short) (i < 40 ? -127 : random.nextInt(-127, 128));
       expected += levels[i] * query[i];
-      withItself += levels[i] * (2 * levels[i] - 15);
     }
     var memory = Arena.ofAuto().allocate(size / 2 + 3);
     QuantizedKernels.pack(4, levels, memory, 3);
@@ -229,8 +227,6 @@ class QuantizedRowsTest {
     for (var kernels : List.of(new NonSimdFourBitKernels(), FourBitKernels.best())) {
       FourBitKernels.arrange(query, arranged);
       assertThat(kernels.dot(arranged, memory, 3, size)).isEqualTo(expected);
-      kernels.unpack(memory, 3, size, arranged);
-      assertThat(kernels.dot(arranged, memory, 3, size)).isEqualTo(withItself);
     }
   }
 

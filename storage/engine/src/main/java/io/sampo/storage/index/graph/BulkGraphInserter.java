@@ -1,10 +1,12 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.vector.BlockNeighborFinder;
+import io.sampo.storage.vector.ByteVectors;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Inserts many rows into a graph at once, which is much cheaper than one graph search per row. Each
@@ -12,16 +14,14 @@ import java.util.List;
  * reverse links are added, so that each neighbor list is pruned at most once.
  */
 final class BulkGraphInserter {
-  /**
-   * Minimum new rows for a bulk build. A smaller graph fits in the CPU cache and builds quickly.
-   */
-  static final int MIN_ROWS = 8192;
+  /** Minimum new rows for a bulk build. Fewer rows are inserted quickly by searches. */
+  static final int MIN_ROWS = 2048;
 
   /**
-   * Before a bulk build, 1/32 of the new rows are inserted by a normal HNSW search. This creates
-   * long-range links.
+   * Before a bulk build, 1/16 of the new rows are inserted on their own. This creates the
+   * long-range links, on which a search depends to get from one tight cluster to another.
    */
-  private static final int SEARCHED_ROWS_DIVISOR = 32;
+  private static final int EARLY_ROWS_DIVISOR = 16;
 
   /**
    * A bulk build is used only if at least 1/5 of all rows are new, because it also has to process
@@ -48,25 +48,27 @@ final class BulkGraphInserter {
    */
   private static final double MAX_LENGTH_RATIO = 1.1;
 
-  /**
-   * Factor that makes HNSW neighbor pruning less strict in a bulk build. Rows keep more links,
-   * because no later insertions will add any.
-   */
-  private static final float RELAXED_PRUNING = 0.9f;
+  // The factors that make HNSW neighbor pruning less strict in a bulk build, for a row's own links
+  // and for the reverse ones. Rows keep more links, because no later insertions will add any.
+  private static final float FORWARD_PRUNING = 0.975f;
+  private static final float BACKWARD_PRUNING = 0.9f;
 
   private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
 
   private final Graph graph;
+  private final @Nullable ByteVectors codes;
   private final GraphSettings settings;
   private final GraphBuildParallelLoop workers;
   private final List<GraphBuildWorker> linkers;
 
   BulkGraphInserter(
       Graph graph,
+      @Nullable ByteVectors codes,
       GraphSettings settings,
       GraphBuildParallelLoop workers,
       List<GraphBuildWorker> linkers) {
     this.graph = graph;
+    this.codes = codes;
     this.settings = settings;
     this.workers = workers;
     this.linkers = linkers;
@@ -89,7 +91,7 @@ final class BulkGraphInserter {
             && graph.rows().dimension() <= MAX_DIMENSION
             && BlockNeighborFinder.isSupported()
             && ranksLikeEuclid(order, lengths);
-    return applies ? linked + (size - linked) / SEARCHED_ROWS_DIVISOR : size;
+    return applies ? linked + (size - linked) / EARLY_ROWS_DIVISOR : size;
   }
 
   private boolean ranksLikeEuclid(int[] order, float[] lengths) {
@@ -103,35 +105,45 @@ final class BulkGraphInserter {
     };
   }
 
-  /** Links the rows {@code order[first..]} to the earlier ones and to each other. */
-  void insert(int[] order, int first, GraphBuildMemoryAllocator workspace) {
+  /**
+   * Links the rows {@code order[first..]} to the earlier ones and to each other. Returns all rows
+   * with close ones together, so that work in that order finds their neighbors in the CPU cache.
+   */
+  int[] insert(int[] order, int first, GraphBuildMemoryAllocator workspace) {
+    int[] nearby;
     try (var scratch = workspace.sibling()) {
-      linkForward(order, first, scratch);
+      nearby = linkForward(order, first, scratch);
     }
     try (var scratch = workspace.sibling()) {
-      linkBackward(order, first, scratch);
+      linkBackward(order, first, nearby, scratch);
     }
+    return nearby;
   }
 
-  private void linkForward(int[] order, int first, GraphBuildMemoryAllocator scratch) {
+  private int[] linkForward(int[] order, int first, GraphBuildMemoryAllocator scratch) {
     int perLeaf =
         Math.max(2, Math.max(settings.ef(), 2 * settings.places()) / BulkNeighborFinder.LEAVES);
-    var candidates = new BulkNeighborFinder(graph.rows(), order, first, perLeaf, workers, scratch);
-    candidates.find();
+    var candidates =
+        new BulkNeighborFinder(graph.rows(), codes, order, first, perLeaf, workers, scratch);
+    var positions = candidates.find();
     workers.run(
-        order.length - first,
+        positions.length,
         linkers,
         (linker, from, to) -> {
           var slots = new int[BulkNeighborFinder.LEAVES * perLeaf];
-          for (int position = first + from; position < first + to; position++) {
-            candidates.read(position, slots);
-            linker.addLinks(order[position], slots, settings.m(), 1);
+          for (int i = from; i < to; i++) {
+            if (positions[i] >= first) {
+              candidates.read(positions[i], slots);
+              linker.addLinks(order[positions[i]], slots, settings.m(), FORWARD_PRUNING);
+            }
           }
         });
+    return Arrays.stream(positions).map(position -> order[position]).toArray();
   }
 
   /** Adds the reverse of each new link, after grouping the links by target with a counting sort. */
-  private void linkBackward(int[] order, int first, GraphBuildMemoryAllocator scratch) {
+  private void linkBackward(
+      int[] order, int first, int[] nearby, GraphBuildMemoryAllocator scratch) {
     var starts = new int[graph.rows().count() + 1];
     forEachLink(order, first, (_, target) -> starts[target]++);
     for (int row = 1; row < starts.length; row++) {
@@ -141,15 +153,16 @@ final class BulkGraphInserter {
     forEachLink(
         order, first, (source, target) -> sources.setAtIndex(INT, --starts[target], source));
     workers.run(
-        graph.rows().count(),
+        nearby.length,
         linkers,
         (linker, from, to) -> {
-          for (int row = from; row < to; row++) {
+          for (int i = from; i < to; i++) {
+            int row = nearby[i];
             var incoming = new int[starts[row + 1] - starts[row]];
             if (incoming.length > 0) {
               MemorySegment.copy(
                   sources, INT, (long) starts[row] * Integer.BYTES, incoming, 0, incoming.length);
-              linker.addLinks(row, incoming, settings.places(), RELAXED_PRUNING);
+              linker.addLinks(row, incoming, settings.places(), BACKWARD_PRUNING);
             }
           }
         });

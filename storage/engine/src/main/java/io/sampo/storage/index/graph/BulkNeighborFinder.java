@@ -1,12 +1,14 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.vector.BlockNeighborFinder;
+import io.sampo.storage.vector.ByteVectors;
 import io.sampo.storage.vector.VectorRows;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds link candidates for many rows without searching a graph (after "PiPNN", arXiv 2602.21247).
@@ -42,6 +44,7 @@ final class BulkNeighborFinder {
   private static final int BLOCK = BlockNeighborFinder.BLOCK;
 
   private final VectorRows rows;
+  private final @Nullable ByteVectors codes;
   private final int[] order;
   private final int first;
   private final int perLeaf;
@@ -54,12 +57,14 @@ final class BulkNeighborFinder {
    */
   BulkNeighborFinder(
       VectorRows rows,
+      @Nullable ByteVectors codes,
       int[] order,
       int first,
       int perLeaf,
       GraphBuildParallelLoop workers,
       GraphBuildMemoryAllocator workspace) {
     this.rows = rows;
+    this.codes = codes;
     this.order = order;
     this.first = first;
     this.perLeaf = perLeaf;
@@ -80,15 +85,17 @@ final class BulkNeighborFinder {
         slots, ValueLayout.JAVA_INT, offset(position * LEAVES), into, 0, LEAVES * perLeaf);
   }
 
-  /** Partitions the rows and finds the neighbor candidates of each new row. */
-  void find() {
+  /**
+   * Partitions the rows and finds the neighbor candidates of each new row. Returns all positions in
+   * the insertion order, with those of close rows together.
+   */
+  int[] find() {
     var all = IntStream.range(0, order.length).map(position -> position * LEAVES).toArray();
     // About √n top-level partitions balance the work of the first two levels.
     int leaders =
         Math.clamp((long) Math.sqrt(all.length), TOP_FANOUT, BlockNeighborFinder.MAX_COLUMNS);
     var top = new Split(all, leaders, TOP_FANOUT, SECOND_FANOUT);
     var each = Stream.generate(Worker::new).limit(workers.threads()).toList();
-    each.forEach(worker -> worker.loadLeaders(top));
     workers.run(top.blocks(), each, (worker, from, to) -> worker.assign(top, from, to));
     workers.run(
         leaders,
@@ -98,18 +105,34 @@ final class BulkNeighborFinder {
             worker.process(part, 1);
           }
         });
+    return top.sortByLeaders();
   }
 
   /**
    * The split of a partition into clusters, each around a center row (its leader).
    *
+   * @param start the index of the first leader. Leaders are consecutive members, which are spread
+   *     over the data because the insertion order is shuffled.
    * @param leavesPerChoice how many of a row's leaves descend from each leader that it joins
    * @param choices the {@code fanout} nearest leaders of each member
    */
   private record Split(
-      int[] members, int leaders, int fanout, int leavesPerChoice, short[] choices) {
+      int[] members, int start, int leaders, int fanout, int leavesPerChoice, short[] choices) {
+    /** Starts at a pseudo-random index, so that overlapping partitions get different leaders. */
     Split(int[] members, int leaders, int fanout, int leavesPerChoice) {
-      this(members, leaders, fanout, leavesPerChoice, new short[members.length * fanout]);
+      int start = Math.floorMod(Arrays.hashCode(members), members.length - leaders + 1);
+      this(members, start, leaders, fanout, leavesPerChoice, new short[members.length * fanout]);
+    }
+
+    /** Returns the indexes of the members, sorted by their nearest two leaders. */
+    int[] sortByLeaders() {
+      var keys = new long[members.length];
+      Arrays.setAll(
+          keys,
+          i ->
+              ((long) choices[i * fanout] * leaders + choices[i * fanout + 1]) << Integer.SIZE | i);
+      Arrays.sort(keys);
+      return Arrays.stream(keys).mapToInt(key -> (int) key).toArray();
     }
 
     int blocks() {
@@ -137,8 +160,12 @@ final class BulkNeighborFinder {
 
   /** Splits partitions and compares their rows on one thread, with reusable buffers. */
   private final class Worker {
-    private final BlockNeighborFinder matrix = new BlockNeighborFinder(rows);
+    private final BlockNeighborFinder matrix = new BlockNeighborFinder(rows, codes);
     private final int[] block = new int[BLOCK];
+
+    /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
+    @SuppressWarnings("unused") // only the writes matter
+    private int fetched;
 
     void process(int[] members, int depth) {
       int size = members.length;
@@ -158,7 +185,6 @@ final class BulkNeighborFinder {
         int fanout = depth == 1 ? SECOND_FANOUT : 1;
         int leaders = Math.clamp(size * fanout / MEAN_LEAF_ROWS, 3 * fanout, MAX_LOWER_LEADERS);
         var split = new Split(members, leaders, fanout, 1);
-        loadLeaders(split);
         assign(split, 0, split.blocks());
         for (var part : split.parts(0, leaders)) {
           process(part, depth + 1);
@@ -166,15 +192,8 @@ final class BulkNeighborFinder {
       }
     }
 
-    /**
-     * Picks consecutive members of a partition as cluster centers. They are spread over the data,
-     * because the insertion order is shuffled.
-     */
-    void loadLeaders(Split split) {
-      // Start at a pseudo-random position, so that overlapping partitions get different centers.
-      int start =
-          Math.floorMod(Arrays.hashCode(split.members), split.members.length - split.leaders + 1);
-      var leaders = Arrays.copyOfRange(split.members, start, start + split.leaders);
+    private void loadLeaders(Split split) {
+      var leaders = Arrays.copyOfRange(split.members, split.start, split.start + split.leaders);
       matrix.reset(ordinary(row(leaders[0]), row(leaders[1]), row(leaders[2])));
       for (int from = 0; from < leaders.length; from += BLOCK) {
         load(leaders, from);
@@ -187,7 +206,9 @@ final class BulkNeighborFinder {
       return rows.between(b, c) > Math.max(rows.between(a, b), rows.between(a, c)) ? b : a;
     }
 
+    /** Starts a new matrix, so that its precision does not depend on this thread's earlier work. */
     void assign(Split split, int fromBlock, int toBlock) {
+      loadLeaders(split);
       var nearest = new int[split.fanout];
       for (int from = fromBlock * BLOCK; from < toBlock * BLOCK; from += BLOCK) {
         int count = load(split.members, from);
@@ -226,6 +247,9 @@ final class BulkNeighborFinder {
       int count = Math.min(BLOCK, members.length - from);
       for (int i = 0; i < count; i++) {
         block[i] = row(members[from + i]);
+      }
+      if (codes != null) {
+        fetched += CpuCachePrefetcher.touchAll(codes, block, count);
       }
       matrix.load(block, count);
       return count;

@@ -1,6 +1,6 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.FourBitPairScorer;
+import io.sampo.storage.vector.ByteVectors;
 import io.sampo.storage.vector.VectorRows;
 
 /** Scores a candidate against the neighbors selected so far. Not thread-safe. */
@@ -9,7 +9,7 @@ interface CandidateToNeighborScorer {
 
   /**
    * Stores the current candidate at index {@code number} of the selected neighbors, replacing any
-   * neighbor at that index.
+   * neighbor at that index. There is then no current candidate.
    */
   void keep(int number);
 
@@ -53,33 +53,49 @@ interface CandidateToNeighborScorer {
     }
   }
 
-  /** Scores pairs by their 4-bit vectors, which the search has just loaded into the CPU cache. */
+  /** Scores pairs by their one-byte codes. */
   final class Quantized implements CandidateToNeighborScorer {
-    private final FourBitPairScorer pairs;
-    private int row;
+    private final ByteVectors codes;
+    private int[] code;
+    private float scale;
+    private float term;
+    private final int[][] keptCodes;
+    private final float[] keptScales;
+    private final float[] keptTerms;
 
-    Quantized(FourBitPairScorer pairs) {
-      this.pairs = pairs;
+    Quantized(ByteVectors codes, int most) {
+      this.codes = codes;
+      code = new int[codes.pairs()];
+      keptCodes = new int[most][codes.pairs()];
+      keptScales = new float[most];
+      keptTerms = new float[most];
     }
 
     @Override
     public void set(int row) {
-      this.row = row;
+      codes.read(row, code);
+      scale = codes.scale(row);
+      term = codes.term(row);
     }
 
     @Override
     public void keep(int number) {
-      pairs.load(number, row);
+      var replaced = keptCodes[number];
+      keptCodes[number] = code;
+      code = replaced;
+      keptScales[number] = codes.weight() * scale;
+      keptTerms[number] = term;
     }
 
     @Override
     public float similarity(int number) {
-      return pairs.similarity(number, row);
+      return keptScales[number] * scale * ByteVectors.dot(code, keptCodes[number])
+          + (keptTerms[number] + term);
     }
 
     @Override
     public float standardError(int row) {
-      return pairs.standardError(row);
+      return codes.standardError(row);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.vector.ByteVectors;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
@@ -29,13 +30,21 @@ final class CpuCachePrefetcher {
    * so that the misses overlap.
    */
   static int touchAll(QuantizedRows rows, int[] chosen, int count) {
-    var memory = rows.memory();
-    long stride = rows.strideBytes();
-    long last = rows.rowBytes() - 1;
+    return touchAll(
+        rows.memory(), rows.first(), rows.strideBytes(), rows.rowBytes(), chosen, count);
+  }
+
+  static int touchAll(ByteVectors rows, int[] chosen, int count) {
+    return touchAll(rows.memory(), 0, rows.strideBytes(), rows.strideBytes(), chosen, count);
+  }
+
+  private static int touchAll(
+      MemorySegment memory, long first, long stride, long bytes, int[] chosen, int count) {
+    long last = bytes - 1;
     int sum = 0;
     for (int i = 0; i < count; i++) {
       // The lines of one row are read together, because they share a page and a row of DRAM.
-      long start = rows.first() + chosen[i] * stride;
+      long start = first + chosen[i] * stride;
       long end = start + ((last + LINE - 1) & -LINE);
       for (long at = start; at != end; at += LINE) {
         sum += memory.get(ValueLayout.JAVA_BYTE, at);

@@ -1,7 +1,8 @@
 package io.sampo.storage.index.graph;
 
-import io.sampo.storage.quantization.FourBitPairScorer;
+import io.sampo.storage.vector.ByteVectors;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** One thread's worker in a graph build: finds neighbors and writes links. */
 final class GraphBuildWorker {
@@ -20,6 +21,7 @@ final class GraphBuildWorker {
   private final Graph graph;
   private final GraphSettings settings;
   private final InsertionBatch batch;
+  private final @Nullable ByteVectors codes;
 
   private final GraphTraversal walk;
   private final GraphTraversal exactWalk;
@@ -40,6 +42,7 @@ final class GraphBuildWorker {
 
   private int[] near = new int[0];
   private float[] scores = new float[0];
+  private long[] entries = new long[0];
 
   /** Holds the values read by CPU cache prefetches, so that the JIT cannot drop those reads. */
   private int fetched;
@@ -50,7 +53,8 @@ final class GraphBuildWorker {
       InsertionBatch batch,
       float[] lengths,
       boolean[] isCrowded,
-      float[] rowTerms) {
+      @Nullable ByteVectors codes) {
+    this.codes = codes;
     this.isCrowded = isCrowded;
     this.graph = graph;
     this.settings = settings;
@@ -59,15 +63,11 @@ final class GraphBuildWorker {
     walk = graph.newWalk();
     exactWalk = graph.newExactWalk();
     exactSelector = NeighborSelector.exact(graph, lengths);
-    var codes = graph.codes();
     quantizedSelector =
         codes == null
             ? exactSelector
             : new NeighborSelector(
-                graph,
-                new CandidateToNeighborScorer.Quantized(
-                    new FourBitPairScorer(codes, rowTerms, settings.places())),
-                lengths);
+                graph, new CandidateToNeighborScorer.Quantized(codes, settings.places()), lengths);
     slots = new int[graph.links().capacity()];
     vector = new float[graph.rows().dimension()];
   }
@@ -95,6 +95,11 @@ final class GraphBuildWorker {
       candidates.reset(Math.max(count, RANKED));
       walk.search(graph, vector, GraphSearchStopCriteria.of(count), scope, candidates);
       if (walk.scorer().canRank(candidates, RANKED)) {
+        room(candidates.size());
+        for (int i = 0; i < candidates.size(); i++) {
+          near[i] = BeamCandidateList.row(candidates.get(i));
+        }
+        prefetch(candidates.size());
         return quantizedSelector;
       }
       isCrowded[row] = true;
@@ -209,10 +214,7 @@ final class GraphBuildWorker {
    */
   private int prune(int row, int count, int most, float share) {
     var choice = isCrowded[row] ? exactSelector : quantizedSelector;
-    var codes = graph.codes();
-    if (codes != null) {
-      fetched += CpuCachePrefetcher.touchAll(codes, near, count);
-    }
+    prefetch(count);
     rank(row, count, choice);
     if (!choice.canRank(row, candidates)) {
       choice = exactSelector;
@@ -225,12 +227,19 @@ final class GraphBuildWorker {
     return choice.count();
   }
 
+  private void prefetch(int count) {
+    if (codes != null) {
+      fetched += CpuCachePrefetcher.touchAll(codes, near, count);
+    }
+  }
+
   private void rank(int row, int count, NeighborSelector choice) {
     choice.compare(row, near, count, scores);
     candidates.reset(Math.min(count, MAX_CANDIDATES));
     for (int i = 0; i < count; i++) {
-      candidates.offer(BeamCandidateList.entry(scores[i], near[i]));
+      entries[i] = BeamCandidateList.entry(scores[i], near[i]);
     }
+    candidates.offerAll(entries, count);
   }
 
   /** Links the first {@code count} rows among themselves by brute force. */
@@ -258,6 +267,7 @@ final class GraphBuildWorker {
     if (near.length < count) {
       near = new int[count];
       scores = new float[count];
+      entries = new long[count];
     }
   }
 }

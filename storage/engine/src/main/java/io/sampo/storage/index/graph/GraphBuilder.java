@@ -1,9 +1,9 @@
 package io.sampo.storage.index.graph;
 
 import io.sampo.storage.quantization.BinaryQuantizedBlockEncoder;
-import io.sampo.storage.quantization.FourBitPairScorer;
 import io.sampo.storage.quantization.PreQuantizationVectorTransform;
 import io.sampo.storage.quantization.QuantizedRows;
+import io.sampo.storage.vector.ByteVectors;
 import io.sampo.storage.vector.VectorRows;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +27,7 @@ final class GraphBuilder {
 
   private static final int MIN_BATCH = 32;
 
-  /** Minimum dimension for 4-bit vectors, which are padded to a multiple of 64 dimensions. */
+  /** Minimum dimension for quantized vectors, which are padded to a multiple of 64 dimensions. */
   private static final int MIN_QUANTIZED_DIMENSION = 64;
 
   /**
@@ -48,6 +48,7 @@ final class GraphBuilder {
   private final int[] all;
   private final float[] lengths;
   private final Graph graph;
+  private final @Nullable ByteVectors bytes;
   private final Optional<SegmentMergeInputGraph> reusableLinks;
   private final InsertionBatch batch;
   private final List<GraphBuildWorker> linkers = new ArrayList<>();
@@ -101,13 +102,13 @@ final class GraphBuilder {
     var entries =
         new AdjacencyLists(
             workspace.allocate(entriesBytes), BinaryQuantizedBlockEncoder.BLOCK, space.size(), 0);
-    var codes = quantize(rows, space, workers, workspace);
-    graph = new Graph(rows, links, entries, space, copies, codes);
-    var rowTerms = codes == null ? new float[0] : FourBitPairScorer.rowTerms(rows, space);
+    graph = new Graph(rows, links, entries, space, copies, allocateCodes(rows, space, workspace));
+    bytes =
+        graph.codes() == null ? null : new ByteVectors(rows, space.centroid(), workspace::allocate);
     var isCrowded = new boolean[rows.count()];
     batch = new InsertionBatch(settings.m());
     for (int i = 0; i < workers.threads(); i++) {
-      linkers.add(new GraphBuildWorker(graph, settings, batch, lengths, isCrowded, rowTerms));
+      linkers.add(new GraphBuildWorker(graph, settings, batch, lengths, isCrowded, bytes));
     }
   }
 
@@ -147,6 +148,7 @@ final class GraphBuilder {
    * @throws java.util.concurrent.CancellationException if the build is cancelled
    */
   Graph build() {
+    quantize();
     graph.links().memory().fill((byte) AdjacencyLists.FREE);
 
     for (var group : groups) {
@@ -163,24 +165,35 @@ final class GraphBuilder {
   private void link(int[] order) {
     int inherited = reusableLinks.map(known -> inherit(known, order)).orElse(0);
     int done = inherited == 0 ? seed(order) : inherited;
-    var bulk = new BulkGraphInserter(graph, settings, workers, linkers);
-    int bulkStart = bulk.start(order, done, lengths);
-    if (done < bulkStart) {
-      insertBySearch(order, inherited, done, bulkStart);
-    }
-    if (bulkStart < order.length) {
-      bulk.insert(order, bulkStart, workspace);
-    }
-    linkBack(order);
-    linkTo(poorlyConnected(order));
+    var nearby = insert(order, inherited, done);
+    linkBack(nearby);
+    linkTo(poorlyConnected(nearby));
   }
 
   /**
-   * Inserts {@code order[from..to)} in batches, searching the graph for each row's neighbors.
-   * Batches grow with the new rows that are linked, not with the inherited ones, because the new
-   * rows may have neighbors only among themselves.
+   * Inserts {@code order[done..]}. Returns all rows of {@code order}, after a bulk insertion with
+   * close ones together.
    */
-  private void insertBySearch(int[] order, int inherited, int from, int to) {
+  private int[] insert(int[] order, int inherited, int done) {
+    var bulk = new BulkGraphInserter(graph, bytes, settings, workers, linkers);
+    int bulkStart = bulk.start(order, done, lengths);
+    if (bulkStart == order.length) {
+      if (done < order.length) {
+        insertBySearch(order, inherited, done);
+      }
+      return order;
+    }
+    insert(Arrays.copyOf(order, bulkStart), inherited, done);
+    return bulk.insert(order, bulkStart, workspace);
+  }
+
+  /**
+   * Inserts {@code order[from..]} in batches, searching the graph for each row's neighbors. Batches
+   * grow with the new rows that are linked, not with the inherited ones, because the new rows may
+   * have neighbors only among themselves.
+   */
+  private void insertBySearch(int[] order, int inherited, int from) {
+    int to = order.length;
     var tour = CacheFriendlyInsertionOrder.of(graph, order, from, to, workers);
     int done = from;
     while (done < to) {
@@ -261,23 +274,36 @@ final class GraphBuilder {
     inBatches(order, GraphBuildWorker::findAround);
   }
 
-  /** Returns the 4-bit vectors of all rows, or {@code null} if the build must use the originals. */
-  private static @Nullable QuantizedRows quantize(
-      VectorRows rows,
-      PreQuantizationVectorTransform space,
-      GraphBuildParallelLoop workers,
-      GraphBuildMemoryAllocator workspace) {
+  /** Allocates the 4-bit vectors, or returns {@code null} if the build must use the originals. */
+  private static @Nullable QuantizedRows allocateCodes(
+      VectorRows rows, PreQuantizationVectorTransform space, GraphBuildMemoryAllocator workspace) {
     if (!QuantizedRows.supports(rows.distance()) || rows.dimension() < MIN_QUANTIZED_DIMENSION) {
       return null;
     }
     int bits = QuantizedScanPrefilter.BITS;
-    var codes =
-        QuantizedRows.withErrorBounds(
-            workspace.allocate(
-                rows.count() * QuantizedRows.bytesWithErrorBounds(space.size(), bits)),
-            space,
-            bits);
-    workers.forEachVector(rows, 0, rows.count(), () -> new QuantizedRows.Writer(codes)::put);
-    return codes;
+    return QuantizedRows.withErrorBounds(
+        workspace.allocate(rows.count() * QuantizedRows.bytesWithErrorBounds(space.size(), bits)),
+        space,
+        bits);
+  }
+
+  /** Writes both kinds of quantized vectors in one pass, as the originals may not fit in memory. */
+  private void quantize() {
+    var codes = graph.codes();
+    if (codes == null || bytes == null) {
+      return;
+    }
+    workers.forEachVector(
+        graph.rows(),
+        0,
+        graph.rows().count(),
+        () -> {
+          var writer = new QuantizedRows.Writer(codes);
+          var scratch = new byte[bytes.size()];
+          return (row, vector) -> {
+            writer.put(row, vector);
+            bytes.put(row, vector, scratch);
+          };
+        });
   }
 }

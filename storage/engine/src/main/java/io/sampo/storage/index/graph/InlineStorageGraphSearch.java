@@ -14,6 +14,15 @@ final class InlineStorageGraphSearch implements GraphTraversal {
   /** Beam entries that one visited row uses up on average, as it is queued several times. */
   private static final int ENTRIES_PER_ROW = 4;
 
+  /**
+   * The least beam entries per wanted row with ACORN. It queues a row by nearly all of its incoming
+   * links, and each of them only once, so a row that a full beam has turned away is lost.
+   */
+  private static final int ACORN_ENTRIES_PER_HIT = 16;
+
+  /** Limits that widening, because an insertion moves a part of the beam. */
+  private static final int MAX_ACORN_ENTRIES = 2048;
+
   private final BinaryQuantizedQuery query;
   private final GraphQueryScorer comparison;
   private final VisitedRows expanded = new VisitedRows();
@@ -53,6 +62,10 @@ final class InlineStorageGraphSearch implements GraphTraversal {
     expanded.reset(graph.rows().count());
     EntryPointSelector.choose(graph, vector, query, scope, reach.rows(), beam);
     int wanted = found.capacity();
+    if (scope.skips()) {
+      long entries = Math.min((long) ACORN_ENTRIES_PER_HIT * wanted, MAX_ACORN_ENTRIES);
+      beam.resize(Math.max(beam.capacity(), (int) entries));
+    }
     boolean isFiltered = scope.accepted() != null && !reach.stopsEarly();
     if (isFiltered) {
       found.resize(Math.max(wanted, reach.rows() / 2));

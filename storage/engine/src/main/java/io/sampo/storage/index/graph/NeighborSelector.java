@@ -147,7 +147,7 @@ final class NeighborSelector {
     for (int i = first; i < count; i++) {
       int number = likely[i];
       if (scales[number] * pairs.similarity(number) > score) {
-        System.arraycopy(likely, first, likely, first + 1, i - first);
+        likely[i] = likely[first];
         likely[first] = number;
         return false;
       }

@@ -245,9 +245,7 @@ class GraphIndexTest {
           select(
               arena,
               rows(arena, clusters, 64, Distance.EUCLID),
-              IntStream.range(0, BulkGraphInserter.MIN_ROWS + 2_000)
-                  .map(row -> row % clusters)
-                  .toArray());
+              IntStream.range(0, 10 * clusters).map(row -> row % clusters).toArray());
       var random = new Random(2);
       for (long at = 0; at < rows.memory().byteSize(); at += Float.BYTES) {
         rows.memory()
@@ -569,7 +567,7 @@ class GraphIndexTest {
               ALONE);
       var order = new int[BulkGraphInserter.MIN_ROWS];
       for (var settings : List.of(auto, new GraphSettings(16, 100, false, 0, 0, true))) {
-        var bulk = new BulkGraphInserter(index.graph(), settings, ALONE, List.of());
+        var bulk = new BulkGraphInserter(index.graph(), null, settings, ALONE, List.of());
         assertThat(bulk.start(order, 0, new float[0]) < order.length)
             .isEqualTo(!settings.pointByPoint() && BlockNeighborFinder.isSupported());
       }
